@@ -262,6 +262,25 @@ public final class Conntrack implements AutoCloseable {
   }
 
   /**
+   * Deletes the entries of unanswered SYNs without a DNAT, so that the next SYN meets the rules
+   * again.
+   */
+  public void deleteUntranslated(Set<ServiceIp> ips) throws IOException {
+    List<Key> keys = new ArrayList<>();
+    dump(
+        ips,
+        State.SYN_SENT::equals,
+        (connection, entry) -> {
+          if ((entry.number(entry.find(CTA_STATUS)) & IPS_DST_NAT) == 0) {
+            // The reply's tuple cannot fit a later entry with a DNAT.
+            keys.add(Key.of(connection, entry, CTA_TUPLE_REPLY));
+          }
+          return keys.size() < CHANGES_MAX;
+        });
+    change(keys, key -> key.request(CT_DELETE));
+  }
+
+  /**
    * Deletes the entries that a DNAT leads to one of the {@code endpoints}, so that their next
    * packet gets a new DNAT. Of the open TCP connections it deletes, and returns, those that {@code
    * ends} accepts.

@@ -31,6 +31,10 @@ public enum Obstacle {
       "connections_ebpf",
       "Calico's eBPF data plane bypasses netfilter",
       "use kube-proxy, or turn connections off"),
+  BYPASSED(
+      "connections_ebpf",
+      "another program, such as an eBPF proxy, takes the services' packets before netfilter",
+      "use kube-proxy, or turn connections off"),
   OVN(
       "connections_ovn",
       "OVN-Kubernetes bypasses netfilter in its shared gateway mode",

@@ -1,6 +1,7 @@
 package dev.starling.netfilter;
 
 import dev.starling.netfilter.probe.PathPacket;
+import dev.starling.netfilter.probe.TcpFrame;
 import java.nio.ByteBuffer;
 
 /**
@@ -49,6 +50,13 @@ final class ProbeChain {
         .dupToDestination()
         .drop();
     probe(batch, family, PathPacket.PEER_TOKEN, mark).drop();
+    // A service probe with the token shows whether these rules get the packets of its port.
+    new Rule(batch, family, NAME)
+        .ttlAtMost(TcpFrame.RETURNED_TTL)
+        .transport(false)
+        .carries(TcpFrame.TOKEN, mark)
+        .dupToSource()
+        .drop();
   }
 
   private static Rule probe(Batch batch, Family family, int offset, byte[] mark) {

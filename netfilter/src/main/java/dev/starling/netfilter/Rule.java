@@ -320,6 +320,11 @@ final class Rule {
     return dupLoaded(true);
   }
 
+  /** Like {@link #dup}, back to the packet's source. */
+  Rule dupToSource() {
+    return load(NETWORK_HEADER, family.source, family.addressBytes).dupLoaded(true);
+  }
+
   /** Sends a copy to the neighbour that a map has for the source port, if need be by a route. */
   Rule dupByPort(String map, boolean sameLink) {
     load(TRANSPORT_HEADER, 0, 2);

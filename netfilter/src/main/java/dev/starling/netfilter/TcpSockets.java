@@ -11,7 +11,9 @@ import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -26,6 +28,7 @@ public final class TcpSockets implements AutoCloseable {
   private static final int FIN_WAIT1 = 4;
   private static final int FIN_WAIT2 = 5;
   private static final int CLOSE_WAIT = 8;
+  private static final int LISTEN = 10;
 
   /** The states in which a socket may still send, a bit mask. */
   private static final int SENDING = 1 << ESTABLISHED | 1 << FIN_WAIT1 | 1 << CLOSE_WAIT;
@@ -41,6 +44,7 @@ public final class TcpSockets implements AutoCloseable {
   private static final int REMOTE_PORT = 6;
   private static final int LOCAL = 8;
   private static final int REMOTE = 24;
+  private static final int RECEIVE_QUEUE = 56;
   private static final int SEND_QUEUE = 60;
 
   /** A connected socket. A dual-stack socket's IPv4 addresses are plain IPv4. */
@@ -108,6 +112,25 @@ public final class TcpSockets implements AutoCloseable {
                 + NetlinkSocket.failure(errno).getMessage());
       }
     }
+  }
+
+  /** A listening socket. With a {@code full} accept queue, the kernel drops its SYNs. */
+  public record Listener(ServiceIp address, boolean full) {}
+
+  /** Returns the sockets that listen on a port. An IPv6 socket may take IPv4 connections too. */
+  public List<Listener> listeners(int port) throws IOException {
+    List<Listener> found = new ArrayList<>();
+    for (Family family : Family.values()) {
+      ByteBuffer query = query(family.number, 1 << LISTEN).put((byte) (port >> 8)).put((byte) port);
+      netlink.exchange(
+          new Request().message(SOCK_DIAG_BY_FAMILY, Request.DUMP, query),
+          entry ->
+              found.add(
+                  new Listener(
+                      ServiceIp.ofBytes(entry.bytes(BODY, LOCAL, family.addressBytes)),
+                      entry.hostInt(BODY, RECEIVE_QUEUE) > entry.hostInt(BODY, SEND_QUEUE))));
+    }
+    return found;
   }
 
   /** Aborts a socket, and returns the kernel's error, or 0. */

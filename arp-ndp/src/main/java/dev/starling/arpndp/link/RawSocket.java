@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** A raw IP or packet socket that never blocks. For one thread. */
+/** A raw IP, packet or listening socket that never blocks. For one thread. */
 @Internal
 public final class RawSocket implements AutoCloseable {
   public static final int SOL_SOCKET = 1;
@@ -36,6 +36,8 @@ public final class RawSocket implements AutoCloseable {
         int socket, byte[] data, NativeLong length, int flags, byte[] to, int toLength);
 
     static native NativeLong recv(int socket, byte[] data, NativeLong length, int flags);
+
+    static native int listen(int socket, int backlog);
 
     static native int close(int socket);
   }
@@ -87,6 +89,10 @@ public final class RawSocket implements AutoCloseable {
 
   public void bind(byte[] address) throws IOException {
     check(Libc.bind(descriptor, address, address.length));
+  }
+
+  public void listen() throws IOException {
+    check(Libc.listen(descriptor, 0));
   }
 
   public void send(byte[] packet, byte[] to) throws IOException {

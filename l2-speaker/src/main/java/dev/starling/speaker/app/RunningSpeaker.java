@@ -26,6 +26,7 @@ import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
 import dev.starling.speaker.announce.link.Routers;
 import dev.starling.speaker.apps.health.HealthMonitor;
+import dev.starling.speaker.apps.probe.ServiceProber;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.connections.kernel.KernelWorker;
@@ -123,6 +124,7 @@ final class RunningSpeaker {
   private final LinkWorker links;
   private final AddressWorker addresses;
   private final KernelWorker kernel;
+  private final ServiceProber probes;
   private final BgpBackend bgp;
   private final BgpMonitor bgpMonitor;
   private final Control control;
@@ -170,6 +172,7 @@ final class RunningSpeaker {
     routers = new Routers(ports, () -> inForce.bgp().enabled());
     fatalErrors.silencedBy(ports::silence);
     kernel = kernelWorker(config);
+    probes = new ServiceProber(config, kernel::probeToken, this::send, queue::post);
     var self = new Control.Identity(config.node(), config.cluster(), config.http().address());
     control = new Control(System.getenv(), self, queue::post);
     var targets =
@@ -229,7 +232,10 @@ final class RunningSpeaker {
   private MembershipEvents membershipEvents() {
     return new MembershipEvents(queue, this::onView)
         .divertingTo(
-            (from, payload) -> peers.accept(from, payload) || resets.accept(from, payload));
+            (from, payload) ->
+                peers.accept(from, payload)
+                    || resets.accept(from, payload)
+                    || probes.accept(from, payload));
   }
 
   private void send(MemberId to, byte[] payload) {
@@ -388,7 +394,8 @@ final class RunningSpeaker {
         HttpEndpoint.start(
             inForce.http().address(),
             status.pages(deadline, bgpMonitor, metrics),
-            status.serveCluster(peers, warnings, () -> services, kernel::wantCheck),
+            status.serveCluster(
+                peers, warnings, () -> services, kernel::wantCheck, probes::wantCheck),
             () -> HostGuard.of(inForce));
   }
 
@@ -476,6 +483,7 @@ final class RunningSpeaker {
     executor.askKernelBy(kernel::ask);
     executor.askKernelBy(addresses::ask);
     executor.askKernelBy(control::ask);
+    executor.probeServicesBy(probes::run);
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
     executor.restartBy(this::onRestart);

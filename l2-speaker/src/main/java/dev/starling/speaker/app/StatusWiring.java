@@ -29,6 +29,7 @@ import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.report.overview.DrainCheckRoute;
 import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.report.overview.OwnReport;
+import dev.starling.speaker.report.overview.ProbeCheckRoute;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
 import dev.starling.speaker.report.why.Answerer;
 import dev.starling.speaker.report.why.Catalog;
@@ -90,7 +91,8 @@ record StatusWiring(
       PeerExchange peers,
       ServiceWarnings warnings,
       Supplier<List<ServicePlan>> services,
-      Runnable checkMove) {
+      Runnable checkMove,
+      Runnable probeServices) {
     var report = new OwnReport(identity.executed(), settings, bgp::report);
     var overview =
         new Overview(membership.self(), () -> loop.snapshot(PATIENCE), this::whole, report, peers);
@@ -100,6 +102,10 @@ record StatusWiring(
         new DrainCheckRoute(
             settings.get().node(), () -> loop.diagnosis().paths(), checkMove, peers);
     peers.register(DrainCheckRoute.KIND, check::answerPeer);
+    var probes =
+        new ProbeCheckRoute(
+            () -> loop.diagnosis().probes(), probeServices, overview::invalidate, peers);
+    peers.register(ProbeCheckRoute.KIND, _ -> probes.answerPeer());
     overview.start(membership::send);
     var kubernetes = settings.get().kubernetes();
     if (kubernetes != null && kubernetes.events()) {
@@ -111,6 +117,7 @@ record StatusWiring(
     Map<String, Route> routes = new HashMap<>(overview.routes());
     routes.put("/api/why", why);
     routes.put("/api/drain-check", check);
+    routes.put("/api/probe-check", probes);
     return routes;
   }
 

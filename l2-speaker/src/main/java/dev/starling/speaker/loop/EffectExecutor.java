@@ -6,6 +6,7 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.restart.RestartState;
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ public final class EffectExecutor {
   private Consumer<Effect.RunChecks> runChecks = _ -> {};
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
   private Consumer<KernelRequest> askKernel = _ -> {};
+  private Consumer<ProbeRound> probeServices = _ -> {};
   private Runnable probeSource = () -> {};
   private Consumer<RestartState> restart;
   private boolean lastKnown;
@@ -91,6 +93,11 @@ public final class EffectExecutor {
     probeSource = handOver;
   }
 
+  /** Sets what hands a round to the service probes. Call it before the loop starts. */
+  public void probeServicesBy(Consumer<ProbeRound> handOver) {
+    probeServices = handOver;
+  }
+
   /** Performs the effects of the step at {@code nowNanos}. */
   void execute(List<Effect> effects, long nowNanos) {
     for (Effect effect : effects) {
@@ -101,6 +108,7 @@ public final class EffectExecutor {
         case Effect.RunChecks request -> runChecks.accept(request);
         case Effect.SetRoutes request -> setRoutes.accept(request);
         case Effect.AskKernel(KernelRequest request) -> askKernel.accept(request);
+        case Effect.ProbeServices(ProbeRound round) -> probeServices.accept(round);
         case Effect.Announce announce -> announce(announce);
         case Effect.Broadcast(PeerMessage message) ->
             membership.broadcast(PeerMessage.encode(message));

@@ -83,7 +83,8 @@ public final class EventQueue {
         later.bgp(),
         later.connections(),
         later.orders(),
-        later.serviceRoutes());
+        later.serviceRoutes(),
+        later.probes());
   }
 
   /** Adds an event that may be lost; says whether it was taken. */
@@ -138,6 +139,8 @@ public final class EventQueue {
       case Event.PlanChanged _ -> "PlanChanged";
       case Event.HealthChanged _ -> "HealthChanged";
       case Event.ChecksRan _ -> "ChecksRan";
+      case Event.ServicesProbed _ -> "ServicesProbed";
+      case Event.ProbesWanted _ -> "ProbesWanted";
       case Event.SessionsChanged _ -> "SessionsChanged";
       case Event.KernelReported _ -> "KernelReported";
       case Event.LinksConfigured _ -> "LinksConfigured";

@@ -57,7 +57,7 @@ public record PathPacket(
     return packet;
   }
 
-  private static char checksum(byte[] packet, int from, int to, int initial) {
+  static char checksum(byte[] packet, int from, int to, int initial) {
     int sum = initial;
     for (int at = from; at < to; at += 2) {
       sum += Byte.toUnsignedInt(packet[at]) << 8 | Byte.toUnsignedInt(packet[at + 1]);

@@ -87,6 +87,7 @@ final class ConfigReader {
     Preference defaults =
         PreferenceReader.read(file.get(Settings.PREFER), file.get(Settings.FAILBACK), nodes, null);
     boolean damping = failbackDamping(file);
+    boolean probes = !Boolean.FALSE.equals(file.get(Settings.SERVICE_PROBES).flag());
     boolean even = "even".equals(file.get(Settings.SPREAD).choice("hash", "even"));
     List<InetAddress> witness = witness(file, hosts, services);
     boolean drain = isDrained(file);
@@ -112,6 +113,7 @@ final class ConfigReader {
         services,
         defaults,
         damping,
+        probes,
         even,
         connections,
         bgp,

@@ -156,6 +156,12 @@ public final class Settings {
           .doc(
               "A node that keeps failing gets its IPs back after a [growing"
                   + " delay](../guides/placement.md#damping).");
+  static final Setting SERVICE_PROBES =
+      ROWS.row("serviceProbes", Kind.FLAG)
+          .byDefault("true")
+          .doc(
+              "Lets the peers [probe this node's services](../explanation/service-probes.md), and"
+                  + " ranks it last where it fails and they pass.");
   static final Setting SPREAD =
       ROWS.row("spread", Kind.SPREAD)
           .byDefault("hash")

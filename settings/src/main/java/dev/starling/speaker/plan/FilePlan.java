@@ -90,7 +90,8 @@ public final class FilePlan {
         bgp(config, before),
         connections(config),
         HashOrders.NONE,
-        config.services().stream().flatMap(service -> service.routes().stream()).toList());
+        config.services().stream().flatMap(service -> service.routes().stream()).toList(),
+        FileProbes.of(config));
   }
 
   private static Map<ServiceIp, ConnectionRule> connections(SpeakerSettings config) {

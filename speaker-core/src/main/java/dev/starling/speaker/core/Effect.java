@@ -13,6 +13,7 @@ import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.link.LinkPolicy;
+import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.restart.RestartState;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -137,6 +138,10 @@ public sealed interface Effect {
   /** A request to the edges that keep connections. */
   @Internal
   record AskKernel(KernelRequest request) implements Effect {}
+
+  /** Run a round of service probes, and post {@link Event.ServicesProbed}. */
+  @Internal
+  record ProbeServices(ProbeRound round) implements Effect {}
 
   /** Send a message to every other member. */
   record Broadcast(PeerMessage message) implements Effect {}

@@ -17,6 +17,8 @@ import dev.starling.speaker.core.linkcheck.ReplyPath;
 import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.probe.RoundResult;
 import dev.starling.speaker.core.restart.RestartState;
 import java.util.Collections;
 import java.util.List;
@@ -62,9 +64,10 @@ public sealed interface Event {
       BgpPlan bgp,
       Map<ServiceIp, ConnectionRule> connections,
       HashOrders orders,
-      List<ServiceRoute> serviceRoutes)
+      List<ServiceRoute> serviceRoutes,
+      ProbePlan probes)
       implements Event {
-    /** A plan whose services have no kernel routes. */
+    /** A plan whose services have no kernel routes and no probes. */
     public PlanChanged(
         Plan plan,
         LinkPolicy linkPolicy,
@@ -85,7 +88,8 @@ public sealed interface Event {
           bgp,
           connections,
           orders,
-          List.of());
+          List.of(),
+          ProbePlan.NONE);
     }
 
     /** A plan whose hashes the speaker computes itself. */
@@ -151,6 +155,19 @@ public sealed interface Event {
     /** A plan from a source that all nodes share. */
     public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) {
       this(plan, linkPolicy, asked, false);
+    }
+
+    /** Whether the IP has a connection drain. */
+    public boolean drains(ServiceIp ip) {
+      ConnectionRule rule = connections.get(ip);
+      return rule != null && rule.drains();
+    }
+
+    /** Returns the names of the services that have service probes. */
+    public Set<String> probedServices() {
+      return probes.targets().values().stream()
+          .map(ProbePlan.Target::service)
+          .collect(Collectors.toSet());
     }
 
     /** Returns the services whose IPs the speaker puts on {@code lo}. */
@@ -242,6 +259,14 @@ public sealed interface Event {
   /** A report of the edges that keep connections. */
   @Internal
   record KernelReported(KernelReport report) implements Event {}
+
+  /** The end of an {@link Effect.ProbeServices}. */
+  @Internal
+  record ServicesProbed(RoundResult result) implements Event {}
+
+  /** A tool prepares the drain of a node, and waits for new service probes on the others. */
+  @Internal
+  record ProbesWanted() implements Event {}
 
   /** The membership has installed a view. */
   record ViewInstalled(View view) implements Event {}

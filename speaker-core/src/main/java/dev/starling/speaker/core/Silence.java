@@ -55,5 +55,7 @@ public enum Silence {
    */
   RULES_CHANGING,
   /** The IP is new, and {@code spread: even} is about to choose its owner. */
-  SPREADING
+  SPREADING,
+  /** The IP is new, and the service proxy of this node has no rule for it yet. */
+  AWAITING_PROXY
 }

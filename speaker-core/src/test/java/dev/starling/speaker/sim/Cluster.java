@@ -328,7 +328,7 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.SetAddresses request -> addresses.submit(node, request);
-        case Effect.RunChecks _ -> {}
+        case Effect.RunChecks _, Effect.ProbeServices _ -> {}
         case Effect.AskKernel(var request) -> connections.ask(node, request);
         case Effect.SetRoutes request -> router.set(node, request);
         case Effect.Announce announce -> {

@@ -81,12 +81,16 @@ final class SimConnections {
     buckets = new SimBuckets(cluster, this);
   }
 
-  /** Starts the threads of a speaker whose settings keep connections. */
-  void start(SimNode node) {
+  private void support(SimNode node, boolean able) {
     List<LinkAddress> card =
         List.of(
             new LinkAddress(ServiceIp.of("198.51.100." + (node.index + 1)), 24),
             new LinkAddress(ServiceIp.of("fe80::" + Integer.toHexString(node.index + 1)), 64));
+    report(node, new KernelReport.Support(able, able, new TreeMap<>(Map.of(SimNode.LINK, card))));
+  }
+
+  /** Starts the threads of a speaker whose settings keep connections. */
+  void start(SimNode node) {
     boolean able = !unable.contains(node.index);
     Set<ServiceIp> inherited = new HashSet<>(buckets.ips(node.index));
     Rules old = rules.get(node.index);
@@ -99,7 +103,7 @@ final class SimConnections {
     if (!inherited.isEmpty()) {
       report(node, new KernelReport.Inherited(inherited));
     }
-    report(node, new KernelReport.Support(able, able, new TreeMap<>(Map.of(SimNode.LINK, card))));
+    support(node, able);
     if (able) {
       paths.start(node);
     }
@@ -162,6 +166,8 @@ final class SimConnections {
       }
       case KernelRequest.Divide divide -> buckets.divide(node, divide);
       case KernelRequest.DeleteClosed(var ips) -> buckets.deleteClosed(node.index, ips);
+      case KernelRequest.Bypassed(boolean found) ->
+          cluster.timeline.in(1, () -> support(node, !found));
       case KernelRequest.Watch watch -> watches.put(node, watch);
       case KernelRequest.TestPaths test -> paths.test(node, test);
       case KernelRequest.Replicate replicate -> {

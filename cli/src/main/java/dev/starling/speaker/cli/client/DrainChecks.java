@@ -2,10 +2,12 @@ package dev.starling.speaker.cli.client;
 
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.status.cluster.DrainCheck;
+import dev.starling.speaker.status.cluster.ProbeCheck;
 import java.time.Duration;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Has a node test its forwarding paths, and waits for the result. */
+/** Has a node test its forwarding paths or its services, and waits for the result. */
 public final class DrainChecks {
   /** A path needs four seconds to fail. */
   public static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -17,7 +19,25 @@ public final class DrainChecks {
 
   /** Returns a check that began during this call; null if the node gives none within the limit. */
   public static @Nullable DrainCheck fresh(SpeakerClient client, String node, Duration limit) {
-    String route = "/api/drain-check?node=" + SpeakerClient.encoded(node);
+    return fresh(
+        client,
+        "/api/drain-check?node=" + SpeakerClient.encoded(node),
+        DrainCheck.class,
+        DrainCheck::ageMillis,
+        limit);
+  }
+
+  /** Has all nodes repeat their service probes, so that the next forecast follows new results. */
+  public static void probeServices(SpeakerClient client) {
+    var _ = fresh(client, "/api/probe-check", ProbeCheck.class, ProbeCheck::ageMillis, PATIENCE);
+  }
+
+  private static <T extends Record> @Nullable T fresh(
+      SpeakerClient client,
+      String route,
+      Class<T> type,
+      Function<T, @Nullable Long> ageMillis,
+      Duration limit) {
     long beganNanos = System.nanoTime();
     int failures = 0;
     while (true) {
@@ -27,8 +47,9 @@ public final class DrainChecks {
         if (body == null) {
           return null;
         }
-        DrainCheck check = client.read(body, DrainCheck.class);
-        if (check.ageMillis() != null && check.ageMillis() <= waited.toMillis()) {
+        T check = client.read(body, type);
+        Long age = ageMillis.apply(check);
+        if (age != null && age <= waited.toMillis()) {
           return check;
         }
       } catch (Failure | SpeakerClient.Refused _) {

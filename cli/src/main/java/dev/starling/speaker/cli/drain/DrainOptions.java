@@ -29,7 +29,7 @@ public final class DrainOptions {
     if (drain) {
       spec.addOption(
           OptionSpec.builder("--force")
-              .description("Drain even if an IP is left without an owner or a route.")
+              .description("Drain even if an IP is left without a node that can serve it.")
               .build());
       spec.addOption(
           OptionSpec.builder("--wait-connections")

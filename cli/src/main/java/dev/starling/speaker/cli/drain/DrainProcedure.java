@@ -2,12 +2,14 @@ package dev.starling.speaker.cli.drain;
 
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.client.DrainChecks;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.drain.DrainProgress.Observation;
 import dev.starling.speaker.cli.drain.DrainResult.Lost;
 import dev.starling.speaker.cli.drain.DrainResult.Outcome;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.Forecast;
+import dev.starling.speaker.status.cluster.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +73,9 @@ public final class DrainProcedure {
       Runnable change, ClusterStatus cluster, ConnectionWait connections, ConnectionAudit audit) {
     long losses = 0;
     if (request.drain()) {
+      if (!request.force()) {
+        DrainChecks.probeServices(client);
+      }
       String node = SpeakerClient.encoded(request.node());
       Forecast forecast = client.get("/api/simulate?down=" + node + "&drain=true", Forecast.class);
       losses = forecast.lostCount();
@@ -120,7 +125,9 @@ public final class DrainProcedure {
             + request.node()
             + " would leave "
             + DrainResult.count(count, "IP")
-            + " without an owner or a route.",
+            + (forecast.lost().stream().anyMatch(it -> it.reason().equals(Simulation.CANNOT_SERVE))
+                ? " without a node that can serve."
+                : " without an owner or a route."),
         List.of(),
         forecast.lost().stream().map(ip -> new Lost(ip.ip(), ip.service(), ip.reason())).toList(),
         count,

@@ -189,6 +189,9 @@ final class DrainProgress {
     if (silent > 0) {
       return name + " does not yet announce " + count(silent, "IP");
     }
+    if (now.countOf(Placement::awaitsProbes) > 0) {
+      return name + " has yet to pass its service probes";
+    }
     long joining = now.countOf(Placement::awaitsShare);
     if (joining > 0) {
       return name + " does not yet offer to serve " + count(joining, "balanced IP");

@@ -26,6 +26,7 @@ record Placement(
     List<String> routedBy,
     boolean problem,
     boolean awaitsFailback,
+    boolean awaitsProbes,
     boolean shared,
     String leftOut) {
   private static final int PAGE = IpPage.LIMIT_MAX;
@@ -63,6 +64,7 @@ record Placement(
         ip.routedBy(),
         ip.problem(),
         ip.excluded().contains(new IpPage.Exclusion(node, "FAILBACK")),
+        ip.excluded().contains(new IpPage.Exclusion(node, "PROBE_PENDING")),
         shares.isServedBy(node),
         shares.leftOut().stream()
             .filter(it -> it.node().equals(node))

@@ -166,6 +166,13 @@ public final class StatusTable {
     if (alone && view != null && status.expected() > 1) {
       line("witness", witness(status));
     }
+    NodeStatus.Probes probes = status.serviceProbes();
+    if (probes != null) {
+      line(
+          "probes",
+          "%s of %s service ports have passed, %s have failed"
+              .formatted(probes.passed(), probes.ports(), probes.failed()));
+    }
     // Only a speaker of an earlier version does not list this among its problems.
     String problem = status.membership().problem();
     if (!problem.isEmpty() && status.problems().isEmpty()) {

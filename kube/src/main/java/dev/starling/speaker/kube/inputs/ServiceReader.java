@@ -66,6 +66,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
     private List<String> ingress = List.of();
     private List<BalanceFacts.Port> ports = List.of();
     private boolean clientAffinity;
+    private boolean sourceRanges;
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
@@ -73,6 +74,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
         case "loadBalancerClass" -> loadBalancerClass = Json.text(json);
         case "externalTrafficPolicy" -> externalTrafficPolicy = Json.text(json);
         case "ports" -> ports = Json.list(json, PortDraft::read);
+        case "loadBalancerSourceRanges" -> sourceRanges = !Json.list(json, Json::text).isEmpty();
         case "sessionAffinity" -> clientAffinity = "ClientIP".equals(Json.text(json));
         case "healthCheckNodePort" -> {
           if (json.hasToken(JsonToken.VALUE_NUMBER_INT) && json.getTextLength() <= PORT_DIGITS) {
@@ -94,18 +96,18 @@ public final class ServiceReader implements ObjectReader<KubeService> {
       return Json.map(json, "ip"::equals).getOrDefault("ip", "");
     }
 
-    /** Returns the facts for {@code balance}, unless the Service cannot be balanced. */
+    /** Returns the facts for {@code balance} and the service probes, if the caller plans either. */
     private SortedMap<String, String> balanceFacts() {
       SortedMap<String, String> facts = new TreeMap<>();
-      boolean possible =
-          "Local".equals(externalTrafficPolicy)
-              ? annotationWanted.test(Rules.BALANCE_ANNOTATION)
-              : metadata.annotations().containsKey(Rules.BALANCE_ANNOTATION);
+      boolean possible = annotationWanted.test(Rules.BALANCE_ANNOTATION);
       if (possible && !ports.isEmpty()) {
         facts.put(shared.one(BalanceFacts.PORTS), shared.one(BalanceFacts.portsText(ports)));
       }
       if (possible && clientAffinity) {
         facts.put(shared.one(BalanceFacts.AFFINITY), shared.one("ClientIP"));
+      }
+      if (possible && sourceRanges) {
+        facts.put(shared.one(BalanceFacts.SOURCE_RANGES), shared.one("set"));
       }
       return facts;
     }

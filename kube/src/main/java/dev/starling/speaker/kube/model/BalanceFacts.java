@@ -10,8 +10,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code balance} needs to know of a Service. Like {@link KubeService#HEALTH_CHECK_PORT}, each
- * fact stands among the annotations under a key with a space, and so also in the cache file.
+ * What {@code balance} and the service probes need to know of a Service. Like {@link
+ * KubeService#HEALTH_CHECK_PORT}, each fact stands among the annotations under a key with a space,
+ * and so also in the cache file.
  */
 @Internal
 public final class BalanceFacts {
@@ -20,6 +21,9 @@ public final class BalanceFacts {
 
   /** The key that a Service has with {@code sessionAffinity: ClientIP}. */
   public static final String AFFINITY = "client affinity";
+
+  /** The key that a Service has with {@code loadBalancerSourceRanges}. */
+  public static final String SOURCE_RANGES = "source ranges";
 
   /** The most ports of a balanced Service. */
   public static final int PORTS_MAX = 1_000;

@@ -8,6 +8,7 @@ import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.Verdict;
+import dev.starling.speaker.kube.model.WithheldReason;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -89,14 +90,14 @@ public final class DemotionPlanner {
     Map<ObjectName, ProxyWaits.Pods> local = new HashMap<>();
     for (KubeService service : snapshot.services().values()) {
       ObjectName name = service.name();
-      if (service.isLocal()
-          && planned.verdicts().get(name) instanceof Verdict.Announced announced) {
+      List<ServiceIp> ips =
+          service.isLocal() ? announcedIps(service, planned.verdicts().get(name)) : List.of();
+      if (!ips.isEmpty()) {
         ClusterDemotion unready =
             serving.contains(name)
                 ? ClusterDemotion.PODS_TERMINATING
                 : ClusterDemotion.PROXY_NOT_READY;
-        List<Boolean> families =
-            announced.ips().stream().map(ServiceIp::isIpv6).distinct().toList();
+        List<Boolean> families = ips.stream().map(ServiceIp::isIpv6).distinct().toList();
         List<ServiceIp> addresses =
             families.stream()
                 .flatMap(ipv6 -> own.stream().filter(ip -> ipv6.equals(ip.isIpv6())).limit(1))
@@ -111,6 +112,14 @@ public final class DemotionPlanner {
       }
     }
     return local;
+  }
+
+  /** A Service without an advertisement for layer 2 may have one for BGP. */
+  private static List<ServiceIp> announcedIps(KubeService service, @Nullable Verdict verdict) {
+    return verdict instanceof Verdict.Withheld it
+            && it.reason() != WithheldReason.NO_MATCHING_ADVERTISEMENT
+        ? List.of()
+        : SharingGroup.heldBy(service, verdict);
   }
 
   private static List<ServiceIp> internalIps(@Nullable KubeNode node) {

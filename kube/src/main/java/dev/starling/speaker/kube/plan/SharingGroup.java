@@ -69,7 +69,7 @@ record SharingGroup(List<KubeService> services, Set<ServiceIp> ips) {
     return groups;
   }
 
-  private static List<ServiceIp> heldBy(KubeService service, @Nullable Verdict verdict) {
+  static List<ServiceIp> heldBy(KubeService service, @Nullable Verdict verdict) {
     return switch (verdict) {
       case Verdict.Announced announced -> announced.ips();
       case Verdict.Withheld withheld when HOLDING.contains(withheld.reason()) ->

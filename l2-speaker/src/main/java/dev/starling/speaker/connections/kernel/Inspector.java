@@ -58,6 +58,7 @@ final class Inspector {
   private final CardSurvey survey;
   private final ConnectionCounter counter;
   private final Adoption adoption;
+  private final EarlyClients early = new EarlyClients(conntrack);
   private final ReturnRouteSurvey returnRoutes;
   private final Set<ServiceIp> regained = ConcurrentHashMap.newKeySet();
   private volatile Set<ServiceIp> counted = Set.of();
@@ -72,6 +73,8 @@ final class Inspector {
   private Set<Family> checked = Set.of();
   private List<String> ports = List.of();
   private Set<ServiceIp> forwarded = Set.of();
+  private volatile boolean bypassed;
+  private boolean wasBypassed;
   private boolean needsReview;
   private long reviewNanos = System.nanoTime();
   private long countNanos = System.nanoTime();
@@ -103,6 +106,11 @@ final class Inspector {
     routine.wake();
   }
 
+  void setBypassed(boolean found) {
+    bypassed = found;
+    routine.wake();
+  }
+
   void count(Set<ServiceIp> ips) {
     counted = ips;
     routine.wake();
@@ -130,6 +138,9 @@ final class Inspector {
     if (current == null) {
       return Routine.UNTIL_WOKEN;
     }
+    if (next != null && host.kubernetes()) {
+      early.plan(next.connections().keySet());
+    }
     if (current.connections().isEmpty()) {
       problems = List.of();
       forwarder.configure(Set.of(), Map.of(), 0);
@@ -139,7 +150,7 @@ final class Inspector {
     try {
       boolean due = System.nanoTime() - reviewNanos >= 0;
       // A review that fails is repeated in the next turn.
-      needsReview |= hasHostChanged() || next != null || due;
+      needsReview |= hasHostChanged() || next != null || due || bypassed != wasBypassed;
       if (needsReview) {
         review(current, due);
         needsReview = false;
@@ -148,6 +159,9 @@ final class Inspector {
       adoption.follow(
           host.kubernetes() ? Set.of() : current.connections().keySet(), deleteClosed());
       regainIfDue();
+      if (allowsReset(obstacle)) {
+        early.deleteIfDue();
+      }
       countIfDue();
     } catch (IOException e) {
       if (!failure.equals(e.toString())) {
@@ -159,6 +173,7 @@ final class Inspector {
     long now = System.nanoTime();
     long rest =
         regained.isEmpty() ? reviewNanos - now : Math.min(reviewNanos - now, regainNanos - now);
+    rest = Math.min(rest, early.restNanos());
     return counted.isEmpty() ? rest : Math.min(rest, countNanos - now);
   }
 
@@ -190,8 +205,11 @@ final class Inspector {
     counter.plan(current);
     CardSurvey.Result found = survey.read(current, ports);
     cards = found.cards();
+    // The table stays under this obstacle, so that the probes can notice its end.
+    wasBypassed = bypassed;
+    Optional<Obstacle> worst = wasBypassed ? Optional.of(Obstacle.BYPASSED) : obstacle;
     problems =
-        obstacle
+        worst
             .filter(it -> drains || !it.allowsReset())
             .map(it -> List.of(new Problem(it.code(), "", it.message(), it.remedy())))
             .orElse(found.problems());
@@ -201,7 +219,7 @@ final class Inspector {
     paths.configure(tables, cards);
     SortedMap<String, List<LinkAddress>> addresses = new TreeMap<>();
     cards.forEach((name, card) -> addresses.put(name, card.addresses()));
-    var next = new KernelReport.Support(forwards, allowsReset(obstacle), addresses);
+    var next = new KernelReport.Support(forwards && !wasBypassed, allowsReset(worst), addresses);
     if (support == null && forwards) {
       reportInherited(current);
     }

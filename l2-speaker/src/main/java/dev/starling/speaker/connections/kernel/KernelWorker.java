@@ -144,6 +144,8 @@ public final class KernelWorker {
       } else if (request instanceof KernelRequest.Watch watch) {
         running.inspector.count(watch.counted());
         running.prober.probe(watch.probed());
+      } else if (request instanceof KernelRequest.Bypassed(boolean found)) {
+        running.inspector.setBypassed(found);
       } else if (request instanceof KernelRequest.TestPaths test) {
         running.paths.test(test);
       } else if (request instanceof KernelRequest.RemoveTable remove) {
@@ -157,6 +159,12 @@ public final class KernelWorker {
   /** Has {@link #close} remove the table whatever it holds, because no later speaker will. */
   public void removeTableAtClose() {
     ask(new KernelRequest.RemoveTable(Set.of()));
+  }
+
+  /** Returns what this host's rules for probes look for; 0 without such rules. */
+  public long probeToken() {
+    Parts running = parts;
+    return running == null ? 0 : running.paths.token;
   }
 
   /** Asks the core for a check before a move. */

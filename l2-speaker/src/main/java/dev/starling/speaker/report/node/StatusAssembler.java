@@ -10,6 +10,7 @@ import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.MappedList;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.probe.ProbeStatus;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.log.FlightStory;
 import dev.starling.speaker.status.json.Json;
@@ -122,6 +123,7 @@ public final class StatusAssembler {
   /** Returns the status. It converts an IP only when it is read, so thousands need no memory. */
   public NodeStatus build() {
     long leaseMillis = core.permit().remainingMillis();
+    ProbeStatus probes = diagnosis.probes();
     return new NodeStatus(
         process.version,
         process.uptimeMillis,
@@ -143,6 +145,9 @@ public final class StatusAssembler {
         new ConnectionsStatus(
             drains(), reset, diagnosis.connections().coverage(), diagnosis.paths().paths()),
         BalanceReport.of(core.node(), diagnosis.balance()),
+        probes.ports() == 0
+            ? null
+            : new NodeStatus.Probes(probes.ports(), probes.passed(), probes.failed()),
         bgp,
         assignment,
         applications,

@@ -76,7 +76,7 @@ public final class Overview {
             send,
             election,
             snapshot -> report.of(status.apply(snapshot.status()), snapshot),
-            () -> cached = null));
+            this::invalidate));
   }
 
   /** Returns the HTTP routes, by path. */
@@ -128,6 +128,11 @@ public final class Overview {
       }
     }
     return names;
+  }
+
+  /** Has the next request read the state again. */
+  public void invalidate() {
+    cached = null;
   }
 
   private Reply answer(Function<Cached, Reply> route) {

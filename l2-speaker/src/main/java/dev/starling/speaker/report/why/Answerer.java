@@ -11,7 +11,7 @@ import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.explain.RankingReasons;
 import dev.starling.speaker.core.explain.RankingReasons.Decider;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.placement.ClusterDemotion;
+import dev.starling.speaker.core.placement.Unfitness;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.status.cluster.Drain;
@@ -203,7 +203,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     }
     RankingReasons reasons = outcome == null ? null : RankingReasons.of(outcome, ip);
     Decider decider = reasons == null ? Decider.HASH : reasons.decider(status.candidates());
-    ClusterDemotion demotion = outcome == null ? null : outcome.standings().demotion(self, ip);
+    Unfitness unfit = outcome == null ? null : outcome.standings().unfitness(self, ip);
     return new IpFacts.Election(
         true,
         plan.filter(ServicePlan::isRouted).isEmpty(),
@@ -220,7 +220,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         decider == Decider.SPREAD ? spread(status.candidates()) : null,
         whole ? status.candidates() : null,
         whole ? excluded : null,
-        demotion == null ? null : demotion.word(),
+        unfit == null || unfit == Unfitness.UNHEALTHY ? null : unfit.code,
         grace(ip));
   }
 

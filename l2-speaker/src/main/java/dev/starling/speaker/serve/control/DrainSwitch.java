@@ -49,6 +49,7 @@ final class DrainSwitch {
         change.bgp(),
         change.connections(),
         change.orders(),
-        change.serviceRoutes());
+        change.serviceRoutes(),
+        change.probes());
   }
 }

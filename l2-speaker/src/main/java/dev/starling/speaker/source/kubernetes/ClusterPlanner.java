@@ -14,8 +14,10 @@ import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.kube.model.Admissions;
 import dev.starling.speaker.kube.model.Admitted;
+import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Resolution;
 import dev.starling.speaker.kube.model.Resolver;
@@ -30,6 +32,7 @@ import dev.starling.speaker.kube.plan.OwnershipRecord;
 import dev.starling.speaker.kube.plan.PlacementPlanner;
 import dev.starling.speaker.kube.plan.Planned;
 import dev.starling.speaker.kube.plan.Planner;
+import dev.starling.speaker.kube.plan.ProbePlanner;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
 import dev.starling.speaker.kube.writes.Conflict;
@@ -42,6 +45,7 @@ import dev.starling.speaker.source.PlanSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +56,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -293,7 +298,7 @@ final class ClusterPlanner {
             new ConnectionPlanner.Setting<>(kubernetes.balance(), CommandValues::balance),
             CommandValues::hashesClient);
     boolean keeps = keeper.isNeeded(known);
-    BgpPlanner.Result result = resolve(marked, kubernetes, keeps);
+    BgpPlanner.Result result = resolve(marked, kubernetes, keeps || config.serviceProbes());
     connections =
         keeps
             ? keeper.plan(known, result.admitted(), result.planned().verdicts(), config.node())
@@ -319,21 +324,43 @@ final class ClusterPlanner {
       Map<ServiceIp, ClusterDemotion> demotions = Map.of();
       Map<ServiceIp, ConnectionRule> kept = connections.rules();
       if (proxyChecks != null) {
-        demotions = proxyChecks.demotions(known, next, ip -> leavesCordon(ip, kubernetes));
-        kept = proxyChecks.withholdWeights(known, kept, ip -> leavesCordon(ip, kubernetes));
+        Predicate<ServiceIp> leaves = leavesCordon(result.admitted(), kubernetes);
+        demotions = proxyChecks.demotions(known, next, leaves);
+        kept = proxyChecks.withholdWeights(known, kept, leaves);
       }
       var rules =
           new PlacementRules(
-              config.defaults(), placement.rules().services(), config.evenSpread(), demotions);
-      apply(shared, rules, result.bgp(), kept, kubernetes);
+              config.defaults(),
+              placement.rules().services(),
+              config.evenSpread(),
+              demotions,
+              !demotions.isEmpty() && kubernetes.nodeStates().cordonedLast() == null);
+      apply(shared, rules, result.bgp(), kept, probes(known, result), kubernetes);
     }
   }
 
-  /** Without a drain the move would break the connections, although no reboot may follow. */
-  private boolean leavesCordon(ServiceIp ip, KubernetesSection kubernetes) {
+  private ProbePlan probes(Snapshot known, BgpPlanner.Result result) {
+    return config.serviceProbes()
+        ? ProbePlanner.plan(
+            known, result.admitted(), result.planned().plan(), result.bgp(), config.node())
+        : ProbePlan.NONE;
+  }
+
+  /**
+   * No reboot may follow a cordon, so the move must be free: it needs a drain, and ends each
+   * client's affinity, which is the state of one kube-proxy.
+   */
+  private Predicate<ServiceIp> leavesCordon(List<Admitted> services, KubernetesSection kubernetes) {
     Boolean set = kubernetes.nodeStates().cordonedLast();
-    ConnectionRule rule = connections.rules().get(ip);
-    return set != null ? set : rule != null && rule.drains();
+    if (set != null) {
+      return _ -> set;
+    }
+    Map<ServiceIp, ConnectionRule> free = new HashMap<>(connections.rules());
+    free.values().removeIf(rule -> !rule.drains());
+    services.stream()
+        .filter(it -> it.service().annotations().containsKey(BalanceFacts.AFFINITY))
+        .forEach(it -> it.ips().forEach(free::remove));
+    return free::containsKey;
   }
 
   private BgpPlanner.Result resolve(Snapshot known, KubernetesSection kubernetes, boolean admits) {
@@ -388,6 +415,7 @@ final class ClusterPlanner {
       PlacementRules placement,
       BgpPlan bgp,
       Map<ServiceIp, ConnectionRule> kept,
+      ProbePlan probes,
       KubernetesSection kubernetes) {
     Planned before = last;
     last = next;
@@ -415,7 +443,9 @@ final class ClusterPlanner {
             Map.of(),
             bgp,
             kept,
-            orders);
+            orders,
+            List.of(),
+            probes);
     if (!change.equals(posted)) {
       posted = change;
       targets.plans().accept(change);

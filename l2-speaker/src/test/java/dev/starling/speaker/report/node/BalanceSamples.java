@@ -9,6 +9,7 @@ import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
 import dev.starling.speaker.core.connections.ConnectionStatus;
 import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.core.explain.Diagnosis;
+import dev.starling.speaker.core.probe.ProbeStatus;
 import dev.starling.speaker.core.stall.StallStatus;
 import dev.starling.speaker.metrics.SpeakerMetrics;
 import dev.starling.speaker.status.node.NodeStatus;
@@ -82,6 +83,7 @@ public final class BalanceSamples {
         List.of(),
         List.of(),
         PathStatus.NONE,
-        balance);
+        balance,
+        ProbeStatus.NONE);
   }
 }

@@ -44,7 +44,11 @@ public record BalanceStatus(
     PATH_UNTESTED,
     PATH_FAILED,
     /** Its default route does not leave by the IP's link, as that of other nodes does. */
-    NO_RETURN_ROUTE
+    NO_RETURN_ROUTE,
+    /** It fails the service probes that another node passes. */
+    PROBE_FAILED,
+    /** It has failed repeatedly, and waits out a delay of {@code failbackDamping}. */
+    DAMPED
   }
 
   /** Why the owner serves alone. The names are released as codes. */
@@ -58,6 +62,8 @@ public record BalanceStatus(
     /** The owner is another node, which cannot forward packets or lacks the setting. */
     OWNER_UNABLE,
     /** No other node can serve; see {@link BalanceStatus#leftOut}. */
-    NO_OTHER_NODE
+    NO_OTHER_NODE,
+    /** Another program, such as IPVS, takes the flows that the rules pass on. */
+    FLOWS_TAKEN
   }
 }

@@ -22,7 +22,7 @@ import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.placement.LocalHealth;
+import dev.starling.speaker.core.placement.LocalRank;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
@@ -48,13 +48,14 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   private static final long CONNECT_NANOS = 10_000_000_000L;
 
   /** Equal keys give an equal selection, until the plan changes or a deadline comes. */
-  private record Key(RouteSelection.Facts facts, long election, long health, long peers) {}
+  private record Key(
+      RouteSelection.Facts facts, long election, long rank, long peers, boolean peerIsDemoted) {}
 
   private final StepContext step;
   private final OwnerTable table;
   private final MemberTable members;
   private final DescriptionExchange exchange;
-  private final LocalHealth health;
+  private final LocalRank rank;
   private final PeerReports peers;
   private final Predicate<String> restarts;
   private final RouteSelection selection;
@@ -76,6 +77,7 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   private boolean connecting = true;
   private Set<String> staleNodes = Set.of();
   private Set<ServiceIp> joining = Set.of();
+  private Set<ServiceIp> unproven = Set.of();
   private boolean graceful;
   private boolean used;
   private boolean fromFile;
@@ -90,16 +92,16 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
       StepContext step,
       LocalNode self,
       OwnerTable table,
-      LocalHealth health,
+      LocalRank rank,
       Predicate<String> restarts) {
     this.step = step;
     this.table = table;
     this.restarts = restarts;
     members = self.members();
     exchange = self.exchange();
-    this.health = health;
+    this.rank = rank;
     peers = new PeerReports(members);
-    selection = new RouteSelection(health, peers);
+    selection = new RouteSelection(rank, peers);
   }
 
   @Override
@@ -110,9 +112,7 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
         fromFile = changed.fromFile();
         comparison.plan(fromFile ? plan.services() : List.of());
         List<Neighbor> routers = plan.peering().router().neighbors();
-        // Only a settings file has the health checks that make it matter.
-        graceful =
-            fromFile && !routers.isEmpty() && routers.stream().allMatch(Neighbor::gracefulRestart);
+        graceful = !routers.isEmpty() && routers.stream().allMatch(Neighbor::gracefulRestart);
         elects = plan.services().stream().anyMatch(RoutedService::ownerOnly);
         used = true;
         key = null;
@@ -128,10 +128,18 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
     }
   }
 
-  /** Announces no new route for these IPs, because this node is not in their rings yet. */
-  public void withhold(Set<ServiceIp> ips) {
-    key = ips.equals(joining) ? key : null;
-    joining = ips;
+  /**
+   * Announces no new route for these IPs, because this node is not in their rings yet, or has not
+   * been probed.
+   */
+  public void withhold(Set<ServiceIp> unjoined, Set<ServiceIp> unprobed) {
+    key = unjoined.equals(joining) && unprobed.equals(unproven) ? key : null;
+    joining = unjoined;
+    unproven = unprobed;
+  }
+
+  public boolean announces(ServiceIp ip) {
+    return selection.announced().contains(ip);
   }
 
   /** Whether a router can learn a route of this node. Static BFD is down on a standby by design. */
@@ -212,7 +220,12 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
     if (!currentKey().equals(key) || Instants.hasCome(selection.deadlineNanos(), nowNanos)) {
       selection.select(
           new RouteSelection.Inputs(
-              plan, fromFile, facts, next.owned().keySet(), reserved, joining),
+              plan,
+              fromFile,
+              facts,
+              next.owned().keySet(),
+              reserved,
+              ip -> joining.contains(ip) || unproven.contains(ip)),
           nowNanos);
       key = currentKey();
     }
@@ -237,8 +250,9 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
     return new Key(
         facts,
         elects ? assignment.election() : 0,
-        health.revision(),
-        selection.dependsOnPeers() ? peers.revision() : 0);
+        rank.revision(),
+        selection.dependsOnPeers() ? peers.revision() : 0,
+        peers.isAnyDemoted());
   }
 
   private void updateReport() {
@@ -251,7 +265,8 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
             selection.declared(),
             graceful,
             graceful && connecting,
-            selection.weights());
+            selection.weights(),
+            !fromFile && selection.isDemoted());
     if (!next.equals(report)) {
       report = next;
       field = next.equals(RouteReport.NONE) ? null : next.encode();

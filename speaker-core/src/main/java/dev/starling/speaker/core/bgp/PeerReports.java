@@ -111,6 +111,10 @@ final class PeerReports {
         || (byBgp && kept.values().stream().anyMatch(lighter));
   }
 
+  boolean isAnyDemoted() {
+    return peers.values().stream().anyMatch(peer -> peer.report.demoted());
+  }
+
   boolean isMember(String node) {
     return peers.containsKey(node);
   }

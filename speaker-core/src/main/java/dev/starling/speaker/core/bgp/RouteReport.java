@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * What a member tells its peers of its routes.
  *
  * <p>On the wire: a byte of flags (1 has BGP peers, 2 paused, 4 graceful, 8 connecting, 16
- * weighted), the level (4 bytes), the digest (4 bytes) and a list of IPs. If weighted, a second
- * list follows, and a byte for each of its IPs.
+ * weighted, 32 demoted), the level (4 bytes), the digest (4 bytes) and a list of IPs. If weighted,
+ * a second list follows, and a byte for each of its IPs.
  *
  * @param paused whether the member has seen a node die whose routes had no MED
  * @param level the lowest MED that the member may use; 0 without fast withdrawal
@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param connecting whether they may still use the routes of its previous speaker
  * @param weights the IPs that it announces as a last resort, each with the weight of its failing
  *     checks
+ * @param demoted whether a Kubernetes node would leave some routes to better nodes. The peers list
+ *     theirs only then
  */
 record RouteReport(
     boolean hasPeers,
@@ -36,27 +38,29 @@ record RouteReport(
     Set<ServiceIp> announced,
     boolean graceful,
     boolean connecting,
-    Map<ServiceIp, Integer> weights) {
+    Map<ServiceIp, Integer> weights,
+    boolean demoted) {
   /** Holds some 1,500 IPs, and fits beside the largest link report and service list. */
   static final int BYTES_MAX = 3_072;
 
   /** What a member declares by sending nothing. */
   static final RouteReport NONE =
-      new RouteReport(false, false, 0, 0, Set.of(), false, false, Map.of());
+      new RouteReport(false, false, 0, 0, Set.of(), false, false, Map.of(), false);
 
   private static final int HAS_PEERS = 1;
   private static final int PAUSED = 2;
   private static final int GRACEFUL = 4;
   private static final int CONNECTING = 8;
   private static final int WEIGHTED = 16;
+  private static final int DEMOTED = 32;
   private static final int WEIGHTS_BYTES_MIN = 512;
 
   /** Leaves out the IPs that do not fit. A peer then withdraws those late, or not at all. */
   List<Byte> encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
     int restart = (graceful ? GRACEFUL : 0) | (connecting ? CONNECTING : 0);
-    int weighted = weights.isEmpty() ? 0 : WEIGHTED;
-    out.put((byte) ((hasPeers ? HAS_PEERS : 0) | (paused ? PAUSED : 0) | restart | weighted))
+    int ranks = (weights.isEmpty() ? 0 : WEIGHTED) | (demoted ? DEMOTED : 0);
+    out.put((byte) ((hasPeers ? HAS_PEERS : 0) | (paused ? PAUSED : 0) | restart | ranks))
         .putInt((int) level)
         .putInt(digest);
     out.limit(weights.isEmpty() ? BYTES_MAX : BYTES_MAX - WEIGHTS_BYTES_MIN);
@@ -98,7 +102,8 @@ record RouteReport(
         Set.copyOf(IpListCodec.read(in)),
         (flags & GRACEFUL) != 0,
         (flags & CONNECTING) != 0,
-        (flags & WEIGHTED) != 0 ? readWeights(in) : Map.of());
+        (flags & WEIGHTED) != 0 ? readWeights(in) : Map.of(),
+        (flags & DEMOTED) != 0);
   }
 
   private static Map<ServiceIp, Integer> readWeights(ByteBuffer in) {

@@ -3,8 +3,9 @@ package dev.starling.speaker.core.bgp;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
-import dev.starling.speaker.core.placement.LocalHealth;
+import dev.starling.speaker.core.placement.LocalRank;
 import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.placement.Unfitness;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Decides which IPs this node announces to routers, and gives the reason for each other one. */
@@ -25,6 +27,9 @@ final class RouteSelection {
 
   /** How long a former owner waits for the next: that one may wait 1.25 s for acknowledgements. */
   static final long SUCCESSOR_NANOS = 2_500_000_000L;
+
+  /** How long a demoted Kubernetes node waits for its peers to list their routes. */
+  private static final long LISTS_NANOS = 500_000_000L;
 
   private static final String ANNOUNCED = "";
   private static final String DRAINING = "draining";
@@ -50,7 +55,8 @@ final class RouteSelection {
    * The rest of what a selection depends on.
    *
    * @param checked whether a peer may have health checks; only a settings file has them
-   * @param joining the IPs whose open connections this node could not pass on yet
+   * @param joining tests whether this node could not pass on open connections yet, or awaits its
+   *     probes
    */
   record Inputs(
       BgpPlan plan,
@@ -58,9 +64,10 @@ final class RouteSelection {
       Facts facts,
       Set<ServiceIp> owned,
       Set<ServiceIp> reserved,
-      Set<ServiceIp> joining) {}
+      Predicate<ServiceIp> joining) {}
 
-  private final LocalHealth health;
+  private final LocalRank rank;
+  private final Timing unfit = new Timing();
   private final PeerReports peers;
   private final Timing fit = new Timing();
   private final Timing lost = new Timing();
@@ -71,12 +78,13 @@ final class RouteSelection {
   private Map<ServiceIp, Integer> weights = Map.of();
   private BgpPlan plan = BgpPlan.NONE;
   private boolean serving;
+  private boolean anyDemoted;
   private boolean stale;
   private boolean replacesStalePeer;
   private boolean dependsOnPeers;
 
-  RouteSelection(LocalHealth health, PeerReports peers) {
-    this.health = health;
+  RouteSelection(LocalRank rank, PeerReports peers) {
+    this.rank = rank;
     this.peers = peers;
   }
 
@@ -90,6 +98,7 @@ final class RouteSelection {
   @SuppressWarnings("ReferenceEquality") // comparing the routes of two plans takes quadratic time
   void select(Inputs in, long nowNanos) {
     dependsOnPeers = false;
+    anyDemoted = false;
     List<BgpStatus.Route> next = new ArrayList<>();
     for (RoutedService service : in.plan.services()) {
       for (ServiceIp ip : service.ips()) {
@@ -112,11 +121,12 @@ final class RouteSelection {
     declare(in, nowNanos);
     fit.finish();
     lost.finish();
+    unfit.finish();
     healthy.finish();
   }
 
   private String withheld(RoutedService service, ServiceIp ip, Inputs in, long nowNanos) {
-    ServiceHealth state = health.of(service.name());
+    ServiceHealth state = rank.health().of(service.name());
     if (!service.isEligible()) {
       return service.ineligible();
     }
@@ -138,7 +148,7 @@ final class RouteSelection {
     if (service.unique() && !in.facts.quorum) {
       return "noQuorum";
     }
-    if (in.joining.contains(ip) && !announced.contains(ip)) {
+    if (in.joining.test(ip) && !announced.contains(ip)) {
       return "joining";
     }
     dependsOnPeers |= stale;
@@ -149,20 +159,22 @@ final class RouteSelection {
     if (delayed && !announced.contains(ip)) {
       return "delayed";
     }
-    return state == ServiceHealth.DEMOTED
-        ? withheldFromLastResort(service, ip, in.facts)
-        : ANNOUNCED;
+    Unfitness reason = rank.unfitness(service.name(), ip);
+    return reason == null ? ANNOUNCED : withheldFromLastResort(service, ip, reason, in, nowNanos);
   }
 
-  private String withheldFromLastResort(RoutedService service, ServiceIp ip, Facts facts) {
+  private String withheldFromLastResort(
+      RoutedService service, ServiceIp ip, Unfitness reason, Inputs in, long nowNanos) {
     dependsOnPeers = true;
+    anyDemoted = true;
+    boolean informed = in.checked || unfit.hasLasted(ip, LISTS_NANOS, nowNanos);
     boolean byBgp = !service.advertisements().isEmpty();
     if (peers.isAnnounced(ip)
         || (byBgp && peers.isKept(ip))
-        || peers.hasLighter(ip, health.weight(service.name()), byBgp)) {
-      return "demoted";
+        || peers.hasLighter(ip, rank.weight(service.name(), ip), byBgp)) {
+      return reason.routeCode;
     }
-    return facts.settled || announced.contains(ip) ? ANNOUNCED : "joining";
+    return (in.facts.settled && informed) || announced.contains(ip) ? ANNOUNCED : "joining";
   }
 
   /*
@@ -208,25 +220,24 @@ final class RouteSelection {
     // Otherwise two nodes that each fail another check would both close their static BFD sessions.
     int staticWeight =
         routes.stream()
-            .map(BgpStatus.Route::service)
-            .filter(service -> service.gatesStaticBfd() && service.isEligible())
-            .mapToInt(service -> health.weight(service.name()))
+            .filter(it -> it.service().gatesStaticBfd() && it.service().isEligible())
+            .mapToInt(it -> rank.weight(it.service().name(), it.ip()))
             .max()
             .orElse(0);
     Map<ServiceIp, Integer> demoted = new HashMap<>();
     Set<ServiceIp> ips = new HashSet<>();
+    boolean wanted = in.checked || replacesStalePeer || peers.isAnyDemoted();
     for (BgpStatus.Route route : routes) {
       RoutedService service = route.service();
       boolean byBgp = !service.advertisements().isEmpty();
-      int weight = Math.max(health.weight(service.name()), byBgp ? 0 : staticWeight);
+      int weight = Math.max(rank.weight(service.name(), route.ip()), byBgp ? 0 : staticWeight);
       boolean displaces =
-          service.ownerOnly()
-              ? in.owned.contains(route.ip())
-              : (in.checked || replacesStalePeer) && weight < ServiceHealth.FULL_WEIGHT;
+          service.ownerOnly() ? in.owned.contains(route.ip()) : weight < ServiceHealth.FULL_WEIGHT;
       if (route.isAnnounced()
           && displaces
           && (in.facts.inSession || !byBgp)
-          && healthy.hasLasted(route.ip(), overlapNanos(service), nowNanos)) {
+          && healthy.hasLasted(route.ip(), overlapNanos(service), nowNanos)
+          && (wanted || service.ownerOnly())) {
         if (service.ownerOnly() || weight == 0) {
           ips.add(route.ip());
         } else {
@@ -258,6 +269,11 @@ final class RouteSelection {
     return weights;
   }
 
+  /** Whether this node would leave any route to a better node. */
+  boolean isDemoted() {
+    return anyDemoted;
+  }
+
   /** Whether the static BFD sessions are to be up. */
   boolean isServing() {
     return serving;
@@ -270,6 +286,7 @@ final class RouteSelection {
 
   long deadlineNanos() {
     return Instants.earlier(
-        fit.deadlineNanos(), Instants.earlier(lost.deadlineNanos(), healthy.deadlineNanos()));
+        Instants.earlier(fit.deadlineNanos(), unfit.deadlineNanos()),
+        Instants.earlier(lost.deadlineNanos(), healthy.deadlineNanos()));
   }
 }

@@ -22,6 +22,15 @@ final class BalanceReports {
   /** A join, a reload of all files or a change from the API server takes less. */
   private static final long LASTING_NANOS = 10_000_000_000L;
 
+  private static final Problem FLOWS_TAKEN =
+      new Problem(
+          "balance_flows_taken",
+          "",
+          "this node serves its balanced IPs alone: another program, such as IPVS, takes the"
+              + " flows that it passes on",
+          "use kube-proxy in mode nftables or iptables, or turn balance off; on a host, delete"
+              + " the IP's services that 'ipvsadm -Ln' lists");
+
   private Map<ServiceIp, BalanceStatus> logged = Map.of();
   private final Map<Problem, Long> fromNanos = new LinkedHashMap<>();
   private List<Problem> problems = List.of();
@@ -51,6 +60,10 @@ final class BalanceReports {
     Set<Problem> found = new LinkedHashSet<>();
     if (!division.statuses.isEmpty()) {
       older.forEach(peer -> found.add(olderSpeaker(peer)));
+    }
+    if (division.statuses.values().stream()
+        .anyMatch(it -> it.alone() == BalanceStatus.Alone.FLOWS_TAKEN)) {
+      found.add(FLOWS_TAKEN);
     }
     division.causes.forEach(
         (node, all) -> all.forEach(why -> problemOf(node, why).ifPresent(found::add)));

@@ -8,9 +8,9 @@ import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.balance.BalanceStatus.Alone;
 import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.damping.Shares;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.placement.LocalHealth;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
@@ -42,7 +42,7 @@ final class Balancing {
   private final String node;
   private final MemberTable members;
   private final OwnerTable table;
-  private final LocalHealth health;
+  private final Admission admission;
   private final PeerHolders peers;
   private final PathTests tests;
   private final Graces graces;
@@ -71,19 +71,19 @@ final class Balancing {
       String node,
       MemberTable members,
       OwnerTable table,
-      LocalHealth health,
+      Admission admission,
       PeerHolders peers,
       PathTests tests,
       Graces graces) {
     this.node = node;
     this.members = members;
     this.table = table;
-    this.health = health;
+    this.admission = admission;
     this.peers = peers;
     this.tests = tests;
     this.graces = graces;
     offers = new PeerOffers(members, peers, graces);
-    own = new OwnOffers(node, peers, offers);
+    own = new OwnOffers(node, peers, offers, admission.probes());
     paths = new ProvenPaths(tests, offers);
   }
 
@@ -111,8 +111,16 @@ final class Balancing {
     ips = all.stream().filter(KeptIp::isBalanced).toList();
   }
 
-  boolean isUsed() {
-    return !ips.isEmpty();
+  /** Returns a value that is equal while the inputs from other parts are. */
+  Object inputs() {
+    return ips.isEmpty() ? List.of() : List.of(graces.revision().getAsLong(), admission.state());
+  }
+
+  Shares shares() {
+    return new Shares(
+        own.offered(),
+        offers::hasAny,
+        () -> ips.stream().anyMatch(it -> node.equals(table.owners().get(it.ip()))));
   }
 
   /**
@@ -136,7 +144,7 @@ final class Balancing {
     }
     offers.read(facts);
     older = members.nodesKnownToLack(Capability.BALANCE);
-    var now = new Fitness(node, support.forwards(), health, table, facts, peers, offers);
+    var now = new Fitness(node, support.forwards(), admission, table, facts, peers, offers);
     fitness = now;
     own.choose(
         ips.stream()
@@ -148,7 +156,8 @@ final class Balancing {
         ip -> first && held.test(ip),
         nowNanos);
     own.followSick(
-        ips.stream().filter(it -> health.isDown(it.rule().service())).toList(), nowNanos);
+        ips.stream().filter(it -> admission.rank().health().isDown(it.rule().service())).toList(),
+        nowNanos);
     divideSoon(nowNanos);
     return own.served();
   }
@@ -208,10 +217,12 @@ final class Balancing {
   }
 
   private void divide(Fitness known, long nowNanos, StepEffects out) {
-    paths.refresh(support.cards());
+    paths.refresh(support.cards(), admission.probes().awaitsDataPlane());
     int groups = ips.stream().mapToInt(it -> it.balance().groups().size()).sum();
     Alone alone = !support.forwards() ? Alone.CANNOT_FORWARD : null;
     alone = alone == null && !older.isEmpty() ? Alone.OLDER_SPEAKER : alone;
+    alone =
+        alone == null && admission.probes().dataPlane().keepsNewFlows() ? Alone.FLOWS_TAKEN : alone;
     var able = new Division.Own(own.offered(), routes, alone, BucketTable.bucketsFor(groups));
     var division = new Division(able, known, paths);
     for (KeptIp ip : ips) {

@@ -8,6 +8,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.damping.Shares;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.LocalHealth;
@@ -47,7 +48,7 @@ public final class Connections implements Part, FieldSource {
 
   /** The inputs that come from other parts. */
   private record Input(
-      long election, long members, long health, long graces, boolean settled, boolean stopping) {}
+      long election, long members, long health, Object shares, boolean settled, boolean stopping) {}
 
   private final String node;
   private final StepContext step;
@@ -61,7 +62,7 @@ public final class Connections implements Part, FieldSource {
   private final CutOff cutOff;
   private final MemoryRequests memory;
   private final PathTests paths;
-  private final Graces graces;
+
   private final Balancing balancing;
   private final InheritedRing inherited = new InheritedRing();
   private final RouteGate routeGate = new RouteGate();
@@ -98,13 +99,12 @@ public final class Connections implements Part, FieldSource {
   private long afterwardsNanos = Instants.NEVER;
 
   public Connections(
-      StepContext step, MemberTable members, OwnerTable table, LocalHealth health, Graces graces) {
-    this.graces = graces;
+      StepContext step, MemberTable members, OwnerTable table, Admission admission, Graces graces) {
     this.step = step;
     node = step.node();
     forwarding = new Forwarding(step);
     this.members = members;
-    this.health = health;
+    health = admission.rank().health();
     peers = new PeerHolders(node, members, forwarding::assuredNanos);
     replicas = new Replicas(node, members, table, peers);
     resets = new ResetRequests(node, peers);
@@ -113,7 +113,7 @@ public final class Connections implements Part, FieldSource {
     ranks = new Ranks(node);
     memory = new MemoryRequests(node, peers, drains);
     paths = new PathTests(node, members);
-    balancing = new Balancing(node, members, table, health, peers, paths, graces);
+    balancing = new Balancing(node, members, table, admission, peers, paths, graces);
   }
 
   @Override
@@ -202,7 +202,7 @@ public final class Connections implements Part, FieldSource {
             next.election(),
             members.revision(),
             health.revision(),
-            balancing.isUsed() ? graces.revision().getAsLong() : 0,
+            balancing.inputs(),
             self != null && self.settled(),
             stopping);
     if (forwarding.isClaiming() && Instants.hasCome(afterwardsNanos, nowNanos)) {
@@ -517,6 +517,15 @@ public final class Connections implements Part, FieldSource {
   /** Returns the IPs that this host serves without owning them, and so needs the addresses of. */
   public Set<ServiceIp> kept() {
     return kept;
+  }
+
+  public Shares shares() {
+    return balancing.shares();
+  }
+
+  /** Whether nothing is known that would break connections in a move. */
+  public boolean keepsConnections() {
+    return (!inspected || support.forwards()) && !paths.status().hasFailed() && peers.allForward();
   }
 
   public Map<ServiceIp, BalanceStatus> balance() {

@@ -104,7 +104,8 @@ final class Division {
       LeftOut obstacle = fitness.obstacle(name, ip);
       boolean offered = name.equals(node) ? own.offered.contains(ip.ip()) : offers.has(name, ip);
       // A node withdraws its offer at once, but declares a change of health only after a challenge.
-      if (offered && (obstacle == null || obstacle == LeftOut.UNHEALTHY)) {
+      if (offered
+          && (obstacle == null || obstacle == LeftOut.UNHEALTHY || obstacle == LeftOut.DAMPED)) {
         offering.add(name);
       } else if (obstacle != null || subset == null || subset.contains(name)) {
         leftOut.put(name, Objects.requireNonNullElse(obstacle, LeftOut.NOT_OFFERED));

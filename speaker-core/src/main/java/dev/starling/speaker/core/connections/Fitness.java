@@ -6,9 +6,6 @@ import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.placement.ClusterDemotion;
-import dev.starling.speaker.core.placement.LocalHealth;
-import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 record Fitness(
     String node,
     boolean forwards,
-    LocalHealth health,
+    Admission admission,
     OwnerTable table,
     SortedMap<String, NodeFacts> facts,
     PeerHolders peers,
@@ -43,8 +40,10 @@ record Fitness(
     if (member == null || member.draining()) {
       return member == null ? LeftOut.NO_CANDIDATE : LeftOut.DRAINING;
     }
-    if (isUnhealthy(name, ip, ranking)) {
-      return LeftOut.UNHEALTHY;
+    LeftOut unfit =
+        unfitness(name, ip, ranking == null ? ip.rule().service() : ranking.service().name());
+    if (unfit != null) {
+      return unfit;
     }
     if (ranking == null ? !member.settled() : !isCandidate(member, ip, ranking)) {
       return LeftOut.NO_CANDIDATE;
@@ -70,16 +69,26 @@ record Fitness(
         && !ranking.demand().touches(member.lostSubnets());
   }
 
-  private boolean isUnhealthy(String name, KeptIp ip, @Nullable IpRanking ranking) {
-    if (!name.equals(node) && ip.balance().shared()) {
-      // Each other demotion may be for a Service that the node has no Pod of.
-      return table.standings().demotion(name, ip.ip()) == ClusterDemotion.CORDONED;
+  private @Nullable LeftOut unfitness(String name, KeptIp ip, String service) {
+    boolean own = name.equals(node);
+    if (own && !ip.rule().hasBackend()) {
+      return LeftOut.UNHEALTHY;
     }
-    if (!name.equals(node)) {
-      return table.standings().health(name, ip.ip()) != ServiceHealth.HEALTHY;
-    }
-    String service = ranking == null ? ip.rule().service() : ranking.service().name();
-    return !ip.rule().hasBackend() || health.of(service) != ServiceHealth.HEALTHY;
+    LeftOut unfit =
+        switch (own
+            ? admission.rank().unfitness(service, ip.ip())
+            : table.standings().unfitness(name, ip.ip())) {
+          case null -> null;
+          case PROBE_FAILED -> LeftOut.PROBE_FAILED;
+          case PROBE_PENDING -> LeftOut.NOT_OFFERED;
+          case UNHEALTHY, CORDONED -> LeftOut.UNHEALTHY;
+          // On a shared IP these may be for a Service that the node has no Pod of.
+          case PODS_TERMINATING, PROXY_NOT_READY ->
+              ip.balance().shared() ? null : LeftOut.UNHEALTHY;
+        };
+    boolean damped = admission.isDamped(name, service) && !name.equals(table.owners().get(ip.ip()));
+    // The owner of a shared IP may be unable to serve in its place.
+    return unfit == null && damped && !ip.balance().shared() ? LeftOut.DAMPED : unfit;
   }
 
   /**

@@ -42,6 +42,12 @@ public sealed interface KernelRequest {
   record TestPaths(long number, Set<PathProbe> probes, Set<ServiceIp> counted)
       implements KernelRequest {}
 
+  /**
+   * Whether the service probes have found that another program takes the packets before the rules.
+   * The next {@link KernelReport.Support} follows that.
+   */
+  record Bypassed(boolean found) implements KernelRequest {}
+
   /** Keep sending each member the connections of these IPs. Replaces the last request. */
   record Replicate(Map<MemberId, Set<ServiceIp>> replicas) implements KernelRequest {}
 

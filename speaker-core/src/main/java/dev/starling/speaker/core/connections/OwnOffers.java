@@ -2,6 +2,7 @@ package dev.starling.speaker.core.connections;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.balance.Balance;
+import dev.starling.speaker.core.probe.ServiceProbes;
 import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides which balanced IPs this node serves. It first joins the IP's ring, and then <i>offers</i>
- * to take new flows.
+ * Decides which balanced IPs this node serves. It first joins the IP's ring, then passes the
+ * service probes, and then <i>offers</i> to take new flows.
  */
 final class OwnOffers {
   /** By then the host has the address, and every holder has this node in its ring. */
@@ -25,6 +26,10 @@ final class OwnOffers {
   private final String node;
   private final PeerHolders peers;
   private final PeerOffers others;
+  private final ServiceProbes probes;
+
+  /** The IPs whose offers wait for the service probes. */
+  private Set<ServiceIp> proving = Set.of();
 
   /** When the offer of each served IP begins. */
   private Map<ServiceIp, Long> fromNanos = Map.of();
@@ -34,7 +39,8 @@ final class OwnOffers {
   private long joinNanos = Instants.NEVER;
   private long withdrawals;
 
-  OwnOffers(String node, PeerHolders peers, PeerOffers others) {
+  OwnOffers(String node, PeerHolders peers, PeerOffers others, ServiceProbes probes) {
+    this.probes = probes;
     this.node = node;
     this.peers = peers;
     this.others = others;
@@ -55,17 +61,25 @@ final class OwnOffers {
     Map<ServiceIp, Long> next = new HashMap<>();
     Set<ServiceIp> before = offered;
     offered = new HashSet<>();
+    Set<ServiceIp> joined = new HashSet<>();
     joinNanos = Instants.NEVER;
     for (KeptIp ip : ips) {
       if (isChosen(ip, fitness, holds.test(ip) || resumes.test(ip))) {
         long from = fromNanos.getOrDefault(ip.ip(), nowNanos + (resumes.test(ip) ? 0 : JOIN_NANOS));
         next.put(ip.ip(), from);
         if (Instants.hasCome(from, nowNanos)) {
-          offered.add(ip.ip());
+          (before.contains(ip.ip()) || resumes.test(ip) ? offered : joined).add(ip.ip());
         } else {
           joinNanos = Instants.earlier(joinNanos, from);
         }
       }
+    }
+    if (!proving.containsAll(joined)) {
+      probes.prove(ip -> joined.contains(ip) && !proving.contains(ip), nowNanos);
+    }
+    proving = probes.isProving() ? joined : Set.of();
+    if (proving.isEmpty()) {
+      offered.addAll(joined);
     }
     fromNanos = next;
     withdrawals += offered.containsAll(before) ? 0 : 1;

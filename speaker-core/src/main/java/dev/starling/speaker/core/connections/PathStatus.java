@@ -17,6 +17,10 @@ public record PathStatus(List<Path> paths, List<Problem> problems, @Nullable Che
   public static final String FAILED = "failed";
   public static final String UNTESTED = "untested";
 
+  boolean hasFailed() {
+    return paths.stream().anyMatch(it -> it.result.equals(FAILED));
+  }
+
   /**
    * The path to a peer and back, on one link and for one family.
    *

@@ -269,6 +269,10 @@ final class PeerHolders {
         && members.knownNodes().stream().anyMatch(it -> !it.equals(self) && !isReady(it));
   }
 
+  boolean allForward() {
+    return live().values().stream().allMatch(it -> !it.ready() || it.forwards());
+  }
+
   boolean isReady(String node) {
     HolderReport report = live().get(node);
     return report != null && report.ready();

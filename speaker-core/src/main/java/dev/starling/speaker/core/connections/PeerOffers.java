@@ -75,6 +75,11 @@ final class PeerOffers {
     return offer != null && offer.keys.contains(ip.key());
   }
 
+  boolean hasAny(String peer) {
+    Offer offer = byPeer.get(peer);
+    return offer != null && !offer.keys.isEmpty();
+  }
+
   boolean any(KeptIp ip) {
     return byPeer.values().stream().anyMatch(it -> it.keys.contains(ip.key()));
   }

@@ -24,15 +24,20 @@ final class ProvenPaths {
   private final Map<Path, ServiceIp> proven = new HashMap<>();
   private final Map<Path, Verdict> verdicts = new HashMap<>();
   private Map<String, List<LinkAddress>> cards = Map.of();
+  private boolean provesNone;
 
   ProvenPaths(PathTests tests, PeerOffers offers) {
     this.tests = tests;
     this.offers = offers;
   }
 
-  /** Has the next verdicts follow the latest results. */
-  void refresh(Map<String, List<LinkAddress>> present) {
+  /**
+   * Has the next verdicts follow the latest results. No new path counts before the test of the data
+   * plane.
+   */
+  void refresh(Map<String, List<LinkAddress>> present, boolean awaitsDataPlane) {
     cards = present;
+    provesNone = awaitsDataPlane;
     verdicts.clear();
     proven
         .keySet()
@@ -51,9 +56,9 @@ final class ProvenPaths {
       return new Verdict(null, LeftOut.NO_SEGMENT);
     }
     Reach reach = tests.resultOf(path.peer, path.link, path.ipv6);
-    if (reach == Reach.PASSED) {
+    if (reach == Reach.PASSED && !provesNone) {
       proven.put(path, address);
-    } else if (reach != null && reach != Reach.UNSENT) {
+    } else if (reach != null && reach != Reach.UNSENT && reach != Reach.PASSED) {
       proven.remove(path);
       return new Verdict(null, LeftOut.PATH_FAILED);
     }

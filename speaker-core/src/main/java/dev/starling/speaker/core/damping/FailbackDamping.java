@@ -32,11 +32,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The speaker's part for {@code failbackDamping}. It counts the failures that have moved an IP, and
- * tells {@link Placement} for which services this node must rank behind their owners.
+ * The speaker's part for {@code failbackDamping}. It counts the failures that have moved an IP or a
+ * share, and tells {@link Placement} for which services this node must rank behind their owners.
  */
 public final class FailbackDamping implements ElectionPart, FieldSource {
   private final String node;
@@ -46,6 +47,7 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
   private final OwnerTable table;
   private final Placement placement;
   private final Predicate<String> restarting;
+  private final Supplier<Shares> shares;
   private final OwnFailures own;
   private final LinkFailures links;
   private final PeerFailures peers;
@@ -54,6 +56,7 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
 
   private Map<ServiceIp, String> owners = Map.of();
   private Standings standings = Standings.NONE;
+  private Set<ServiceIp> ownShares = Set.of();
   private boolean enabled;
   private boolean hasChecks;
   private boolean fit;
@@ -78,7 +81,9 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
       LocalNode self,
       OwnerTable table,
       Placement placement,
-      Predicate<String> restarting) {
+      Predicate<String> restarting,
+      Supplier<Shares> shares) {
+    this.shares = shares;
     this.step = step;
     node = step.node();
     members = self.members();
@@ -121,7 +126,13 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
               if (before.descriptionOf(member).draining() || restarting.test(peer)) {
                 peers.forget(peer);
               } else {
-                peers.left(peer, member, fields.countOf(peer), table.owners(), nowNanos);
+                peers.left(
+                    peer,
+                    member,
+                    fields.countOf(peer),
+                    table.owners(),
+                    shares.get().peers().test(peer),
+                    nowNanos);
               }
             });
     peers.retain(new HashSet<>(members.knownNodes()), nowNanos);
@@ -193,8 +204,17 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
     owners = table.owners();
     countsAreStale |= standings != table.standings();
     standings = table.standings();
+    Shares now = shares.get();
+    Set<ServiceIp> shared = ownShares;
+    ownShares = now.own();
     if (enabled && fit) {
       fieldIsStale |= peers.serve(owners, nowNanos);
+      fieldIsStale |= peers.takeShares(now, nowNanos);
+      if (hasChecks && shared != ownShares) {
+        shared.stream()
+            .filter(ip -> !ownShares.contains(ip))
+            .forEach(ip -> countFailedCheck(ip, node));
+      }
       if (hasChecks && owners != before) {
         before.forEach(this::countFailedCheck);
       }

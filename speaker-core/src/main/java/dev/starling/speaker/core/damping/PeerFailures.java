@@ -9,8 +9,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Counts the failures of peers that have left the view. Such a node cannot know whether another
@@ -29,7 +31,8 @@ final class PeerFailures {
   private record Known(Count count, long endNanos) {}
 
   /** A member that has left, and the owners before that. */
-  private record Departure(MemberId member, Map<ServiceIp, String> owners, long endNanos) {}
+  private record Departure(
+      MemberId member, Map<ServiceIp, String> owners, boolean hadShare, long endNanos) {}
 
   private final String node;
   private final SortedMap<String, Known> known = new TreeMap<>();
@@ -48,13 +51,18 @@ final class PeerFailures {
    * @param owners the last election in which it took part
    */
   void left(
-      String peer, MemberId member, Count declared, Map<ServiceIp, String> owners, long nowNanos) {
+      String peer,
+      MemberId member,
+      Count declared,
+      Map<ServiceIp, String> owners,
+      boolean hadShare,
+      long nowNanos) {
     Known last = known.get(peer);
     Count count = last != null && last.count.serial() > declared.serial() ? last.count : declared;
     known.put(peer, new Known(count, Instants.after(nowNanos, KEEP_MILLIS)));
-    if (owners.containsValue(peer)) {
+    if (hadShare || owners.containsValue(peer)) {
       departures.put(
-          peer, new Departure(member, owners, Instants.after(nowNanos, TAKEOVER_MILLIS)));
+          peer, new Departure(member, owners, hadShare, Instants.after(nowNanos, TAKEOVER_MILLIS)));
     }
   }
 
@@ -101,9 +109,24 @@ final class PeerFailures {
       return false;
     }
     checked = owners;
+    return count(peer -> servesIpOf(peer, owners), nowNanos);
+  }
+
+  /** The same for each absent peer whose share this node has given to others. */
+  boolean takeShares(Shares shares, long nowNanos) {
+    return !departures.isEmpty()
+        && count(
+            peer ->
+                Objects.requireNonNull(departures.get(peer)).hadShare
+                    && !shares.peers().test(peer)
+                    && shares.divided().getAsBoolean(),
+            nowNanos);
+  }
+
+  private boolean count(Predicate<String> hasFailed, long nowNanos) {
     departures.values().removeIf(each -> Instants.hasCome(each.endNanos, nowNanos));
     List<String> failed = new ArrayList<>(departures.keySet());
-    failed.removeIf(peer -> !servesIpOf(peer, owners));
+    failed.removeIf(hasFailed.negate());
     for (String peer : failed) {
       departures.remove(peer);
       known.computeIfPresent(peer, (_, last) -> new Known(last.count.next(), last.endNanos));

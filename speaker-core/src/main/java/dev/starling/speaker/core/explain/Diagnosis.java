@@ -8,6 +8,7 @@ import dev.starling.speaker.core.connections.ConnectionStatus;
 import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.probe.ProbeStatus;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.stall.StallStatus;
 import java.util.Collections;
@@ -38,7 +39,8 @@ public record Diagnosis(
     List<FailbackDelay> failbackDelays,
     List<Subnet> peerSubnets,
     PathStatus paths,
-    Map<ServiceIp, BalanceStatus> balance) {
+    Map<ServiceIp, BalanceStatus> balance,
+    ProbeStatus probes) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
       new Diagnosis(
@@ -69,7 +71,8 @@ public record Diagnosis(
         failbackDelays,
         List.of(),
         PathStatus.NONE,
-        Map.of());
+        Map.of(),
+        ProbeStatus.NONE);
   }
 
   /** Returns all problems. The first call may take long. */

@@ -16,6 +16,7 @@ import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
 import dev.starling.speaker.core.time.Instants;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -66,6 +67,7 @@ public final class ClaimRules implements ElectionPart {
         segment.addressRule(),
         new PlacementDelay(placement.delayed()),
         new Spread(inputs.spreading()),
+        new ProxyRules(inputs.awaitingRules()),
         new Descriptions(inputs.described(), quorum),
         new LastOwners(headStart.awaited()),
         quorum,
@@ -159,6 +161,16 @@ public final class ClaimRules implements ElectionPart {
     @Override
     public @Nullable Silence objection(Proposal proposal) {
       return proposal.isLocalGain() && ips.contains(proposal.ip()) ? Silence.SPREADING : null;
+    }
+  }
+
+  /** This node claims a new IP only when its service proxy has the rule, or after a deadline. */
+  record ProxyRules(Set<ServiceIp> awaited) implements ClaimRule {
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      return proposal.isLocalGain() && awaited.contains(proposal.ip())
+          ? Silence.AWAITING_PROXY
+          : null;
     }
   }
 

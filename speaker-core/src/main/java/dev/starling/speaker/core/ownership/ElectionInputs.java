@@ -3,6 +3,7 @@ package dev.starling.speaker.core.ownership;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param described whether every member has sent its description, or the wait for it is over
  * @param spreading the new IPs that the even spread is expected to give to another node
  * @param resuming whether the peers have answered for this node's IPs during its restart
+ * @param awaitingRules the new IPs that the service proxy has no rule for yet
  */
 public record ElectionInputs(
     SortedMap<String, NodeFacts> facts,
@@ -30,4 +32,5 @@ public record ElectionInputs(
     boolean lacksWitness,
     boolean described,
     SortedSet<ServiceIp> spreading,
-    boolean resuming) {}
+    boolean resuming,
+    Set<ServiceIp> awaitingRules) {}

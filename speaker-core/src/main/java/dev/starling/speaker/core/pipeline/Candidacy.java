@@ -106,11 +106,14 @@ final class Candidacy implements Part {
         && nowNanos - step.viewNanos() < LINKS_NANOS;
   }
 
-  /** Whether a new speaker waits for its first checks, a restarting peer or the kernel. */
+  /**
+   * Whether a new speaker waits for its first checks and probes, a restarting peer or the kernel.
+   */
   boolean waitsAtStart() {
     return parts.placement.awaitsFirstResults()
         || parts.restarts.delaysCandidacy()
-        || parts.connections.delaysCandidacy();
+        || parts.connections.delaysCandidacy()
+        || parts.probes.delaysCandidacy();
   }
 
   /** Whether all members have described themselves in full, or the wait for that is over. */

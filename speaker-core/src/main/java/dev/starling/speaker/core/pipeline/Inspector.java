@@ -96,7 +96,8 @@ public final class Inspector {
         parts.damping.delays(),
         parts.linkChecks.peerSubnets(),
         parts.connections.paths().status(),
-        parts.connections.balance());
+        parts.connections.balance(),
+        parts.probes.status());
   }
 
   public List<Capability.Support> capabilities() {

@@ -24,7 +24,7 @@ record KernelGate(Parts parts) {
     parts.addresses.keep(connections.kept());
     Set<ServiceIp> awaitingAddresses = parts.addresses.elected(assignment, awaitingRules);
     parts.l2.withhold(awaitingAddresses, awaitingRules);
-    parts.bgp.withhold(connections.unjoined());
+    parts.bgp.withhold(connections.unjoined(), parts.probes.unproven());
   }
 
   /**

@@ -9,9 +9,11 @@ import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumTracker;
 import dev.starling.speaker.core.cluster.UniqueGuard;
+import dev.starling.speaker.core.connections.Admission;
 import dev.starling.speaker.core.connections.Connections;
 import dev.starling.speaker.core.connections.Graces;
 import dev.starling.speaker.core.damping.FailbackDamping;
+import dev.starling.speaker.core.damping.Shares;
 import dev.starling.speaker.core.explain.StateTracker;
 import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
@@ -25,6 +27,7 @@ import dev.starling.speaker.core.ownership.MergeCarryOver;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
 import dev.starling.speaker.core.placement.Placement;
+import dev.starling.speaker.core.probe.ServiceProbes;
 import dev.starling.speaker.core.restart.ProxyAdvertiser;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
@@ -56,6 +59,7 @@ final class Parts {
   final Candidacy candidacy;
   final EvenSpread spread;
   final StalePlans stale;
+  final ServiceProbes probes;
   final Connections connections;
   final HostAddresses addresses;
   final FailbackDamping damping;
@@ -84,7 +88,7 @@ final class Parts {
     linkChecks = new LinkChecks(node, members, table);
     placement = new Placement(node, members, local.exchange());
     l2 = new L2Advertiser(step, members, table, links, seed);
-    bgp = new BgpAdvertiser(step, local, table, placement.health(), this::isRestartAwaited);
+    bgp = new BgpAdvertiser(step, local, table, placement.rank(), this::isRestartAwaited);
     var peers =
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
     restarts = new RestartGrace(step, local, table, linkChecks, placement, failovers, peers);
@@ -102,9 +106,16 @@ final class Parts {
     spread = new EvenSpread(step, local, placement, ownership, restarts, this::isCalm);
     stale = new StalePlans(node, members, local.exchange(), ownership);
     var graces = new Graces(restarts::isInGrace, restarts::revision);
-    connections = new Connections(step, members, table, placement.health(), graces);
+    probes =
+        new ServiceProbes(
+            step, local, table, placement.rank(), bgp::announces, restarts::isResuming);
+    damping =
+        new FailbackDamping(step, local, table, placement, restarts::isRestarting, this::shares);
+    connections =
+        new Connections(
+            step, members, table, new Admission(placement.rank(), probes, damping::delays), graces);
     addresses = new HostAddresses(step, placement.health(), links::hasLostCard);
-    damping = new FailbackDamping(step, local, table, placement, restarts::isRestarting);
+
     describer = new Describer(this);
     handover = new Handover(local, restarts, table);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
@@ -130,6 +141,8 @@ final class Parts {
         rules,
         // What this node can serve. Candidacy sends the description with the results of the parts
         // before it, and must see a link event before l2 has stored it.
+        new DrainAbility(local, placement.rank(), probes.dataPlane(), connections),
+        probes,
         placement,
         new Connectivity(this),
         continuity,
@@ -157,6 +170,10 @@ final class Parts {
 
   private boolean isRestartAwaited(String node) {
     return restarts.isAwaited(node);
+  }
+
+  private Shares shares() {
+    return connections.shares();
   }
 
   private boolean isAnyPeerStalled() {

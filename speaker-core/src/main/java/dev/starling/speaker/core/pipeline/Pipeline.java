@@ -101,7 +101,8 @@ public final class Pipeline {
         local.isolation().lacksWitness() && !parts.linkChecks.reachesWitness(),
         described || step.isViewOld(nowNanos),
         parts.spread.waiting(),
-        parts.restarts.isResuming());
+        parts.restarts.isResuming(),
+        parts.probes.awaitingRules());
   }
 
   private Assignment elect(ElectionInputs inputs, long nowNanos, StepEffects out) {

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  * @param stable whether the node has been fit for the failback time
  * @param preference its position in {@code prefer}, from 0; {@link #UNLISTED} if it has none
  * @param weight of the failing checks of a demoted node; otherwise the full weight
+ * @param probed why the service probes demote the node; it only explains the other components
  */
-record Bid(ServiceHealth health, boolean stable, int preference, int weight) {
+record Bid(
+    ServiceHealth health, boolean stable, int preference, int weight, @Nullable Unfitness probed) {
   static final int UNLISTED = 255;
 
   /** The bid of a node without placement settings. */
@@ -18,6 +20,25 @@ record Bid(ServiceHealth health, boolean stable, int preference, int weight) {
 
   Bid(ServiceHealth health, boolean stable, int preference) {
     this(health, stable, preference, ServiceHealth.FULL_WEIGHT);
+  }
+
+  Bid(ServiceHealth health, boolean stable, int preference, int weight) {
+    this(health, stable, preference, weight, null);
+  }
+
+  /**
+   * Returns the worst bid, which also loses to a node whose checks fail; without a verdict, this
+   * one.
+   */
+  Bid withProbe(@Nullable Unfitness verdict) {
+    return verdict == null
+        ? this
+        : new Bid(
+            health.worst(ServiceHealth.DEMOTED),
+            false,
+            UNLISTED,
+            ServiceHealth.FULL_WEIGHT,
+            verdict);
   }
 
   Bid withWeight(int failing) {

@@ -8,30 +8,23 @@ import org.jspecify.annotations.Nullable;
  */
 public enum ClusterDemotion {
   /** The Node is cordoned, so a reboot may follow. */
-  CORDONED(64, "CORDONED"),
+  CORDONED(64),
   /** The traffic policy is Local, and every Pod on the node is terminating. */
-  PODS_TERMINATING(128, "PODS_TERMINATING"),
+  PODS_TERMINATING(128),
   /** The traffic policy is Local, and the node's service proxy forwards to no ready Pod yet. */
-  PROXY_NOT_READY(192, "PROXY_NOT_READY");
+  PROXY_NOT_READY(192);
 
   /** Part of the wire format. */
   private final int weight;
 
-  private final String word;
+  ClusterDemotion(int weight) {
 
-  ClusterDemotion(int weight, String word) {
-    this.word = word;
     this.weight = weight;
   }
 
   /** Returns the heavier of the two. */
   public ClusterDemotion worst(ClusterDemotion other) {
     return weight >= other.weight ? this : other;
-  }
-
-  /** Returns the code in the status. */
-  public String word() {
-    return word;
   }
 
   /** The incumbent weighs less, so that it keeps its IPs from nodes that are equally demoted. */

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -24,6 +25,7 @@ final class LocalStanding {
 
   private final String node;
   private final LocalHealth health;
+  private final LocalRank rank;
   final Holds holds = new Holds();
   final HashKeys keys = new HashKeys();
   private PlacementRules rules = PlacementRules.NONE;
@@ -38,27 +40,32 @@ final class LocalStanding {
   private long stableNanos = Instants.NEVER;
   private int digest;
   private boolean cutShort;
-  private boolean uncordoned;
+  private long recoveries;
+  private boolean fromFile;
   private boolean weighs = true;
 
-  LocalStanding(String node, LocalHealth health) {
+  LocalStanding(String node, LocalRank rank) {
     this.node = node;
-    this.health = health;
+    this.rank = rank;
+    health = rank.health();
   }
 
   void plan(Event.PlanChanged changed) {
-    uncordoned |= isCordoned(rules) && !isCordoned(changed.placement());
+    fromFile = changed.fromFile();
     rules = changed.placement();
     keys.plan(changed);
     digest = RulesComparison.digest(changed);
     ownServices = new ArrayList<>();
+    Set<String> probed = fromFile ? changed.probedServices() : Set.of();
     sharedTimes = new TreeSet<>();
     plan = changed.plan();
     leaders = leadersOfHeldIps(damped);
     for (ServicePlan service : changed.plan().services()) {
       ServiceRule rule = ruleOf(service);
       if (changed.fromFile()
-          && (!rule.equals(ServiceRule.NONE) || changed.addresses().containsKey(service.name()))) {
+          && (!rule.equals(ServiceRule.NONE)
+              || changed.addresses().containsKey(service.name())
+              || probed.contains(service.name()))) {
         ownServices.add(service);
       }
       Duration failback = rules.failback(service.name());
@@ -71,10 +78,6 @@ final class LocalStanding {
         sharedTimes.add(failback);
       }
     }
-  }
-
-  private static boolean isCordoned(PlacementRules rules) {
-    return rules.demotions().containsValue(ClusterDemotion.CORDONED);
   }
 
   /** Returns the leader of each IP that has a failback time, or is covered by {@code waiting}. */
@@ -119,8 +122,8 @@ final class LocalStanding {
   }
 
   /**
-   * Restarts the failback time whenever the node returns, is uncordoned, or regains a link or a
-   * subnet.
+   * Restarts the failback time whenever the node returns, is uncordoned, passes its probes again,
+   * or regains a link or a subnet.
    *
    * @return whether that is a change
    */
@@ -129,13 +132,13 @@ final class LocalStanding {
     if (!now.settled() || now.draining() || now.usableLinks().isEmpty() || !mayClaim) {
       fitNanos = Instants.NEVER;
     } else if (fitNanos == Instants.NEVER
-        || uncordoned
+        || recoveries != rank.recoveries()
         || !last.usableLinks().containsAll(now.usableLinks())
         || !now.lostSubnets().containsAll(last.lostSubnets())) {
       fitNanos = nowNanos;
     }
     last = now;
-    uncordoned = false;
+    recoveries = rank.recoveries();
     return fitNanos != before;
   }
 
@@ -158,7 +161,14 @@ final class LocalStanding {
     List<Standing.Entry> entries = demotedEntries(election.owned(), nowNanos);
     ownServices.stream()
         .filter(this::needsEntry)
-        .flatMap(each -> health.confirmed(each.name(), entry(each, nowNanos)))
+        .flatMap(
+            each ->
+                health
+                    .confirmed(each.name(), entry(each, nowNanos))
+                    .map(
+                        it ->
+                            new Standing.Entry(
+                                it.bid().withProbe(probeOf(each)), it.together(), it.ips())))
         .forEach(entries::add);
     var byService =
         new Holds.Election(
@@ -178,11 +188,15 @@ final class LocalStanding {
   private List<Standing.Entry> demotedEntries(Predicate<ServiceIp> owned, long nowNanos) {
     Map<Bid, SortedSet<ServiceIp>> byBid = new LinkedHashMap<>();
     Map<ServiceIp, Demoted> next = new HashMap<>();
-    if (plan != null && !rules.demotions().isEmpty()) {
+    if (plan != null && !fromFile && !rank.followsChecksAlone()) {
       for (ServicePlan service : plan.services()) {
         ClusterDemotion demotion =
-            service.ips().isEmpty() ? null : rules.demotions().get(service.ips().first());
-        if (demotion != null) {
+            service.ips().isEmpty() ? null : rank.demotion(service.ips().first());
+        if (probeOf(service) != null) {
+          byBid
+              .computeIfAbsent(Bid.NEUTRAL.withProbe(probeOf(service)), _ -> new TreeSet<>())
+              .addAll(service.ips());
+        } else if (demotion != null) {
           Preference preference = ruleOf(service).preference().orElse(rules.defaults());
           Bid bid = bid(ServiceHealth.DEMOTED, preference, damped.all(), fitNanos, nowNanos);
           ServiceIp key = service.ips().first();
@@ -206,8 +220,13 @@ final class LocalStanding {
     return entries;
   }
 
+  private @Nullable Unfitness probeOf(ServicePlan service) {
+    return service.ips().isEmpty() ? null : rank.probeOf(service.ips().first());
+  }
+
   private boolean needsEntry(ServicePlan service) {
-    return !ruleOf(service).equals(ServiceRule.NONE)
+    return probeOf(service) != null
+        || !ruleOf(service).equals(ServiceRule.NONE)
         || damped.services().contains(service.name())
         || health.ofAddresses(service.name()) != ServiceHealth.HEALTHY;
   }

@@ -48,6 +48,7 @@ public final class Placement implements Part, FieldSource {
   private final MemberTable members;
   private final DescriptionExchange exchange;
   private final LocalHealth health = new LocalHealth();
+  private final LocalRank rank = new LocalRank(health);
   private final LocalStanding local;
   private final UnacknowledgedStandings own = new UnacknowledgedStandings();
   private final ClaimDelays delays = new ClaimDelays();
@@ -86,12 +87,16 @@ public final class Placement implements Part, FieldSource {
     this.node = node;
     this.members = members;
     this.exchange = exchange;
-    local = new LocalStanding(node, health);
+    local = new LocalStanding(node, rank);
   }
 
   /** Returns the health of this node's services. */
   public LocalHealth health() {
     return health;
+  }
+
+  public LocalRank rank() {
+    return rank;
   }
 
   /** Returns the exchange of health challenges. */
@@ -119,6 +124,7 @@ public final class Placement implements Part, FieldSource {
       delays.lostPeers(local.impaired(), nowNanos);
     }
     if (event instanceof Event.PlanChanged changed) {
+      rank.plan(changed.placement());
       local.plan(changed);
       managesAddresses = !changed.addresses().isEmpty();
       fromFile = changed.fromFile();
@@ -195,7 +201,7 @@ public final class Placement implements Part, FieldSource {
     if (ownIsStale
         || elected != owners
         || room != bytesMax
-        || healthRevision != health.revision()
+        || healthRevision != rank.revision()
         || Instants.hasCome(local.deadlineNanos(), nowNanos)) {
       ownIsStale = false;
       if (elected != owners) {
@@ -209,7 +215,7 @@ public final class Placement implements Part, FieldSource {
       }
       owners = elected;
       bytesMax = room;
-      healthRevision = health.revision();
+      healthRevision = rank.revision();
       var election =
           new Holds.Election(owned::contains, ip -> elected.get(ip) != null, inherited::contains);
       derived = local.derive(election, room, nowNanos);

@@ -15,12 +15,14 @@ import java.util.TreeMap;
  *     share an IP must have the same rule
  * @param even whether the file has {@code spread: even}
  * @param demotions those of this node, on Kubernetes. Not copied
+ * @param cordonIfFree whether a cordon counts only where a move keeps the connections
  */
 public record PlacementRules(
     Preference defaults,
     SortedMap<String, ServiceRule> services,
     boolean even,
-    Map<ServiceIp, ClusterDemotion> demotions) {
+    Map<ServiceIp, ClusterDemotion> demotions,
+    boolean cordonIfFree) {
   /** The hash alone selects the owners. */
   public static final PlacementRules NONE =
       new PlacementRules(Preference.NONE, Collections.emptySortedMap());
@@ -28,6 +30,14 @@ public record PlacementRules(
   /** Copies the map. */
   public PlacementRules {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
+  }
+
+  public PlacementRules(
+      Preference defaults,
+      SortedMap<String, ServiceRule> services,
+      boolean even,
+      Map<ServiceIp, ClusterDemotion> demotions) {
+    this(defaults, services, even, demotions, false);
   }
 
   public PlacementRules(

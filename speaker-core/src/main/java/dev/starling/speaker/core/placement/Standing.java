@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On the wire: the fallback bid, {@code stableMillis} (8 bytes), a digest of the settings (4
  * bytes), the number of entries (2 bytes), each entry as a bid and a list of IPs, and the list of
- * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together, 16 weighted) and
- * a byte for the preference. The weight of each weighted entry follows the held IPs, as one byte. A
- * {@link Share} comes last if the fallback bid has the flag 32.
+ * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together, 16 weighted, 64
+ * probe failed, 128 probe pending) and a byte for the preference. The weight of each weighted entry
+ * follows the held IPs, as one byte. A {@link Share} comes last if the fallback bid has the flag
+ * 32.
  */
 final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
@@ -36,6 +37,8 @@ final class Standing {
   private static final int TOGETHER = 8;
   private static final int WEIGHTED = 16;
   private static final int SHARE = 32;
+  private static final int PROBE_FAILED = 64;
+  private static final int PROBE_PENDING = 128;
   private static final int COUNT_BYTES = 2;
   private static final int ENTRY_BYTES_MIN = 4;
   private static final int BYTES_MIN = 18;
@@ -136,16 +139,22 @@ final class Standing {
           case DEMOTED -> bid.isWeighted() ? DEMOTED | WEIGHTED : DEMOTED;
           case EXCLUDED -> EXCLUDED;
         };
+    if (bid.probed() != null) {
+      health |= bid.probed() == Unfitness.PROBE_FAILED ? PROBE_FAILED : PROBE_PENDING;
+    }
     out.put((byte) (health | (bid.stable() ? STABLE : 0) | (together ? TOGETHER : 0)));
     out.put((byte) bid.preference());
   }
 
   private static Bid bid(byte flags, byte preference) {
     ServiceHealth health = (flags & DEMOTED) != 0 ? ServiceHealth.DEMOTED : ServiceHealth.HEALTHY;
+    Unfitness probed = (flags & PROBE_PENDING) != 0 ? Unfitness.PROBE_PENDING : null;
     return new Bid(
         (flags & EXCLUDED) != 0 ? ServiceHealth.EXCLUDED : health,
         (flags & STABLE) != 0,
-        Byte.toUnsignedInt(preference));
+        Byte.toUnsignedInt(preference),
+        ServiceHealth.FULL_WEIGHT,
+        (flags & PROBE_FAILED) != 0 ? Unfitness.PROBE_FAILED : probed);
   }
 
   /** Appends as much of a share as fits into {@code bytesMax}. */

@@ -213,6 +213,27 @@ public final class Standings {
     return fromFile ? null : ClusterDemotion.ofWeight(weight(node, ip));
   }
 
+  /** Returns why a node ranks after fit ones for an IP, or null. */
+  public @Nullable Unfitness unfitness(String node, ServiceIp ip) {
+    Standing.Entry entry = versions(node).getLast().entries().get(ip);
+    return Unfitness.of(
+        entry == null ? null : entry.bid().probed(),
+        demotion(node, ip),
+        fromFile ? health(node, ip) : ServiceHealth.HEALTHY);
+  }
+
+  /**
+   * Whether a node would serve the IP's clients. A cordon or a minor check does not hinder that.
+   */
+  public boolean canServe(String node, ServiceIp ip) {
+    return switch (unfitness(node, ip)) {
+      case null -> true;
+      case CORDONED -> true;
+      case UNHEALTHY -> weight(node, ip) < ServiceHealth.FULL_WEIGHT;
+      case PROBE_FAILED, PROBE_PENDING, PODS_TERMINATING, PROXY_NOT_READY -> false;
+    };
+  }
+
   /** Returns the health of a node for an IP. */
   public ServiceHealth health(String node, ServiceIp ip) {
     ServiceHealth health = ServiceHealth.HEALTHY;
@@ -243,11 +264,9 @@ public final class Standings {
     for (String node : hashed(ip, plain, mine)) {
       hashedBefore &= !node.equals(winner);
       int preference = bid(node, of(node, mine), ip, service).preference();
-      ClusterDemotion demotion = demotion(node, ip);
-      if (!node.equals(winner) && demotion != null) {
-        words.put(node, demotion.word());
-      } else if (fromFile && !node.equals(winner) && health(node, ip) != ServiceHealth.HEALTHY) {
-        words.put(node, "UNHEALTHY");
+      Unfitness reason = unfitness(node, ip);
+      if (!node.equals(winner) && reason != null) {
+        words.put(node, reason.code);
       } else if (preference < best || (preference == best && hashedBefore)) {
         words.put(node, "FAILBACK");
       }

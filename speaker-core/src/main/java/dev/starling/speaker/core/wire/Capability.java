@@ -55,7 +55,10 @@ public enum Capability {
   /** The speaker elects by the shares of {@code spread: even}. */
   EVEN_SPREAD(14, "even-spread"),
   /** The speaker serves balanced IPs beside their owner, and divides the flows of its own. */
-  BALANCE(21, "balance");
+  BALANCE(21, "balance"),
+
+  /** The speaker sends service probes for a peer. Two such members are enough. */
+  SERVICE_PROBES(22, "service-probes");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

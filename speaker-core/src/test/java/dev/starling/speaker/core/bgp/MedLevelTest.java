@@ -26,7 +26,9 @@ class MedLevelTest {
     level.died(
         new TreeMap<>(
             Map.of(
-                "b", new RouteReport(true, false, lastLevel, 0, Set.of(), false, false, Map.of()))),
+                "b",
+                new RouteReport(
+                    true, false, lastLevel, 0, Set.of(), false, false, Map.of(), false))),
         0);
     update(true, 0);
   }

@@ -24,7 +24,8 @@ class RouteReportTest {
             Set.of(ServiceIp.of("192.0.2.2"), ServiceIp.of("192.0.2.1")),
             false,
             false,
-            Map.of());
+            Map.of(),
+            false);
     assertThat(
             report.encode().stream()
                 .map(each -> HexFormat.of().toHexDigits(each))
@@ -39,14 +40,14 @@ class RouteReportTest {
         IntStream.range(0, 10_000)
             .mapToObj(i -> ServiceIp.of("10.0." + i / 256 + "." + i % 256))
             .collect(Collectors.toSet());
-    List<Byte> field = new RouteReport(true, true, 7, 0, ips, true, true, Map.of()).encode();
+    List<Byte> field = new RouteReport(true, true, 7, 0, ips, true, true, Map.of(), false).encode();
     assertThat(field.size()).isLessThanOrEqualTo(RouteReport.BYTES_MAX);
     RouteReport read = Objects.requireNonNull(RouteReport.parse(field));
     assertThat(read.level()).isEqualTo(7);
     assertThat(read.announced()).hasSizeGreaterThan(1_500).isSubsetOf(ips);
 
     Map<ServiceIp, Integer> weights = ips.stream().collect(Collectors.toMap(ip -> ip, _ -> 200));
-    field = new RouteReport(true, true, 7, 0, ips, true, true, weights).encode();
+    field = new RouteReport(true, true, 7, 0, ips, true, true, weights, true).encode();
     assertThat(Objects.requireNonNull(RouteReport.parse(field)).weights().values())
         .hasSizeGreaterThan(150)
         .containsOnly(200);

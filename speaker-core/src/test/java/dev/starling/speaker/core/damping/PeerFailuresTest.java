@@ -52,7 +52,7 @@ class PeerFailuresTest {
   }
 
   private void leave(Count declared) {
-    peers.left("n2", PEER, declared, Map.of(IP, "n2"), 0);
+    peers.left("n2", PEER, declared, Map.of(IP, "n2"), false, 0);
   }
 
   private List<Count> told() {

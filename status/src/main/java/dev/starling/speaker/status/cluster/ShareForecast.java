@@ -21,6 +21,7 @@ final class ShareForecast {
       Set.of(
           "CANNOT_FORWARD",
           "RULES_REFUSED",
+          "FLOWS_TAKEN",
           "OWNER_UNABLE",
           "NO_SEGMENT",
           "PATH_UNTESTED",

@@ -5,6 +5,7 @@ import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.explain.WhatIf;
 import dev.starling.speaker.core.ownership.IpRanking;
+import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.Grace;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,9 @@ import java.util.SortedSet;
 public final class Simulation {
   /** No router has a route to the IP. */
   static final String NO_ROUTE = "NO_ROUTE";
+
+  /** The next owner fails its checks or its probes, or has no ready Pod. */
+  public static final String CANNOT_SERVE = "CANNOT_SERVE";
 
   public static final int LIMIT_DEFAULT = 1_000;
   public static final int LIMIT_MAX = 5_000;
@@ -59,6 +63,9 @@ public final class Simulation {
     String owner = wanted == null ? null : whatIf.owner(wanted);
     String reason =
         wanted != null && owner == null ? whatIf.silence(wanted).name() : routesLost(row);
+    if (reason.isEmpty() && owner != null && endsService(row, owner)) {
+      reason = CANNOT_SERVE;
+    }
     if (owner != null) {
       after.merge(owner, 1, Integer::sum);
     }
@@ -68,7 +75,13 @@ public final class Simulation {
     }
     if (!reason.isEmpty()) {
       if (lostCount++ < limit) {
-        lost.add(new Forecast.Change(row.ip().text(), row.service(), row.owner(), "", reason));
+        lost.add(
+            new Forecast.Change(
+                row.ip().text(),
+                row.service(),
+                row.owner(),
+                reason.equals(CANNOT_SERVE) ? Objects.requireNonNull(owner) : "",
+                reason));
       }
     } else if (owner != null && !owner.equals(row.owner())) {
       if (moveCount++ < limit) {
@@ -77,6 +90,13 @@ public final class Simulation {
     } else if (down.stream().anyMatch(node -> state.ips().isRoutedBy(row, node))) {
       fewerRoutesCount++;
     }
+  }
+
+  private boolean endsService(IpTable.Row row, String next) {
+    Standings standings = state.election().outcome().standings();
+    return row.owner() != null
+        && standings.canServe(row.owner(), row.ip())
+        && !standings.canServe(next, row.ip());
   }
 
   /** Returns why the routers would lose the IP; empty if they would not. */

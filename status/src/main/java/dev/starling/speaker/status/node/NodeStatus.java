@@ -43,6 +43,7 @@ public record NodeStatus(
     @Json.OmitEmpty List<ServiceRoute> serviceRoutes,
     @Json.OmitEmpty ConnectionsStatus connections,
     @Json.OmitEmpty List<BalancedIp> balance,
+    @Json.OmitNull @Nullable Probes serviceProbes,
     @Json.OmitNull @Nullable RoutingStatus bgp,
     @Json.OmitNull @Nullable AssignmentStatus assignment,
     @Json.Inline ApplicationStatus applications,
@@ -67,6 +68,9 @@ public record NodeStatus(
       return name.equals(state.name());
     }
   }
+
+  /** The service probes of this node. The other {@code ports} have no result. */
+  public record Probes(int ports, int passed, int failed) {}
 
   /** The lease; {@code remainingMillis} is null if it has no end. */
   public record Permit(boolean held, @Nullable Long remainingMillis) {}

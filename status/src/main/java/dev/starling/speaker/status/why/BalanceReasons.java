@@ -41,6 +41,11 @@ public final class BalanceReasons {
           new Reason(
               "the node's default route does not leave by the IP's link",
               "Add the default route that the other nodes have on that link.");
+      case "PROBE_FAILED" -> ElectionReasons.exclusion(code);
+      case "DAMPED" ->
+          new Reason(
+              "the node has failed repeatedly, and waits out a delay",
+              "Wait, or drain and undrain the node to end the delay.");
       default -> Reason.unknown(code);
     };
   }
@@ -60,6 +65,10 @@ public final class BalanceReasons {
           new Reason(
               "it cannot forward packets, or its settings lack balance",
               "Run starling doctor there, and give all nodes the same setting balance.");
+      case "FLOWS_TAKEN" ->
+          new Reason(
+              "another program, such as IPVS, takes the flows that it passes on",
+              "Use kube-proxy in mode nftables or iptables, or remove the IP from IPVS.");
       case "NO_OTHER_NODE" -> Reason.harmless("no other node can serve");
       default -> Reason.unknown(code);
     };

@@ -10,7 +10,14 @@ import java.util.TreeMap;
 /** Puts the delays of {@code failbackDamping} into words. */
 final class DampingReasons {
   private static final Set<String> TEMPORARY =
-      Set.of("", "SETTLING", "NO_USABLE_LINK", "SUBNET_LOST", "UNHEALTHY", "CHECK_FAILED");
+      Set.of(
+          "",
+          "SETTLING",
+          "NO_USABLE_LINK",
+          "SUBNET_LOST",
+          "UNHEALTHY",
+          "CHECK_FAILED",
+          "PROBE_FAILED");
 
   private DampingReasons() {}
 

@@ -28,6 +28,11 @@ public final class ElectionReasons {
   private static final Reason PROXY_NOT_READY =
       Reason.harmless("the node's service proxy does not forward to its new Pod yet");
 
+  private static final Reason PROBE_FAILED =
+      new Reason(
+          "the node fails the service probes that another node has passed",
+          "Follow the remedy of that node's finding in starling status.");
+
   private ElectionReasons() {}
 
   /** Explains why an IP has no owner, or why its owner does not answer. */
@@ -108,6 +113,10 @@ public final class ElectionReasons {
           new Reason(
               "its policy is unique, and a speaker of an older release has just joined or left",
               "Ask again; all speakers elect by the same rules after 1.25 s.");
+      case "AWAITING_PROXY" ->
+          new Reason(
+              "it is new, and the service proxy has no rule for it yet",
+              "Ask again; the node waits for at most 2 s.");
       case "SPREADING" ->
           new Reason(
               "it is new, and the even spread is choosing its owner",
@@ -166,6 +175,8 @@ public final class ElectionReasons {
               "To move the IP now, or under failback: never, drain its owner.");
       case "PODS_TERMINATING" -> PODS_TERMINATING;
       case "PROXY_NOT_READY" -> PROXY_NOT_READY;
+      case "PROBE_FAILED" -> PROBE_FAILED;
+      case "PROBE_PENDING" -> Reason.harmless("the node has yet to pass its service probes");
       default -> KubernetesReasons.node(code);
     };
   }

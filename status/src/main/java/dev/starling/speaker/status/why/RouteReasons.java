@@ -31,6 +31,10 @@ public final class RouteReasons {
               "Give the node a peer that the service selects and that carries the IP's"
                   + " family.");
       case "removed" -> Reason.harmless("the service is not configured any more");
+      case "probeFailed" -> ElectionReasons.exclusion("PROBE_FAILED");
+      case "probePending" -> ElectionReasons.exclusion("PROBE_PENDING");
+      case "podsTerminating" -> ElectionReasons.exclusion("PODS_TERMINATING");
+      case "proxyNotReady" -> ElectionReasons.exclusion("PROXY_NOT_READY");
       case "draining" -> ElectionReasons.exclusion("DRAINING");
       case "nodeNotListed" -> ElectionReasons.exclusion("NODE_NOT_LISTED");
       case "stalePlan" -> ElectionReasons.exclusion("STALE_PLAN");

@@ -44,6 +44,7 @@ public record Suspect(String code, boolean routed) {
           "AWAITING_HEALTHY_NODE",
           "RULES_CHANGING",
           "SPREADING",
+          "AWAITING_PROXY",
           "YIELDING",
           "LOCAL_STALL",
           "SETTLING" ->

@@ -1,5 +1,7 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.speaker.status.why.RouteReasons;
+
 /** Explains why a node does not announce a route. */
 final class Reasons {
   private Reasons() {}
@@ -35,6 +37,8 @@ final class Reasons {
       case "nodeCordoned" -> "the Node is cordoned";
       case "nodeDrainAnnotation" -> "the Node has the drain annotation";
       case "removed" -> "it is no longer configured";
+      case "probeFailed", "probePending", "podsTerminating", "proxyNotReady" ->
+          RouteReasons.withheld(word).clause();
       default -> word;
     };
   }

@@ -1,0 +1,69 @@
+package dev.starling.speaker.kube.plan;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.probe.ServicePort;
+import dev.starling.speaker.kube.model.Admitted;
+import dev.starling.speaker.kube.model.BalanceFacts;
+import dev.starling.speaker.kube.model.Endpoints;
+import dev.starling.speaker.kube.model.KubeService;
+import dev.starling.speaker.kube.model.Snapshot;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * Finds the ports at which a node is probed: the first TCP port of each Service that it can serve.
+ */
+@Internal
+public final class ProbePlanner {
+  private ProbePlanner() {}
+
+  /** Takes the Services that have their IPs, and the IPs that this node may announce. */
+  public static ProbePlan plan(
+      Snapshot snapshot, List<Admitted> services, Plan owned, BgpPlan routed, String self) {
+    Set<ServiceIp> announced = new HashSet<>();
+    owned.services().stream()
+        .filter(it -> it.eligibility().of(self) != null || !owned.drain().isEmpty())
+        .forEach(it -> announced.addAll(it.ips()));
+    routed.services().stream()
+        .filter(it -> it.isEligible() || !owned.drain().isEmpty())
+        .forEach(it -> announced.addAll(it.ips()));
+    var endpoints = new Endpoints(snapshot.endpoints());
+    var plan = new ProbePlan(true, new LinkedHashMap<>(), new HashSet<>());
+    for (Admitted each : services) {
+      plan.assigned().addAll(each.ips());
+      KubeService service = each.service();
+      Set<String> nodes = service.isLocal() ? endpoints.nodesOf(service.name()) : null;
+      int port =
+          BalanceFacts.ports(service).stream()
+              .filter(it -> !it.udp())
+              .mapToInt(BalanceFacts.Port::number)
+              .findFirst()
+              .orElse(0);
+      if (port != 0
+          && endpoints.areServable(service.name())
+          && (nodes == null || nodes.contains(self))) {
+        var target =
+            new ProbePlan.Target(
+                service.name().toString(), dependsOnSource(service) ? Set.of() : nodes, false);
+        each.ips().stream()
+            .filter(announced::contains)
+            .forEach(ip -> plan.targets().putIfAbsent(new ServicePort(ip, port), target));
+      }
+    }
+    return plan;
+  }
+
+  /**
+   * Two nodes probe each other from different addresses, which such a Service treats differently.
+   */
+  private static boolean dependsOnSource(KubeService service) {
+    return service.annotations().containsKey(BalanceFacts.SOURCE_RANGES)
+        || service.annotations().containsKey(BalanceFacts.AFFINITY);
+  }
+}

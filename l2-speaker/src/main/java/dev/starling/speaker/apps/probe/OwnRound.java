@@ -1,0 +1,148 @@
+package dev.starling.speaker.apps.probe;
+
+import dev.starling.netfilter.probe.TcpTap;
+import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.core.probe.Observation;
+import dev.starling.speaker.core.probe.ProbeRound;
+import dev.starling.speaker.core.probe.RoundResult;
+import dev.starling.speaker.core.probe.RoundResult.Forwarding;
+import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
+import dev.starling.speaker.core.probe.ServicePort;
+import dev.starling.speaker.core.time.Instants;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Has a partner probe this node, and then probes the partner where this node has failed. */
+final class OwnRound {
+  /** The partner may have another node's round to finish first. */
+  private static final long REPLY_MILLIS = 1_200;
+
+  /** Empties the captures before they overflow. */
+  private static final long READ_MILLIS = 5;
+
+  private final ProbedHost host;
+  private final ProbeRound round;
+  private final int number;
+  private final boolean compares;
+  private final Sightings sightings;
+  private final ProxyHealth proxy;
+
+  /** Takes a random {@code number}. */
+  OwnRound(ProbedHost host, ProbeRound round, int number) {
+    this.host = host;
+    this.round = round;
+    this.number = number & TcpTap.ROUND_BITS;
+    compares = round.kind() == ProbeRound.Kind.COMPARE;
+    sightings = new Sightings(this.number);
+    proxy = round.asksProxy() ? host.proxyHealth() : ProxyHealth.UNKNOWN;
+  }
+
+  RoundResult run(long token, Consumer<ProbeMessage> send, BlockingQueue<ProbeMessage> replies)
+      throws IOException, InterruptedException {
+    ServicePort forwarded = token == 0 ? null : round.forwarded();
+    var request =
+        new ProbeMessage(
+            false,
+            number,
+            round.kind(),
+            proxy,
+            token,
+            describe(round.ports()),
+            describe(Stream.ofNullable(forwarded).toList()));
+    if (request.entries().isEmpty()
+        && request.forwarded().isEmpty()
+        && proxy != ProxyHealth.UNHEALTHY) {
+      return withoutProbes();
+    }
+    ProbeMessage reply = exchange(request, send, replies);
+    if (reply == null) {
+      return withoutProbes();
+    }
+    Forwarding forwarding =
+        request.forwarded().isEmpty()
+            ? Forwarding.UNKNOWN
+            : sightings.forwarding(request.forwarded().getFirst());
+    boolean remote = reply.entries().isEmpty() && !request.entries().isEmpty();
+    return new RoundResult(
+        round.number(), observe(request, reply), remote, forwarding, proxy, reply.proxy());
+  }
+
+  RoundResult withoutProbes() {
+    return new RoundResult(
+        round.number(), Map.of(), false, Forwarding.UNKNOWN, proxy, ProxyHealth.UNKNOWN);
+  }
+
+  private List<Entry> describe(List<ServicePort> ports) throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    for (ServicePort port : ports) {
+      ProbedHost.Station station = host.stationFor(port.ip());
+      if (station != null) {
+        entries.add(host.describe(port, station, compares));
+      }
+    }
+    return entries;
+  }
+
+  private @Nullable ProbeMessage exchange(
+      ProbeMessage request, Consumer<ProbeMessage> send, BlockingQueue<ProbeMessage> replies)
+      throws IOException, InterruptedException {
+    try (TcpTap probes = TcpTap.ofProbes(number);
+        TcpTap accepts =
+            compares
+                ? TcpTap.ofAccepts(
+                    round.ports().stream().map(ServicePort::port).collect(Collectors.toSet()))
+                : null) {
+      long endNanos = Instants.after(System.nanoTime(), REPLY_MILLIS);
+      replies.clear();
+      send.accept(request);
+      ProbeMessage reply = null;
+      while (reply == null && !Instants.hasCome(endNanos, System.nanoTime())) {
+        reply = replies.poll(compares ? READ_MILLIS : REPLY_MILLIS, TimeUnit.MILLISECONDS);
+        reply = reply != null && reply.round() == number ? reply : null;
+        sightings.addProbes(probes.read());
+        if (accepts != null) {
+          sightings.addAccepts(accepts.read(), request.entries());
+        }
+      }
+      return reply;
+    }
+  }
+
+  private Map<ServicePort, Observation> observe(ProbeMessage request, ProbeMessage reply)
+      throws IOException {
+    Map<ServicePort, Observation> seen = new LinkedHashMap<>();
+    List<Entry> controls = new ArrayList<>();
+    for (Entry own : request.entries()) {
+      for (Entry theirs : reply.entries()) {
+        Entry judged =
+            theirs.port().equals(own.port()) ? sightings.judge(own, theirs, round.kind()) : null;
+        if (judged != null) {
+          seen.put(own.port(), new Observation(judged.replies(), null, false));
+          if (compares && !judged.replies().passes(round.kind().count)) {
+            controls.add(theirs);
+          }
+        }
+      }
+    }
+    if (!controls.isEmpty()) {
+      try (var sender = new SynSender(host, ~number & TcpTap.ROUND_BITS)) {
+        for (Entry each : sender.probe(controls, round.kind())) {
+          seen.computeIfPresent(
+              each.port(),
+              (port, it) ->
+                  new Observation(it.own(), each.replies(), sightings.servesClients(port)));
+        }
+      }
+    }
+    return seen;
+  }
+}

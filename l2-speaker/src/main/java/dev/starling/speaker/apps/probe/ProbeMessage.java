@@ -1,0 +1,143 @@
+package dev.starling.speaker.apps.probe;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.probe.TcpFrame.End;
+import dev.starling.speaker.core.probe.Observation;
+import dev.starling.speaker.core.probe.Observation.Listening;
+import dev.starling.speaker.core.probe.ProbeRound;
+import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
+import dev.starling.speaker.core.probe.ServicePort;
+import dev.starling.speaker.core.wire.FieldCodec;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request for probes, or its reply. On the wire: {@code P} where the core's messages have their
+ * version, and the components in their order. An enum is one byte, and a list follows its length.
+ *
+ * @param round the first sequence number of the probes
+ * @param proxy the health of the sender's kube-proxy. The partner reads its own only if that is bad
+ * @param token makes the rules of the requesting node return the probes of {@code forwarded}
+ * @param forwarded at most one; a reply has none
+ */
+record ProbeMessage(
+    boolean reply,
+    int round,
+    ProbeRound.Kind kind,
+    ProxyHealth proxy,
+    long token,
+    List<Entry> entries,
+    List<Entry> forwarded) {
+  private static final byte MARK = 'P';
+  private static final int BYTES_MAX = 1_024;
+
+  // The positions are part of the wire format.
+  private static final List<ProbeRound.Kind> KINDS = List.of(ProbeRound.Kind.values());
+  private static final List<ProxyHealth> HEALTHS = List.of(ProxyHealth.values());
+  private static final List<Listening> WAYS = List.of(Listening.values());
+
+  /**
+   * How the sender can be probed for one port. A reply also has the number of SYNs that the
+   * requesting node has answered.
+   *
+   * @param address the sender's own, on the link with {@code mac}
+   */
+  record Entry(
+      ServicePort port,
+      MacAddress mac,
+      ServiceIp address,
+      boolean hasIp,
+      Listening listening,
+      int atIp,
+      int atNode) {
+    End end(boolean ofNode) {
+      return new End(mac, ofNode ? address : port.ip(), port.port());
+    }
+
+    Entry withAnswers(int forIp, int forNode) {
+      return new Entry(port, mac, address, hasIp, listening, forIp, forNode);
+    }
+
+    Observation.Replies replies() {
+      return new Observation.Replies(hasIp, listening, atIp, atNode);
+    }
+  }
+
+  static boolean isOne(byte[] payload) {
+    return payload.length > 0 && payload[0] == MARK;
+  }
+
+  byte[] encode() {
+    ByteBuffer out =
+        ByteBuffer.allocate(BYTES_MAX).put(MARK).put((byte) (reply ? 1 : 0)).putInt(round);
+    out.put((byte) KINDS.indexOf(kind)).put((byte) HEALTHS.indexOf(proxy)).putLong(token);
+    for (List<Entry> list : List.of(entries, forwarded)) {
+      out.put((byte) list.size());
+      for (Entry each : list) {
+        FieldCodec.putIp(out, each.port.ip());
+        FieldCodec.putIp(
+            out.putChar((char) each.port.port()).putLong(each.mac.value()), each.address);
+        out.put((byte) (each.hasIp ? 1 : 0))
+            .put((byte) WAYS.indexOf(each.listening))
+            .put((byte) each.atIp)
+            .put((byte) each.atNode);
+      }
+    }
+    return Arrays.copyOf(out.array(), out.position());
+  }
+
+  /** Returns null if the payload is malformed. */
+  static @Nullable ProbeMessage parse(byte[] payload) {
+    try {
+      ByteBuffer in = ByteBuffer.wrap(payload).position(1);
+      return new ProbeMessage(
+          in.get() != 0,
+          in.getInt(),
+          oneOf(KINDS, in),
+          oneOf(HEALTHS, in),
+          in.getLong(),
+          entries(ProbeRound.PORTS_MAX, in),
+          entries(1, in));
+    } catch (BufferUnderflowException | IllegalArgumentException _) {
+      return null;
+    }
+  }
+
+  private static List<Entry> entries(int max, ByteBuffer in) {
+    List<Entry> entries = new ArrayList<>();
+    int sent = ProbeRound.Kind.COMPARE.count;
+    for (int left = upTo(max, in); left > 0; left--) {
+      var port = new ServicePort(FieldCodec.getIp(in), in.getChar());
+      entries.add(
+          new Entry(
+              port,
+              new MacAddress(in.getLong()),
+              FieldCodec.getIp(in),
+              in.get() != 0,
+              oneOf(WAYS, in),
+              upTo(sent, in),
+              upTo(sent, in)));
+      if (entries.getLast().address.isIpv6() != port.ip().isIpv6()) {
+        throw new IllegalArgumentException("two address families");
+      }
+    }
+    return entries;
+  }
+
+  private static <T> T oneOf(List<T> values, ByteBuffer in) {
+    return values.get(upTo(values.size() - 1, in));
+  }
+
+  private static int upTo(int max, ByteBuffer in) {
+    int value = Byte.toUnsignedInt(in.get());
+    if (value > max) {
+      throw new IllegalArgumentException(value + " exceeds " + max);
+    }
+    return value;
+  }
+}

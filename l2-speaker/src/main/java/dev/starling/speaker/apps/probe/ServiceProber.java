@@ -1,0 +1,145 @@
+package dev.starling.speaker.apps.probe;
+
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.probe.ProbeRound;
+import dev.starling.speaker.core.probe.RoundResult;
+import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The two threads of the service probes: one runs this node's rounds, and one sends the probes that
+ * peers ask for. Each starts with its first task.
+ */
+public final class ServiceProber {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceProber.class);
+
+  /** A peer has given up before a longer queue ends. */
+  private static final int WAITING_MAX = 4;
+
+  private final Executor rounds = thread("service-probes");
+  private final Executor requests = thread("peer-probes");
+  private final BlockingQueue<ProbeMessage> replies = new LinkedBlockingQueue<>(WAITING_MAX);
+  private final ProbedHost host;
+  private final LongSupplier token;
+  private final BiConsumer<MemberId, byte[]> send;
+  private final Consumer<Event> events;
+
+  /** Creates the prober; {@code token} returns what this host's rules for probes look for. */
+  public ServiceProber(
+      SpeakerSettings config,
+      LongSupplier token,
+      BiConsumer<MemberId, byte[]> send,
+      Consumer<Event> events) {
+    host = new ProbedHost(config.bind(), config.kubernetes() != null);
+    this.token = token;
+    this.send = send;
+    this.events = events;
+  }
+
+  private static Executor thread(String name) {
+    // The default handler would end the speaker, and failover works without the probes.
+    var factory =
+        Thread.ofPlatform()
+            .daemon()
+            .name(name)
+            .uncaughtExceptionHandler(
+                (_, e) -> LOG.error("an internal error in the thread {}", name, e))
+            .factory();
+    return new ThreadPoolExecutor(
+        1,
+        1,
+        0,
+        TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(WAITING_MAX),
+        factory,
+        new ThreadPoolExecutor.DiscardOldestPolicy());
+  }
+
+  /** Hands a round over. */
+  public void run(ProbeRound round) {
+    rounds.execute(
+        () -> {
+          RoundResult result = resultOf(round);
+          if (result.ports().size() < round.ports().size()) {
+            host.doubt();
+          }
+          events.accept(new Event.ServicesProbed(result));
+        });
+  }
+
+  private RoundResult resultOf(ProbeRound round) {
+    var own = new OwnRound(host, round, ThreadLocalRandom.current().nextInt());
+    try {
+      return own.run(
+          token.getAsLong(), request -> send.accept(round.partner(), request.encode()), replies);
+    } catch (IOException e) {
+      LOG.debug("cannot run the service probes: {}", e.getMessage());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return own.withoutProbes();
+  }
+
+  /** Asks the core for new probes before a drain. */
+  public void wantCheck() {
+    events.accept(new Event.ProbesWanted());
+  }
+
+  /** Takes a member's message if it is meant for the probes. Does not block. */
+  public boolean accept(MemberId from, byte[] payload) {
+    ProbeMessage message = ProbeMessage.isOne(payload) ? ProbeMessage.parse(payload) : null;
+    if (message != null && message.reply()) {
+      var _ = replies.offer(message);
+    } else if (message != null) {
+      requests.execute(() -> answer(from, message));
+    }
+    return message != null;
+  }
+
+  private void answer(MemberId peer, ProbeMessage request) {
+    try (var sender = new SynSender(host, request.round())) {
+      for (Entry each : request.forwarded()) {
+        sender.testForwarding(each, request.token());
+      }
+      List<Entry> entries = new ArrayList<>();
+      for (Entry each : sender.probe(request.entries(), request.kind())) {
+        ProbedHost.Station station = host.beside(each.address(), each.port().ip());
+        // The peer needs this host's facts only to probe it in return.
+
+        entries.add(
+            station == null || request.kind() != ProbeRound.Kind.COMPARE
+                ? each
+                : host.describe(each.port(), station, true)
+                    .withAnswers(each.atIp(), each.atNode()));
+      }
+      if (entries.size() < request.entries().size()) {
+        host.doubt();
+      }
+      ProxyHealth proxy =
+          request.proxy() == ProxyHealth.UNHEALTHY ? host.proxyHealth() : ProxyHealth.UNKNOWN;
+      send.accept(
+          peer,
+          new ProbeMessage(true, request.round(), request.kind(), proxy, 0, entries, List.of())
+              .encode());
+    } catch (IOException e) {
+      host.doubt();
+      LOG.debug("cannot send the service probes of a peer: {}", e.getMessage());
+    }
+  }
+}

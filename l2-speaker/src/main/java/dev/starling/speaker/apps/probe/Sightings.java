@@ -1,0 +1,98 @@
+package dev.starling.speaker.apps.probe;
+
+import dev.starling.netfilter.probe.TcpFrame;
+import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.core.probe.ProbeRound;
+import dev.starling.speaker.core.probe.RoundResult.Forwarding;
+import dev.starling.speaker.core.probe.ServicePort;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the probed node itself has captured of a round. It tells a lost probe from an unanswered
+ * one.
+ */
+final class Sightings {
+  /** A SYN and an ACK for the service's port, and an ACK for an unused port. */
+  static final int FORWARDING_PROBES = 3;
+
+  private final int round;
+  private final List<TcpFrame> probes = new ArrayList<>();
+  private final Set<ServicePort> accepting = new HashSet<>();
+
+  Sightings(int round) {
+    this.round = round;
+  }
+
+  void addProbes(List<TcpFrame> frames) {
+    probes.addAll(frames);
+  }
+
+  /**
+   * Notes the ports that have accepted real clients. A SYN-ACK from another MAC address answers a
+   * client on this host.
+   */
+  void addAccepts(List<TcpFrame> frames, List<Entry> own) {
+    for (TcpFrame frame : frames) {
+      own.stream()
+          .filter(it -> frame.from().equals(it.end(false)) && !SynSender.isProbe(frame.to()))
+          .forEach(it -> accepting.add(it.port()));
+    }
+  }
+
+  boolean servesClients(ServicePort port) {
+    return accepting.contains(port);
+  }
+
+  /**
+   * Combines a port with the partner's counts, or returns null if a SYN did not arrive. A node
+   * without a rule for the IP routes the SYN on to the owner, whose answer does not count.
+   */
+  @Nullable Entry judge(Entry own, Entry counted, ProbeRound.Kind kind) {
+    if (count(it -> it.to().equals(own.end(false))) < SynSender.countAtIp(own, kind)
+        || count(it -> it.to().equals(own.end(true))) < SynSender.countAtNode(own, kind)) {
+      return null;
+    }
+    int passedOn = count(it -> leaves(it, own) && it.to().port() == own.port().port());
+    return own.withAnswers(Math.max(0, counted.atIp() - passedOn), counted.atNode());
+  }
+
+  private int count(Predicate<TcpFrame> test) {
+    return (int)
+        probes.stream()
+            .filter(test)
+            .mapToInt(this::number)
+            .filter(it -> it >= FORWARDING_PROBES)
+            .distinct()
+            .count();
+  }
+
+  private int number(TcpFrame probe) {
+    return (probe.sequence() - round) / 2;
+  }
+
+  private static boolean leaves(TcpFrame probe, Entry own) {
+    return probe.from().mac().equals(own.mac()) && probe.to().ip().equals(own.port().ip());
+  }
+
+  /**
+   * The probe of the unused port shows that the rules work, so that only the service's port can
+   * make a difference.
+   */
+  Forwarding forwarding(Entry own) {
+    Set<Integer> arrived = new HashSet<>();
+    Set<Integer> returned = new HashSet<>();
+    probes.forEach(it -> (leaves(it, own) ? returned : arrived).add(number(it)));
+    if (!arrived.containsAll(List.of(0, 1)) || !returned.contains(2)) {
+      return Forwarding.UNKNOWN;
+    }
+    if (!returned.contains(1)) {
+      return Forwarding.NONE;
+    }
+    return returned.contains(0) ? Forwarding.ALL : Forwarding.NO_SYN;
+  }
+}

@@ -1,0 +1,164 @@
+package dev.starling.speaker.apps.probe;
+
+import dev.starling.netfilter.probe.MutedPorts;
+import dev.starling.netfilter.probe.PathPacket;
+import dev.starling.netfilter.probe.TcpFrame;
+import dev.starling.netfilter.probe.TcpFrame.End;
+import dev.starling.netfilter.probe.TcpTap;
+import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.core.probe.ProbeRound;
+import dev.starling.speaker.core.time.Instants;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Sends one round of SYNs to a neighbour, and ends each with a RST, so that no application sees a
+ * connection.
+ */
+final class SynSender implements AutoCloseable {
+  /** Above the ports that Linux gives to clients. */
+  private static final int FIRST_PORT = 61_000;
+
+  private static final int PORTS = 4_500;
+
+  /** The pause between two SYNs for one port, which keeps a short listen queue from filling. */
+  private static final long PAUSE_NANOS = 2_000_000;
+
+  private record Syn(TcpFrame frame, int link) {}
+
+  private final ProbedHost host;
+  private final int round;
+  private final TcpTap tap;
+  private final MutedPorts muted = new MutedPorts();
+  private final Map<Integer, Syn> open = new HashMap<>();
+  private final Map<End, Integer> answered = new HashMap<>();
+  private int sent;
+
+  SynSender(ProbedHost host, int round) throws IOException {
+    this.host = host;
+    this.round = round;
+    tap = TcpTap.ofReplies(round);
+  }
+
+  /**
+   * Returns how many SYNs go to the node's own address, which stands in for an IP that a host
+   * lacks.
+   */
+  static int countAtNode(Entry target, ProbeRound.Kind kind) {
+    return switch (target.listening()) {
+      case UNKNOWN, ON_THE_IP, BUSY -> 0;
+      case NOT_AT_ALL, ON_OTHER_ADDRESSES, ON_ALL_ADDRESSES -> kind.count;
+    };
+  }
+
+  static int countAtIp(Entry target, ProbeRound.Kind kind) {
+    return target.hasIp() ? kind.count : 0;
+  }
+
+  /** Returns the targets on this host's subnets, each with the SYNs that it has answered. */
+  List<Entry> probe(List<Entry> targets, ProbeRound.Kind kind) throws IOException {
+    sent = Sightings.FORWARDING_PROBES;
+    Map<Entry, ProbedHost.Station> stations = new LinkedHashMap<>();
+    for (Entry each : targets) {
+      ProbedHost.Station station = host.beside(each.address(), each.port().ip());
+      if (station != null) {
+        stations.put(each, station);
+      }
+    }
+    for (int wave = 0; wave < kind.count; wave++) {
+      Set<End> done = new HashSet<>();
+      for (var each : stations.entrySet()) {
+        Entry target = each.getKey();
+        if (countAtIp(target, kind) > 0) {
+          send(target.end(false), each.getValue(), wave);
+        }
+        // The IPs of a service share the node's address.
+        if (countAtNode(target, kind) > 0 && done.add(target.end(true))) {
+          send(target.end(true), each.getValue(), wave);
+        }
+      }
+      collect(PAUSE_NANOS);
+    }
+    long endNanos = Instants.after(System.nanoTime(), kind.waitMillis);
+    for (long pause = PAUSE_NANOS;
+        !open.isEmpty() && endNanos - System.nanoTime() > 0;
+        pause *= 2) {
+      collect(Math.min(pause, endNanos - System.nanoTime()));
+    }
+    collect(0);
+    for (Syn each : open.values()) {
+      tap.send(each.frame.reset(), 0, each.link);
+    }
+    return stations.keySet().stream()
+        .map(
+            it ->
+                it.withAnswers(
+                    answered.getOrDefault(it.end(false), 0),
+                    answered.getOrDefault(it.end(true), 0)))
+        .toList();
+  }
+
+  private void send(End to, ProbedHost.Station station, int wave) throws IOException {
+    TcpFrame syn = frame(to, station, wave, TcpFrame.SYN);
+    open.put(syn.sequence(), new Syn(syn, station.link()));
+    tap.send(syn, 0, station.link());
+  }
+
+  private TcpFrame frame(End to, ProbedHost.Station station, int wave, int flags)
+      throws IOException {
+    var from =
+        new End(
+            station.mac(), station.address().ip(), FIRST_PORT + Math.floorMod(round, PORTS) + wave);
+    muted.add(from);
+    return new TcpFrame(from, to, round + 2 * sent++, 0, flags);
+  }
+
+  private void collect(long pauseNanos) throws IOException {
+    LockSupport.parkNanos(pauseNanos);
+    for (TcpFrame reply : tap.read()) {
+      Syn syn = open.get(reply.acknowledged() - 1);
+      if (syn != null && reply.answers(syn.frame)) {
+        open.remove(syn.frame.sequence());
+        answered.merge(syn.frame.to(), 1, Integer::sum);
+        tap.send(syn.frame.reset(), 0, syn.link);
+      }
+    }
+  }
+
+  /** Whether a reply with this destination may belong to a probe. */
+  static boolean isProbe(End client) {
+    return client.port() >= FIRST_PORT;
+  }
+
+  /**
+   * Sends the three segments that {@link Sightings#forwarding} looks for. They must be the first of
+   * the round.
+   */
+  void testForwarding(Entry target, long token) throws IOException {
+    ProbedHost.Station station = host.beside(target.address(), target.port().ip());
+    if (station != null) {
+      int wave = ProbeRound.Kind.COMPARE.count;
+      var unused = new End(target.mac(), target.port().ip(), PathPacket.PORT);
+      for (TcpFrame each :
+          List.of(
+              frame(target.end(false), station, wave, TcpFrame.SYN),
+              frame(target.end(false), station, wave + 1, TcpFrame.ACK),
+              frame(unused, station, wave, TcpFrame.ACK))) {
+        tap.send(each, token, station.link());
+        tap.send(each.reset(), token, station.link());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    tap.close();
+    muted.close();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.starling.speaker.core.probe;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one round has seen of one port.
+ *
+ * @param partner null if the partner was not probed
+ * @param servesClients whether this node has accepted a real client meanwhile
+ */
+public record Observation(Replies own, @Nullable Replies partner, boolean servesClients) {
+
+  /** How a host's servers listen on the port. */
+  public enum Listening {
+    /** Always so on Kubernetes. */
+    UNKNOWN,
+    NOT_AT_ALL,
+    ON_OTHER_ADDRESSES,
+    ON_ALL_ADDRESSES,
+    ON_THE_IP,
+    /** Its accept queue is full, so the kernel drops SYNs. */
+    BUSY
+  }
+
+  /**
+   * The SYNs that one node has answered.
+   *
+   * @param hasIp whether it takes packets for the service IP; a standby may lack the address
+   * @param atNode for the same port of the node's own address; 0 on Kubernetes
+   */
+  public record Replies(boolean hasIp, Listening listening, int atIp, int atNode) {
+
+    /** Whether nothing speaks against the node after so many SYNs. */
+    public boolean passes(int count) {
+      return answered(count) == count;
+    }
+
+    private int answered(int count) {
+      if (hasIp) {
+        return atIp;
+      }
+      return switch (listening) {
+        case ON_THE_IP -> count;
+        case ON_OTHER_ADDRESSES -> 0;
+        default -> atNode;
+      };
+    }
+  }
+
+  /** Compares like with like. Returns null if the round says nothing about this node. */
+  Trial.@Nullable Score score(ProbePlan.Target target, boolean partnerServes) {
+    if (own.passes(Trial.COUNT)) {
+      return Trial.Score.PASSED;
+    }
+    int answered = own.answered(Trial.COUNT);
+    // The user's check, with its thresholds, decides about a server that has stopped.
+    boolean stopped = own.listening == Listening.NOT_AT_ALL && target.checked();
+    boolean refusesOnlyProbes =
+        servesClients && (answered == 0 || own.listening != Listening.UNKNOWN);
+    if (partner == null || stopped || refusesOnlyProbes || own.listening == Listening.BUSY) {
+      return null;
+    }
+    if (!partnerServes) {
+      return new Trial.Score(answered, 0);
+    }
+    if (own.hasIp && partner.hasIp) {
+      return new Trial.Score(answered, partner.atIp);
+    }
+    return switch (own.listening) {
+      case ON_THE_IP -> null;
+      // Some servers bind each address as it appears, so only a wildcard is a difference.
+      case ON_OTHER_ADDRESSES ->
+          new Trial.Score(
+              answered,
+              partner.listening == Listening.ON_ALL_ADDRESSES ? partner.answered(Trial.COUNT) : 0);
+      default -> new Trial.Score(Math.max(answered, own.atNode), partner.atNode);
+    };
+  }
+}

@@ -1,0 +1,41 @@
+package dev.starling.speaker.core.probe;
+
+import dev.starling.membership.MemberId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the edge to have a partner send SYNs to this node.
+ *
+ * @param forwarded the port at which to test the data plane too, or null
+ * @param asksProxy whether to read kube-proxy's health too
+ */
+public record ProbeRound(
+    long number,
+    MemberId partner,
+    Kind kind,
+    List<ServicePort> ports,
+    @Nullable ServicePort forwarded,
+    boolean asksProxy) {
+  public static final int PORTS_MAX = 16;
+
+  /** How thorough a round is. */
+  public enum Kind {
+    /** Looks for the rule of a new IP. */
+    POLL(1, 40),
+    /** The round at rest. */
+    SAMPLE(1, 400),
+    /** Also probes the partner, at each port where this node has left a SYN unanswered. */
+    COMPARE(16, 400);
+
+    /** The SYNs for each port. */
+    public final int count;
+
+    public final int waitMillis;
+
+    Kind(int count, int waitMillis) {
+      this.count = count;
+      this.waitMillis = waitMillis;
+    }
+  }
+}

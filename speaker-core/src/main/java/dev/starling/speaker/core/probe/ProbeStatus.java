@@ -1,0 +1,13 @@
+package dev.starling.speaker.core.probe;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the service probes have found on this node.
+ *
+ * @param ports how many ports of service IPs it should serve
+ * @param checkedNanos when the last finished check before a drain began; null before the first
+ */
+public record ProbeStatus(int ports, int passed, int failed, @Nullable Long checkedNanos) {
+  public static final ProbeStatus NONE = new ProbeStatus(0, 0, 0, null);
+}

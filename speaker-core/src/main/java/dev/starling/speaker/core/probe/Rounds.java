@@ -1,0 +1,256 @@
+package dev.starling.speaker.core.probe;
+
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.probe.ProbeRound.Kind;
+import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
+import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one round at a time, and hands each result to what has waited for it. */
+final class Rounds {
+  private static final long REST_MILLIS = 2_000;
+  private static final int PORTS_AT_REST = 4;
+  private static final long PROXY_MILLIS = 10_000;
+
+  /** The edge gives up long before this. */
+  private static final long LIMIT_MILLIS = 5_000;
+
+  /** Limits the rate while many ports are on trial. */
+  private static final long GAP_MILLIS = 20;
+
+  final PortVerdicts verdicts = new PortVerdicts();
+  final DataPlane dataPlane = new DataPlane();
+  final RuleWaits waits = new RuleWaits();
+  final Partners partners;
+  Trial proxy = new Trial();
+
+  private final String node;
+  private final MemberTable members;
+  private final OwnerTable table;
+  private ProbePlan plan = ProbePlan.NONE;
+  private List<ServicePort> ports = List.of();
+  private Set<ServicePort> portSet = Set.of();
+  private @Nullable ProbeRound open;
+  private boolean planned;
+  private boolean kubernetes;
+  private boolean hasProxy;
+  private long numbers;
+  private int cursor;
+  private long limitNanos;
+  private long gapNanos;
+  private long restNanos;
+  private long proxyNanos;
+  private long deadlineNanos = Instants.NEVER;
+
+  Rounds(String node, MemberTable members, OwnerTable table) {
+    this.node = node;
+    this.members = members;
+    this.table = table;
+    partners = new Partners(node, members);
+  }
+
+  void plan(Event.PlanChanged changed, long nowNanos) {
+    ProbePlan before = plan;
+    plan = changed.probes();
+    kubernetes = !changed.fromFile();
+    ports = plan.targets().keySet().stream().filter(it -> target(it).isServedBy(node)).toList();
+    portSet = new HashSet<>(ports);
+    verdicts.retain(portSet);
+    dataPlane.plan(
+        plan.targets().keySet().stream().filter(it -> changed.drains(it.ip())).toList(), nowNanos);
+    if (!planned) {
+      planned = true;
+      gapNanos = nowNanos;
+      restNanos = nowNanos;
+      proxyNanos = nowNanos;
+    } else if (kubernetes && hasProxy) {
+      waits.add(
+          ports.stream().filter(it -> !before.assigned().contains(it.ip())).toList(), nowNanos);
+    }
+    if (!plan.enabled()) {
+      proxy = new Trial();
+      open = null;
+      hasProxy = false;
+    }
+  }
+
+  /** Returns the ports that this node should serve. */
+  List<ServicePort> ports() {
+    return ports;
+  }
+
+  ProbePlan.Target target(ServicePort port) {
+    return Objects.requireNonNull(plan.targets().get(port));
+  }
+
+  /** Begins a trial, also after this step's {@link #advance}. */
+  void begin(ServicePort port, long nowNanos) {
+    verdicts.begin(port, nowNanos);
+    deadlineNanos = Instants.earlier(deadlineNanos, nowNanos);
+  }
+
+  /** Has the next round include kube-proxy's health. */
+  void askProxy(long nowNanos) {
+    if (kubernetes) {
+      proxy.begin(nowNanos);
+    }
+  }
+
+  /** Sends the round that is due, and returns whether a verdict may have changed. */
+  boolean advance(long nowNanos, StepEffects out) {
+    waits.expire(nowNanos);
+    boolean changed =
+        open != null
+            && Instants.hasCome(limitNanos, nowNanos)
+            && finish(RoundResult.empty(numbers), nowNanos);
+    if (!plan.enabled() || partners.all(nowNanos).isEmpty()) {
+      // Nothing waits for a probe that no member can send.
+      changed |= !verdicts.pending.isEmpty();
+      verdicts.pending.clear();
+      if (!waits.ips().isEmpty()) {
+        waits.end(_ -> true);
+      }
+      boolean mayReturn = plan.enabled() && !members.others().isEmpty();
+      deadlineNanos = mayReturn ? Instants.after(nowNanos, PROXY_MILLIS) : Instants.NEVER;
+      return changed;
+    }
+    if (open == null && Instants.hasCome(dueNanos(), nowNanos)) {
+      open = next(nowNanos);
+      limitNanos = Instants.after(nowNanos, LIMIT_MILLIS);
+      out.send(new Effect.ProbeServices(open));
+    }
+    deadlineNanos = Instants.earlier(waits.deadlineNanos(), open == null ? dueNanos() : limitNanos);
+    return changed;
+  }
+
+  private long dueNanos() {
+    return waits.ips().isEmpty()
+        ? Instants.later(gapNanos, Instants.earlier(sampleNanos(), verdicts.dueNanos()))
+        : gapNanos;
+  }
+
+  private long sampleNanos() {
+    return Instants.earlier(restNanos, Instants.earlier(dataPlane.urgentNanos(), proxy.dueNanos()));
+  }
+
+  private ProbeRound next(long nowNanos) {
+    List<ServicePort> due = verdicts.due(nowNanos);
+    // A stream of new Services must not keep the other rounds from running.
+    boolean overdue = Instants.hasCome(Instants.after(restNanos, LIMIT_MILLIS), nowNanos);
+    if (!waits.ips().isEmpty() && !overdue) {
+      return new ProbeRound(
+          ++numbers, partners.choose(_ -> true, 0), Kind.POLL, waits.next(), null, false);
+    }
+    boolean asksProxy =
+        kubernetes && Instants.hasCome(proxy.isRunning() ? proxy.dueNanos() : proxyNanos, nowNanos);
+    ServicePort forwarded = dataPlane.due(nowNanos);
+    if (!due.isEmpty() && !overdue) {
+      MemberId partner = partnerOf(due.getFirst());
+      List<ServicePort> batch =
+          due.stream()
+              .filter(it -> partnerOf(it).equals(partner))
+              .limit(ProbeRound.PORTS_MAX)
+              .toList();
+      return new ProbeRound(++numbers, partner, Kind.COMPARE, batch, forwarded, asksProxy);
+    }
+    Set<ServicePort> sample = new LinkedHashSet<>();
+    if (forwarded != null && portSet.contains(forwarded)) {
+      sample.add(forwarded);
+    }
+    for (int left = Math.min(PORTS_AT_REST, ports.size()); left > 0; left--) {
+      sample.add(ports.get(Math.floorMod(cursor++, ports.size())));
+    }
+    sample.removeIf(verdicts::isOnTrial);
+    restNanos = Instants.after(nowNanos, ports.isEmpty() ? PROXY_MILLIS : REST_MILLIS);
+    return new ProbeRound(
+        ++numbers,
+        partners.choose(_ -> true, proxy.attempts),
+        Kind.SAMPLE,
+        List.copyOf(sample),
+        forwarded,
+        asksProxy);
+  }
+
+  private MemberId partnerOf(ServicePort port) {
+    return partners.choose(
+        peer -> target(port).isServedBy(peer) && table.standings().canServe(peer, port.ip()),
+        verdicts.trial(port).attempts);
+  }
+
+  /** Takes the result of the open round, and returns whether a verdict may have changed. */
+  boolean finish(RoundResult result, long nowNanos) {
+    ProbeRound round = open;
+    if (round == null || round.number() != result.number()) {
+      return false;
+    }
+    open = null;
+    gapNanos = Instants.after(nowNanos, GAP_MILLIS);
+    if (result.remote()) {
+      partners.isRemote(round.partner(), nowNanos);
+      return false;
+    }
+    Map<ServicePort, Observation> seen = new LinkedHashMap<>(result.ports());
+    seen.keySet().retainAll(portSet);
+    switch (round.kind()) {
+      case POLL ->
+          seen.forEach(
+              (port, each) -> waits.end(ip -> each.own().passes(1) && ip.equals(port.ip())));
+      case SAMPLE -> verdicts.sampled(seen, nowNanos);
+      case COMPARE ->
+          round.ports().stream()
+              .filter(verdicts::isOnTrial)
+              .forEach(it -> compare(it, seen.get(it), round, nowNanos));
+    }
+    hasProxy |= result.ownProxy() == ProxyHealth.HEALTHY || !verdicts.passed.isEmpty();
+    ServicePort forwarded = round.forwarded();
+    if (forwarded != null) {
+      dataPlane.tested(
+          forwarded,
+          result.forwarding(),
+          !kubernetes || verdicts.passed.contains(forwarded),
+          nowNanos);
+    }
+    if (round.asksProxy()) {
+      proxyNanos = Instants.after(nowNanos, PROXY_MILLIS);
+      proxy.record(scoreOfProxy(result), nowNanos);
+    }
+    return true;
+  }
+
+  private void compare(
+      ServicePort port, @Nullable Observation seen, ProbeRound round, long nowNanos) {
+    ProbePlan.Target target = target(port);
+    if (seen == null) {
+      verdicts.compared(port, null, Observation.Listening.UNKNOWN, nowNanos);
+    } else {
+      verdicts.compared(
+          port,
+          seen.score(target, target.isServedBy(members.nameOf(round.partner()))),
+          seen.own().listening(),
+          nowNanos);
+    }
+  }
+
+  /* A proxy that does not answer is restarting, or is not kube-proxy. The probes then decide. */
+  private static Trial.Score scoreOfProxy(RoundResult result) {
+    return result.ownProxy() == ProxyHealth.UNHEALTHY
+        ? new Trial.Score(0, result.partnersProxy() == ProxyHealth.HEALTHY ? Trial.COUNT : 0)
+        : Trial.Score.PASSED;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+}

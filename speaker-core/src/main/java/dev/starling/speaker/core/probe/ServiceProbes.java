@@ -1,0 +1,314 @@
+package dev.starling.speaker.core.probe;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.cluster.LocalNode;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.placement.ClusterDemotion;
+import dev.starling.speaker.core.placement.LocalRank;
+import dev.starling.speaker.core.placement.Unfitness;
+import dev.starling.speaker.core.step.Part;
+import dev.starling.speaker.core.step.StepContext;
+import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has this node prove that it serves before it gains traffic in a planned way, and passes the
+ * verdicts to its {@link LocalRank}. A node that ranks last still takes what no other can, so no
+ * failover waits.
+ */
+public final class ServiceProbes implements Part {
+  /** A proof tests this many ports. The others follow if one fails. */
+  private static final int SAMPLE_MAX = 32;
+
+  private static final long PROOF_MILLIS = 10_000;
+  private static final long CHECK_GAP_MILLIS = 1_000;
+
+  private final StepContext step;
+  private final LocalNode local;
+  private final OwnerTable table;
+  private final LocalRank rank;
+  private final Predicate<ServiceIp> routes;
+  private final BooleanSupplier resuming;
+  private final Rounds rounds;
+  private final Set<ServicePort> proof = new HashSet<>();
+  private Event.@Nullable PlanChanged plan;
+  private Set<ServiceIp> unproven = Set.of();
+  private Set<ServicePort> unfit = Set.of();
+  private List<Object> published = List.of();
+  private List<Problem> problems = List.of();
+  private Start start = Start.JOINING;
+  private long proofNanos = Instants.NEVER;
+  private long rankRevision = -1;
+  private @Nullable Long checkNanos;
+  private @Nullable Long checkedNanos;
+  private boolean hasPartner;
+  private boolean swept;
+  private boolean stale;
+
+  private enum Start {
+    JOINING,
+    PROVING,
+    OVER
+  }
+
+  /**
+   * Creates the part.
+   *
+   * @param routes tests whether this node announces an IP to routers
+   * @param resuming tests whether this host has kept its traffic through a restart of the speaker
+   */
+  public ServiceProbes(
+      StepContext step,
+      LocalNode local,
+      OwnerTable table,
+      LocalRank rank,
+      Predicate<ServiceIp> routes,
+      BooleanSupplier resuming) {
+    this.resuming = resuming;
+    this.step = step;
+    this.local = local;
+    this.table = table;
+    this.rank = rank;
+    this.routes = routes;
+    rounds = new Rounds(step.node(), local.members(), table);
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.PlanChanged changed -> {
+        plan = changed;
+        rounds.plan(changed, nowNanos);
+        unproven = start == Start.OVER ? Set.of() : ipsOf(rounds.ports());
+        published = List.of();
+        stale = true;
+      }
+      case Event.ServicesProbed(RoundResult result) -> stale |= rounds.finish(result, nowNanos);
+      case Event.ProbesWanted _ -> check(nowNanos);
+      case Event.ViewInstalled _ when !step.viewChange().orderly() -> {
+        // The member that has failed may have left IPs that only this node can take.
+        start = start == Start.PROVING ? endStart(nowNanos) : start;
+        rounds.waits.end(_ -> true);
+      }
+      default -> {}
+    }
+  }
+
+  private void check(long nowNanos) {
+    if (checkNanos == null
+        && (checkedNanos == null
+            || Instants.millisBetween(checkedNanos, nowNanos) >= CHECK_GAP_MILLIS)) {
+      checkNanos = nowNanos;
+      prove(this::isServedElsewhere, nowNanos);
+    }
+  }
+
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
+    hasPartner =
+        plan != null && plan.probes().enabled() && !rounds.partners.all(nowNanos).isEmpty();
+    if (start == Start.JOINING && local.isCandidate()) {
+      start = Start.OVER;
+    } else if (start == Start.JOINING && hasPartner && local.members().isEstablished()) {
+      start = Start.PROVING;
+      prove(_ -> true, nowNanos);
+      rounds.askProxy(nowNanos);
+    }
+    followReturns(nowNanos);
+    proof.removeIf(port -> !rounds.verdicts.isUndecided(port));
+    boolean proxyDecided = !rounds.proxy.isRunning() || rounds.proxy.hasFailed();
+    if ((proof.isEmpty() && proxyDecided)
+        || !hasPartner
+        || Instants.hasCome(proofNanos, nowNanos)) {
+      endProof(nowNanos);
+    } else if (start == Start.PROVING
+        && rounds.partners.all(nowNanos).stream()
+            .allMatch(it -> local.members().descriptionOf(it).draining())) {
+      start = endStart(nowNanos);
+    }
+    if (rounds.advance(nowNanos, out) || stale) {
+      stale = false;
+      publish();
+    }
+  }
+
+  /* A node returns when its drain, its cordon or the failure of a check ends. */
+  private void followReturns(long nowNanos) {
+    if (rankRevision == rank.revision()) {
+      return;
+    }
+    rankRevision = rank.revision();
+    boolean drained = plan != null && !plan.plan().drain().isEmpty();
+    Set<ServicePort> returned = new HashSet<>(unfit);
+    unfit =
+        rounds.ports().stream()
+            .filter(
+                it ->
+                    drained
+                        || rank.demotion(it.ip()) == ClusterDemotion.CORDONED
+                        || rank.health().isDown(rounds.target(it).service()))
+            .collect(Collectors.toSet());
+    returned.removeAll(unfit);
+    if (!returned.isEmpty() && start == Start.OVER && local.isCandidate()) {
+      Set<ServiceIp> ips = ipsOf(returned);
+      prove(ips::contains, nowNanos);
+      hold(proof.stream().filter(returned::contains).toList());
+    }
+  }
+
+  /**
+   * Ranks this node last for these ports until their trials end, unless it serves their service
+   * already.
+   */
+  private void hold(List<ServicePort> ports) {
+    Set<ServiceIp> served = withCompanions(ip -> !isServedElsewhere(ip));
+    ports.stream()
+        .filter(it -> !served.contains(it.ip()) && rounds.verdicts.isUndecided(it))
+        .forEach(rounds.verdicts.pending::add);
+    stale = true;
+  }
+
+  private boolean isServedElsewhere(ServiceIp ip) {
+    return table.rankings().containsKey(ip)
+        ? !table.owners().getOrDefault(ip, step.node()).equals(step.node())
+        : !routes.test(ip);
+  }
+
+  /** Begins the trials of some IPs. {@link #isProving} is true until they have ended. */
+  public void prove(Predicate<ServiceIp> ips, long nowNanos) {
+    List<ServicePort> ports =
+        rounds.ports().stream()
+            .filter(it -> ips.test(it.ip()))
+            .limit(hasPartner ? SAMPLE_MAX : 0)
+            .toList();
+    for (ServicePort port : ports) {
+      rounds.begin(port, nowNanos);
+      proof.add(port);
+    }
+
+    proofNanos = Instants.earlier(proofNanos, Instants.after(nowNanos, PROOF_MILLIS));
+  }
+
+  private void endProof(long nowNanos) {
+    proof.clear();
+    proofNanos = Instants.NEVER;
+    checkedNanos = checkNanos == null ? checkedNanos : checkNanos;
+    checkNanos = null;
+    start = start == Start.PROVING ? endStart(nowNanos) : start;
+    boolean anyFailed = !rounds.verdicts.failed.isEmpty();
+    if (anyFailed && !swept) {
+      rounds.ports().forEach(port -> rounds.verdicts.begin(port, nowNanos));
+    }
+    swept = anyFailed;
+  }
+
+  /* A node that fails much of its sample is at fault as a whole. */
+  private Start endStart(long nowNanos) {
+    if (4 * rounds.verdicts.failed.size() > SAMPLE_MAX) {
+      rounds.ports().stream()
+          .skip(SAMPLE_MAX)
+          .forEach(port -> rounds.verdicts.begin(port, nowNanos));
+    }
+    if (!resuming.getAsBoolean()) {
+      hold(rounds.ports());
+    }
+    return Start.OVER;
+  }
+
+  private void publish() {
+    Set<ServicePort> failed = Set.copyOf(rounds.verdicts.failed.keySet());
+    Set<ServicePort> pending = Set.copyOf(rounds.verdicts.pending);
+    boolean all = rounds.proxy.hasFailed();
+    List<Object> state = List.of(failed, pending, all);
+    if (state.equals(published) || plan == null) {
+      return;
+    }
+    published = state;
+    Map<ServiceIp, Unfitness> verdicts = new HashMap<>();
+    if (all || !failed.isEmpty() || !pending.isEmpty()) {
+      withCompanions(ipsOf(pending)::contains)
+          .forEach(ip -> verdicts.put(ip, Unfitness.PROBE_PENDING));
+      withCompanions(all ? _ -> true : ipsOf(failed)::contains)
+          .forEach(ip -> verdicts.put(ip, Unfitness.PROBE_FAILED));
+    }
+    rank.probed(verdicts);
+    problems = ProbeProblems.of(rounds, plan.fromFile());
+  }
+
+  /** Returns the chosen IPs, and all that share a service or an owner with one of them. */
+  private Set<ServiceIp> withCompanions(Predicate<ServiceIp> chosen) {
+    Event.PlanChanged known = Objects.requireNonNull(plan);
+    return Stream.of(
+            known.plan().services().stream().map(ServicePlan::ips),
+            known.plan().ipsByKey().values().stream(),
+            known.bgp().services().stream().map(RoutedService::ips))
+        .flatMap(groups -> groups)
+        .filter(ips -> ips.stream().anyMatch(chosen))
+        .flatMap(Set::stream)
+        .collect(Collectors.toSet());
+  }
+
+  private static Set<ServiceIp> ipsOf(Collection<ServicePort> ports) {
+    return ports.stream().map(ServicePort::ip).collect(Collectors.toSet());
+  }
+
+  public boolean isProving() {
+    return !proof.isEmpty();
+  }
+
+  /** Whether a speaker that joins a serving group is still being probed. */
+  public boolean delaysCandidacy() {
+    return start == Start.PROVING;
+  }
+
+  /** Returns the new IPs whose rule the service proxy does not have yet. */
+  public Set<ServiceIp> awaitingRules() {
+    return rounds.waits.ips();
+  }
+
+  /** Returns the IPs that must get no new route yet. A route needs no candidacy. */
+  public Set<ServiceIp> unproven() {
+    return start == Start.OVER || local.isCandidate() ? awaitingRules() : unproven;
+  }
+
+  public DataPlane dataPlane() {
+    return rounds.dataPlane;
+  }
+
+  /** Whether a test of the data plane is possible, and has no result yet. */
+  public boolean awaitsDataPlane() {
+    return hasPartner && rounds.dataPlane.isUntested();
+  }
+
+  public ProbeStatus status() {
+    PortVerdicts verdicts = rounds.verdicts;
+    return new ProbeStatus(
+        rounds.ports().size(), verdicts.passed.size(), verdicts.failed.size(), checkedNanos);
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return problems;
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Instants.earlier(proofNanos, rounds.deadlineNanos());
+  }
+}

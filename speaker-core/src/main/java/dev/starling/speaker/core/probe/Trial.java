@@ -1,0 +1,112 @@
+package dev.starling.speaker.core.probe;
+
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from several rounds whether this node fails where its partner passes. Under the policy
+ * Cluster each SYN reaches a random Pod, so the difference must be too large for chance.
+ */
+final class Trial {
+  static final int COUNT = ProbeRound.Kind.COMPARE.count;
+
+  /** They span three seconds or more, which outlasts a firewall's reload and kube-proxy's delay. */
+  private static final int ROUNDS = 4;
+
+  private static final long PAUSE_MILLIS = 1_000;
+
+  /** In standard deviations. Equal nodes differ so much in fewer than one of a million trials. */
+  private static final double FAILING = 5;
+
+  private static final double ALIKE = 1.5;
+  private static final long HOLD_MILLIS = 10_000;
+  private static final long HOLD_MILLIS_MAX = 600_000;
+
+  /** How many of {@link #COUNT} SYNs each node has answered. */
+  record Score(int own, int partner) {
+    static final Score PASSED = new Score(COUNT, COUNT);
+  }
+
+  private final Deque<Score> scores = new ArrayDeque<>();
+  private boolean failed;
+  private int failures;
+  private long holdNanos;
+  private long forgetNanos = Instants.NEVER;
+  private long dueNanos = Instants.NEVER;
+
+  /** Selects the partner. It grows with each round that another partner might have decided. */
+  int attempts;
+
+  void begin(long nowNanos) {
+    dueNanos = isRunning() ? dueNanos : nowNanos;
+  }
+
+  /** Takes a round's score, or null if it has none. */
+  void record(@Nullable Score score, long nowNanos) {
+    boolean passedBefore = Score.PASSED.equals(scores.peekLast());
+    attempts += score == null || score.partner == 0 ? 1 : 0;
+    dueNanos = Instants.after(nowNanos, PAUSE_MILLIS);
+    if (score != null) {
+      scores.addLast(score);
+    }
+    if (scores.size() > ROUNDS) {
+      scores.removeFirst();
+    }
+    if (failed) {
+      boolean alike = scores.stream().allMatch(it -> it.own > 0) && deviation() < ALIKE;
+      boolean recovered = alike || (passedBefore && Score.PASSED.equals(score));
+      if (recovered && Instants.hasCome(holdNanos, nowNanos)) {
+        forgetNanos = Instants.after(nowNanos, HOLD_MILLIS_MAX);
+        end();
+      }
+    } else if (score == null || score.own >= score.partner) {
+      end();
+    } else if (scores.size() == ROUNDS) {
+      decide(nowNanos);
+    }
+  }
+
+  /* A node may pass only while it has no traffic, so each relapse keeps it out for longer. */
+  private void decide(long nowNanos) {
+    failed = deviation() >= FAILING;
+    if (failed) {
+      failures = Instants.hasCome(forgetNanos, nowNanos) ? 1 : failures + 1;
+      holdNanos =
+          Instants.after(
+              nowNanos,
+              failures == 1 ? 0 : Instants.doubled(HOLD_MILLIS, failures - 2, HOLD_MILLIS_MAX));
+    } else {
+      end();
+    }
+  }
+
+  private void end() {
+    failed = false;
+    scores.clear();
+    dueNanos = Instants.NEVER;
+  }
+
+  /** The statistic of the two-proportion z-test. */
+  private double deviation() {
+    double own = scores.stream().mapToInt(Score::own).sum();
+    double partner = scores.stream().mapToInt(Score::partner).sum();
+    double sent = 2.0 * COUNT * scores.size();
+    return partner <= own
+        ? 0
+        : (partner - own) / Math.sqrt((own + partner) * (1 - (own + partner) / sent));
+  }
+
+  boolean hasFailed() {
+    return failed;
+  }
+
+  boolean isRunning() {
+    return dueNanos != Instants.NEVER;
+  }
+
+  long dueNanos() {
+    return dueNanos;
+  }
+}
