@@ -109,6 +109,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "core.stale.SourceReport", "SourceReportFuzzTest"),
           Map.entry(SPEAKER + "core.reset.ListMessage", "ListMessageFuzzTest"),
           Map.entry("dev.starling.netfilter.wake.Segments", "SegmentsFuzzTest"),
+          Map.entry("dev.starling.netfilter.probe.TcpFrame", "TcpFrameFuzzTest"),
+          Map.entry(SPEAKER + "apps.probe.ProbeMessage", "ProbeMessageFuzzTest"),
           Map.entry(SPEAKER + "core.bgp.RouteReport", "RouteReportFuzzTest"),
           Map.entry(SPEAKER + "core.restart.RestartField", "RestartFieldFuzzTest"),
           Map.entry(SPEAKER + "core.damping.DampingField", "DampingFieldFuzzTest"),
@@ -158,6 +160,7 @@ class ParsersTest {
 
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
+          Map.entry(SPEAKER + "apps.probe.ProbedHost", "compares twelve bytes with two constants"),
           Map.entry(SCRIPT + "ScriptFile", "hands over to Script"),
           Map.entry(SCRIPT + "Service", "splits the IPs that it has joined"),
           Map.entry(SPEAKER + "kube.model.Rules", "splits the classes that it has joined"),

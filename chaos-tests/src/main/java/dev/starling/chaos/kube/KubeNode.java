@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A real node: containerd, runc, kubelet, and kube-proxy if wanted, in a network namespace. It ends
@@ -141,5 +142,11 @@ public final class KubeNode {
         .kubectl()
         .attempt(List.of("get", "node", name(), "-o", "jsonpath=" + path), "")
         .output();
+  }
+
+  /** Returns the script that connects the node to the Pods of the others in each boot. */
+  @Internal
+  public Path podNetwork() {
+    return folder.resolve("pod-network");
   }
 }

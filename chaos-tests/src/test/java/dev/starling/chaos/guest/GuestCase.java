@@ -189,7 +189,7 @@ abstract class GuestCase {
   }
 
   /** Returns who serves a TCP connection, or the error. */
-  private String request(String ip) {
+  final String request(String ip) {
     return clientOf(ip)
         .call(
             () -> {

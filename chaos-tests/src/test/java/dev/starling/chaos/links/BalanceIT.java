@@ -152,6 +152,22 @@ class BalanceIT extends ConnectionsCase {
   }
 
   @Test
+  void aNodeWhoseFirewallLacksThePortLosesItsShareAndKeepsItsConnections() throws IOException {
+    List<Served> open = connect(30);
+    Namespace host = lab.network().node(heir);
+    Command.run(host.command(List.of("nft", ServiceProbesIT.closed(NamedServers.PORT))));
+    try {
+      assertThat(awaitProblem(heir, "service_probe_failed")).contains(":" + NamedServers.PORT);
+      awaitServers(others(heir));
+      assertAlive(open);
+    } finally {
+      Command.run(host.command(List.of("nft", ServiceProbesIT.OPEN)));
+    }
+    awaitServers(nodes);
+    NamedServers.close(open);
+  }
+
+  @Test
   void aNodeThatForwardedPacketsDoNotReachLosesItsShare() {
     String filtered = others(owner).getFirst();
     Namespace host = lab.network().node(filtered);

@@ -78,7 +78,7 @@ final class MixedBalance {
     List<Integer> fit =
         hosts.stream()
             .filter(it -> it.isInService() && !it.sick && !settings.minorCheckFails())
-            .filter(it -> cluster.network.serves(it.index))
+            .filter(it -> cluster.network.serves(it.index) && !it.hasClosedPorts())
             .map(it -> it.index)
             .toList();
     assertThat(tcp.buckets.shares(MixedSettings.SHOP, owner).keySet())

@@ -125,6 +125,7 @@ final class MixedFaults {
         host.drained = on;
         host.save();
       }
+      case SimulatedKind.CLOSED_PORTS -> cluster.probes.answers.put(host.index, on ? 0.0 : 1.0);
       case SimulatedKind.OWNER_CHECK -> host.crashed = on;
       case SimulatedKind.ROUTE -> cluster.network.route(host.index, !on);
       default -> {}
@@ -148,7 +149,7 @@ final class MixedFaults {
       case Kind.FIREWALL -> cluster.faults.firewall(index);
       case Kind.SWITCH -> hosts.forEach(host -> cluster.faults.cut(host.index));
       case Kind.STOP, Kind.CRASH, Kind.RESTART, Kind.STALL, Kind.DRAIN, Kind.EDIT -> {}
-      case Kind.WEB, Kind.DB, Kind.SHARED, Kind.ROUTER -> {}
+      case Kind.WEB, Kind.DB, Kind.SHARED, Kind.ROUTER, SimulatedKind.CLOSED_PORTS -> {}
       case SimulatedKind.APPS, SimulatedKind.OWNER_CHECK, SimulatedKind.LATE_START -> {}
       // Simulated datagrams are not encrypted.
       case Kind.KEYS -> {}

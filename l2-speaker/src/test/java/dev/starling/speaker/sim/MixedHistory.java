@@ -121,7 +121,8 @@ final class MixedHistory {
       case 12 -> partition(host);
       case 13 -> failOwnerCheck(primary == null ? host : primary);
       case 14 -> loseRoute(host);
-      case 15, 16 -> failSharedServer();
+      case 15 -> failSharedServer();
+      case 16 -> closePorts(host);
       default -> outage(host);
     }
   }
@@ -129,6 +130,21 @@ final class MixedHistory {
   /** A server that all hosts check fails and returns. That is no cause for a move. */
   private void failSharedServer() {
     player.play(new Line.Fault(Kind.SHARED, Step.ALL, random.nextLong(200, 3_000)));
+  }
+
+  /**
+   * The host loses its share and its route. The database has commands, and so stays where it is.
+   */
+  private void closePorts(MixedHost host) {
+    if ((!settings.balanced() && !settings.routed())
+        || hosts.stream().anyMatch(each -> each.sick || each.drained)) {
+      failSharedServer();
+      return;
+    }
+    toggle(SimulatedKind.CLOSED_PORTS, host);
+    pass(6_000);
+    player.play(Mark.REST);
+    toggle(SimulatedKind.CLOSED_PORTS, host);
   }
 
   private void toggle(FaultKind kind, MixedHost host) {

@@ -17,6 +17,7 @@ import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.probe.Observation;
 import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.report.overview.Verdicts;
 import java.time.Duration;
@@ -108,6 +109,10 @@ final class MixedHost {
     return isChecking() && isConnected() && !drained && !node().draining;
   }
 
+  boolean hasClosedPorts() {
+    return cluster.probes.answers.getOrDefault(index, 1.0) == 0;
+  }
+
   /** Whether a drain runs. {@link #isDraining} includes one that a start may yet inherit. */
   boolean hasDrain() {
     Set<ServiceIp> drains = node().speaker.diagnosis().connections().draining().keySet();
@@ -166,6 +171,8 @@ final class MixedHost {
 
   void setSick(boolean next) {
     sick = next;
+    cluster.probes.listening.compute(
+        index, (_, _) -> sick ? Observation.Listening.NOT_AT_ALL : null);
     cluster.say(name + (sick ? " is sick" : " is healthy"));
     cluster.whenAwake(node(), this::postHealth);
   }
@@ -220,8 +227,15 @@ final class MixedHost {
     cluster.step(node(), new Event.ChecksRan(request.id(), false));
   }
 
-  /** Whether a delay of {@code failbackDamping} runs on this host, and will end by itself. */
+  /** Whether a delay of the damping or the probes runs on this host, and will end by itself. */
   boolean awaitsFailback() {
+    if (isAwake()
+        && !hasClosedPorts()
+        && !sick
+        && node().speaker.diagnosis().probes().failed() > 0) {
+      return true;
+    }
+
     return node().isAwake(cluster.nowNanos())
         && node().speaker.diagnosis().failbackDelays().stream()
             .anyMatch(it -> it.node().equals(name) && it.leftMillis(cluster.nowNanos()) != null);

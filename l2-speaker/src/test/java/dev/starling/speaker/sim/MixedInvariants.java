@@ -222,7 +222,12 @@ final class MixedInvariants {
   void checkVerdicts() {
     // A failing check is a warning in any case, and a stalled host serves without its speaker.
     String fault =
-        hosts.stream().anyMatch(host -> host.sick || (host.node().alive && !host.isAwake()))
+        hosts.stream()
+                .anyMatch(
+                    host ->
+                        host.sick
+                            || host.hasClosedPorts()
+                            || (host.node().alive && !host.isAwake()))
             ? ""
             : fault();
     boolean untrue = !fault.isEmpty() && verdicts().contains("healthy");
@@ -247,6 +252,7 @@ final class MixedInvariants {
             host ->
                 host.isInService()
                     && !host.sick
+                    && !host.hasClosedPorts()
                     && host.ips.equals(ips)
                     && cluster.network.serves(host.index))) {
       assertThat(verdicts()).as("a false alarm").containsOnly("healthy");
@@ -278,7 +284,7 @@ final class MixedInvariants {
   /** Checks that each spread IP has one owner, and that equal hosts have equal shares. */
   void checkSpread() {
     List<MixedHost> able = where(MixedHost::isInService);
-    if (!settings.even() || able.isEmpty()) {
+    if (!settings.even() || able.isEmpty() || able.stream().anyMatch(MixedHost::hasClosedPorts)) {
       return;
     }
     List<MixedHost> owners = new ArrayList<>(serving());
@@ -303,8 +309,9 @@ final class MixedInvariants {
     List<MixedHost> healthy = where(host -> host.isInService() && !host.sick);
     List<MixedHost> fittest = healthy.isEmpty() ? where(MixedHost::isInService) : healthy;
     List<MixedHost> hops = nextHops().stream().filter(MixedHost::isConnected).toList();
-    if (settings.routed() && !hops.equals(fittest)) {
-      return "the router uses " + hops + " in place of " + fittest;
+    List<MixedHost> open = fittest.stream().filter(host -> !host.hasClosedPorts()).toList();
+    if (settings.routed() && !hops.equals(open)) {
+      return "the router uses " + hops + " in place of " + open;
     }
     boolean quorum = 2 * where(host -> host.isAwake() && host.isConnected()).size() > hosts.size();
     boolean silent =

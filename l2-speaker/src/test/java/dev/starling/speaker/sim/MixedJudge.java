@@ -73,6 +73,9 @@ final class MixedJudge {
 
   void begins(MixedFault fault) {
     MixedHost host = fault.host;
+    if (fault.kind == SimulatedKind.CLOSED_PORTS) {
+      fileChanges();
+    }
     if (strict && fault.isolates()) {
       hosts.forEach(each -> clients.excuse(each, "a partition"));
       if (fault.kind != SimulatedKind.ROUTE) {
@@ -94,6 +97,9 @@ final class MixedJudge {
   }
 
   void ends(MixedFault fault) {
+    if (fault.kind == SimulatedKind.CLOSED_PORTS) {
+      fileChanges();
+    }
     MixedHost primary = invariants.primary;
     if (primary == null || !worsens(fault)) {
       return;

@@ -62,6 +62,7 @@ final class MixedPlayer {
     cluster.kernels.hasSetting = _ -> script.setup().has(Option.HOST_PROBE);
     cluster.timeline.eventsMax = 2_000_000;
     cluster.addresses.strict = true;
+    cluster.probes.onHosts = true;
     cluster.configuration.file = node -> hosts.get(node.index).plan();
     cluster.afterStep = (node, effects) -> hosts.get(node.index).afterStep(effects);
     for (int i = 0; i < settings.size(); i++) {

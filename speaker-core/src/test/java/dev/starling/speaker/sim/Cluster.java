@@ -45,6 +45,7 @@ final class Cluster {
   final SimAddresses addresses;
   final SimRouter router;
   final SimKernels kernels;
+  final SimProbes probes;
   final ServiceNetwork network;
   final List<SimNode> nodes = new ArrayList<>();
   final List<ServiceIp> ips;
@@ -118,6 +119,7 @@ final class Cluster {
     addresses = new SimAddresses(this, seed);
     router = new SimRouter(this, seed);
     kernels = new SimKernels(this, seed);
+    probes = new SimProbes(this, seed);
     network = new ServiceNetwork(this, size, seed);
     fromFiles = new SplittableRandom(seed + 1).nextBoolean();
     groups = new Groups(this);
@@ -328,7 +330,8 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.SetAddresses request -> addresses.submit(node, request);
-        case Effect.RunChecks _, Effect.ProbeServices _ -> {}
+        case Effect.RunChecks _ -> {}
+        case Effect.ProbeServices(var round) -> probes.run(node, round);
         case Effect.AskKernel(var request) -> connections.ask(node, request);
         case Effect.SetRoutes request -> router.set(node, request);
         case Effect.Announce announce -> {

@@ -8,7 +8,9 @@ import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.link.LinkPolicy;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.probe.ProbePlan;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,6 +42,8 @@ final class Configuration {
   boolean unique = true;
 
   Map<ServiceIp, ConnectionRule> connections = Map.of();
+
+  ProbePlan probes = ProbePlan.NONE;
 
   /** Changes the services that have an owner. */
   UnaryOperator<List<ServicePlan>> elected = services -> services;
@@ -97,7 +101,10 @@ final class Configuration {
         placement.apply(node),
         addresses,
         bgp.apply(node),
-        connections);
+        connections,
+        HashOrders.NONE,
+        List.of(),
+        probes);
   }
 
   private Plan plan(SimNode node, boolean drain) {

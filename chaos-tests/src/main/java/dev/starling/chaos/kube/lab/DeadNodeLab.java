@@ -167,7 +167,7 @@ final class DeadNodeLab {
     return processId(node, "/bin/java ");
   }
 
-  private long processId(String node, String words) {
+  long processId(String node, String words) {
     return Command.run(List.of("ip", "netns", "pids", lab.cluster().network().node(node).name()))
         .lines()
         .map(Long::parseLong)

@@ -13,7 +13,9 @@ public enum SimulatedKind implements FaultKind {
   /** The host loses the route of its link. */
   ROUTE,
   /** A speaker that another fault has ended does not start before this one ends. */
-  LATE_START;
+  LATE_START,
+  /** The host's firewall drops the services' ports, while their checks pass. */
+  CLOSED_PORTS;
 
   @Override
   public String word() {
@@ -30,7 +32,7 @@ public enum SimulatedKind implements FaultKind {
       case APPS -> List.of(Kind.WEB, Kind.DB);
       case OWNER_CHECK -> List.of(Kind.DB);
       case PARTITION, ROUTE -> List.of(Kind.DATAGRAMS);
-      case LATE_START -> List.of();
+      case LATE_START, CLOSED_PORTS -> List.of();
     };
   }
 }

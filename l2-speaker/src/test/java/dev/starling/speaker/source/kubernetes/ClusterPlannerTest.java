@@ -16,6 +16,8 @@ import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.probe.ServicePort;
 import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeNode;
@@ -441,6 +443,48 @@ class ClusterPlannerTest {
     SortedMap<String, SpeakerPod> pods = new TreeMap<>(rest.speakers());
     pods.put("pod-n1", new SpeakerPod("pod-n1", "n1", address, "Running"));
     return new Snapshot(rest.services(), rest.endpoints(), rest.nodes(), pods, null);
+  }
+
+  @Test
+  void aServiceIsProbedAtItsFirstTcpPortUnlessTheSourceMattersOrProbesAreOff() {
+    planner.accept(annotated(BalanceFacts.PORTS, "udp/53 tcp/443 tcp/80"));
+    var port = new ServicePort(ServiceIp.of("192.0.2.130"), 443);
+    assertThat(changes.getLast().probes().targets())
+        .isEqualTo(Map.of(port, new ProbePlan.Target("default/web", null, false)));
+    for (String fact : List.of(BalanceFacts.SOURCE_RANGES, BalanceFacts.AFFINITY)) {
+      planner.accept(annotated("Cluster", Map.of(BalanceFacts.PORTS, "tcp/443", fact, "set")));
+      assertThat(changes.getLast().probes().targets())
+          .isEqualTo(Map.of(port, new ProbePlan.Target("default/web", Set.of(), false)));
+    }
+    planner.configure(config("serviceProbes: false\n" + POOLS));
+    assertThat(changes.getLast().probes()).isEqualTo(ProbePlan.NONE);
+  }
+
+  @Test
+  void aCordonLeavesAServiceWithAffinityWhereItIs() {
+    planner.configure(config("connections: {drain: 5m}\n" + POOLS));
+    var cordoned =
+        new KubeNode(
+            "n1",
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeSet<>(),
+            true,
+            List.of());
+    try (var checks =
+        new ProxyChecks("n1", InetAddress.getLoopbackAddress(), () -> {}, () -> 0, _ -> {})) {
+      planner.enableDemotions(checks);
+      for (String fact : List.of(BalanceFacts.SOURCE_RANGES, BalanceFacts.AFFINITY)) {
+        Snapshot plain = annotated(fact, "set");
+        var nodes = new TreeMap<>(plain.nodes());
+        nodes.put("n1", cordoned);
+        planner.accept(
+            new Snapshot(plain.services(), plain.endpoints(), nodes, plain.speakers(), null));
+      }
+    }
+    assertThat(changes).map(it -> it.placement().demotions().size()).containsExactly(1, 0);
+    assertThat(changes.getFirst().placement().cordonIfFree()).isTrue();
   }
 
   private static SpeakerSettings config(String yaml) {

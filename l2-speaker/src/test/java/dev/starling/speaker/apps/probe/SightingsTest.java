@@ -1,0 +1,87 @@
+package dev.starling.speaker.apps.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.probe.TcpFrame;
+import dev.starling.netfilter.probe.TcpFrame.End;
+import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.core.probe.Observation;
+import dev.starling.speaker.core.probe.ProbeRound.Kind;
+import dev.starling.speaker.core.probe.RoundResult;
+import dev.starling.speaker.core.probe.ServicePort;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SightingsTest {
+  private static final int ROUND = 0x1000;
+  private static final End PEER = new End(new MacAddress(2), ServiceIp.of("192.0.2.12"), 61_000);
+  private static final Entry OWN =
+      new Entry(
+          new ServicePort(ServiceIp.of("192.0.2.100"), 80),
+          new MacAddress(0x0200_0000_0001L),
+          ServiceIp.of("192.0.2.11"),
+          true,
+          Observation.Listening.UNKNOWN,
+          0,
+          0);
+
+  private final Sightings seen = new Sightings(ROUND);
+
+  private void arrives(int number) {
+    seen.addProbes(
+        List.of(new TcpFrame(PEER, OWN.end(false), ROUND + 2 * number, 0, TcpFrame.SYN)));
+  }
+
+  private void leaves(int number) {
+    seen.addProbes(
+        List.of(
+            new TcpFrame(
+                new End(OWN.mac(), PEER.ip(), PEER.port()),
+                new End(PEER.mac(), OWN.port().ip(), 80),
+                ROUND + 2 * number,
+                0,
+                TcpFrame.SYN)));
+  }
+
+  @Test
+  void aLostProbeSaysNothingAndOneThatIsRoutedToTheOwnerFails() {
+    assertThat(seen.judge(OWN, OWN, Kind.SAMPLE)).isNull();
+    arrives(3);
+    Entry answered = OWN.withAnswers(1, 0);
+    assertThat(seen.judge(OWN, answered, Kind.SAMPLE)).isEqualTo(answered);
+    leaves(3);
+    assertThat(seen.judge(OWN, answered, Kind.SAMPLE)).isEqualTo(OWN);
+  }
+
+  @Test
+  void theDataPlaneIsJudgedOnlyAgainstTheUnusedPort() {
+    List.of(0, 1, 2).forEach(this::arrives);
+    assertThat(seen.forwarding(OWN)).isEqualTo(RoundResult.Forwarding.UNKNOWN);
+    leaves(2);
+    assertThat(seen.forwarding(OWN)).isEqualTo(RoundResult.Forwarding.NONE);
+    leaves(1);
+    assertThat(seen.forwarding(OWN)).isEqualTo(RoundResult.Forwarding.NO_SYN);
+    leaves(0);
+    assertThat(seen.forwarding(OWN)).isEqualTo(RoundResult.Forwarding.ALL);
+  }
+
+  @Test
+  void theBytesOfARequestAreReleased() {
+    var request =
+        new ProbeMessage(
+            false,
+            ROUND,
+            Kind.COMPARE,
+            RoundResult.ProxyHealth.HEALTHY,
+            7,
+            List.of(OWN),
+            List.of());
+    assertThat(HexFormat.of().formatHex(request.encode()))
+        .isEqualTo(
+            "50000000100002010000000000000007"
+                + "0104c00002640050000002000000000104c000020b0100000000");
+  }
+}

@@ -1,0 +1,292 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.balance.BalanceStatus.Alone;
+import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
+import dev.starling.speaker.core.placement.ClusterDemotion;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.probe.Observation;
+import dev.starling.speaker.core.probe.RoundResult.Forwarding;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Traffic goes only to nodes that serve, and only a difference between nodes moves it. */
+class ServiceProbeSimTest {
+  private static final int DIVISOR = 200;
+
+  /** The node n1 is preferred, and takes its IPs back at once. */
+  private static void simulate(Consumer<PlacedCluster> history) {
+    assertThat(
+            Histories.firstFailure(
+                Math.max(6, Histories.COUNT / DIVISOR),
+                seed ->
+                    PlacedCluster.run(
+                        seed,
+                        2,
+                        3,
+                        placed -> {
+                          placed.cluster.fromFiles = seed % 2 == 0;
+                          placed.together &= placed.cluster.fromFiles;
+                          placed.failback = Duration.ZERO;
+                          Collections.fill(placed.prefer, List.of("n1", "n2"));
+                          placed.cluster.timeline.eventsMax = 4_000_000;
+                          placed.cluster.configuration.probes =
+                              SimProbes.planOf(placed.cluster.ips.subList(0, 3));
+                          placed.startAll();
+                          history.accept(placed);
+                        })))
+        .isEmpty();
+  }
+
+  /** Returns the nodes that answer for the first IP at any time. */
+  private static Set<String> watch(PlacedCluster placed, int millis) {
+    Set<String> seen = new HashSet<>();
+    for (int passed = 0; passed < millis; passed += 10) {
+      placed.cluster.runMillis(10);
+      seen.addAll(placed.answering(placed.cluster.ips.getFirst()));
+    }
+    return seen;
+  }
+
+  private static void expectOwnerAfter(PlacedCluster placed, int millis, String owner) {
+    placed.cluster.runMillis(millis);
+    assertThat(watch(placed, 10)).containsExactly(owner);
+  }
+
+  private static List<String> causes(Cluster cluster, int index) {
+    return cluster.nodes.get(index).speaker.diagnosis().problems().stream()
+        .map(Problem::cause)
+        .toList();
+  }
+
+  @Test
+  void anOwnerThatStopsPassingLosesItsIpsUntilItPassesAgain() {
+    simulate(
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.probes.answers.put(0, 0.0);
+          expectOwnerAfter(placed, 9_000, "n2");
+          assertThat(causes(cluster, 0)).containsOnly("service_probe_failed");
+          var status =
+              cluster.nodes.get(1).speaker.status(Long.MAX_VALUE, cluster.nowNanos()).get();
+          assertThat(status.ips().getFirst().excluded()).containsEntry("n1", "PROBE_FAILED");
+          cluster.probes.answers.clear();
+          expectOwnerAfter(placed, 4_000, "n1");
+          assertThat(causes(cluster, 0)).isEmpty();
+        });
+  }
+
+  @Test
+  void aNodeThatBootsWithoutItsPodNetworkTakesNothingBack() {
+    simulate(
+        placed -> {
+          placed.cluster.kill(0);
+          expectOwnerAfter(placed, 1_000, "n2");
+          placed.cluster.probes.answers.put(0, 0.33);
+          placed.start(0);
+          assertThat(watch(placed, 15_000)).containsExactly("n2");
+          placed.cluster.probes.answers.clear();
+          expectOwnerAfter(placed, 4_000, "n1");
+        });
+  }
+
+  @Test
+  void aNodeThatBreaksJustBeforeItsUndrainTakesNothingBack() {
+    simulate(
+        placed -> {
+          placed.cluster.drain(0, true);
+          expectOwnerAfter(placed, 2_000, "n2");
+          placed.cluster.probes.answers.put(0, 0.0);
+          placed.cluster.drain(0, false);
+          assertThat(watch(placed, 8_000)).containsExactly("n2");
+        });
+  }
+
+  @Test
+  void aFailoverWaitsForNoProbe() {
+    simulate(
+        placed -> {
+          placed.cluster.kill(0);
+          placed.cluster.probes.answers.put(0, 0.0);
+          placed.cluster.runMillis(1_000);
+          placed.start(0);
+          placed.cluster.runMillis(placed.random.nextInt(2_000, 7_000));
+          placed.cluster.kill(1);
+          expectOwnerAfter(placed, 400, placed.size == 2 ? "n1" : "n3");
+        });
+  }
+
+  @Test
+  void aFaultOfAllNodesABrokenPodAShortFaultOrABusyServerMovesNothing() {
+    simulate(
+        placed -> {
+          SimProbes probes = placed.cluster.probes;
+          probes.answers.put(0, 0.0);
+          assertThat(watch(placed, 2_900)).containsExactly("n1");
+          for (double part : List.of(0.0, 0.5, 0.8)) {
+            placed.cluster.nodes.forEach(node -> probes.answers.put(node.index, part));
+            placed.cluster.nodes.forEach(node -> probes.unhealthyProxies.add(node.index));
+            assertThat(watch(placed, 12_000)).containsExactly("n1");
+          }
+          probes.answers.clear();
+          probes.listening.put(0, Observation.Listening.BUSY);
+          assertThat(watch(placed, 28_000)).containsExactly("n1");
+        });
+  }
+
+  @Test
+  void anUnhealthyKubeProxyCounts() {
+    simulate(
+        placed -> {
+          placed.cluster.probes.unhealthyProxies.add(0);
+          expectOwnerAfter(placed, 16_000, placed.cluster.fromFiles ? "n1" : "n2");
+          placed.cluster.probes.unhealthyProxies.clear();
+          expectOwnerAfter(placed, 3_000, "n1");
+        });
+  }
+
+  @Test
+  void aNewIpOfKubernetesWaitsForItsRuleUntilADeadline() {
+    simulate(
+        placed -> {
+          Cluster cluster = placed.cluster;
+          for (boolean ruleComes : cluster.fromFiles ? List.<Boolean>of() : List.of(true, false)) {
+            omitFirstIp(placed, 1);
+            cluster.runMillis(1_000);
+            cluster.nodes.forEach(node -> cluster.probes.answers.put(node.index, 0.0));
+            omitFirstIp(placed, 0);
+            assertThat(watch(placed, 1_000)).isEmpty();
+            cluster.probes.answers.keySet().removeIf(_ -> ruleComes);
+            expectOwnerAfter(placed, ruleComes ? 100 : 1_050, "n1");
+          }
+        });
+  }
+
+  private static void omitFirstIp(PlacedCluster placed, int count) {
+    Cluster cluster = placed.cluster;
+    cluster.configuration.probes = SimProbes.planOf(cluster.ips.subList(count, 3));
+    for (int index = 0; index < placed.size; index++) {
+      cluster.configuration.omit(index, Set.copyOf(cluster.ips.subList(0, count)));
+      placed.reload(index);
+    }
+  }
+
+  @Test
+  void theRateAtRestDoesNotGrowWithTheIps() {
+    simulate(
+        placed -> {
+          placed.cluster.configuration.probes =
+              SimProbes.planOf(
+                  IntStream.range(1, 1_000)
+                      .mapToObj(it -> ServiceIp.of("2001:db8:1::" + it))
+                      .toList());
+          IntStream.range(0, placed.size).forEach(placed::reload);
+          placed.cluster.runMillis(3_000);
+          placed.cluster.probes.syns = 0;
+          placed.cluster.runMillis(10_000);
+          assertThat(placed.cluster.probes.syns).isEqualTo(20L * placed.size);
+        });
+  }
+
+  private static void balanced(Consumer<BalancedCluster> history) {
+    BalancedCluster.simulate(
+        DIVISOR,
+        3,
+        3,
+        run -> {
+          run.placed.failback = Duration.ZERO;
+          Collections.fill(run.placed.prefer, List.of("n1", "n2"));
+          run.cluster.configuration.probes = SimProbes.planOf(run.ips);
+          history.accept(run);
+        });
+  }
+
+  @Test
+  void aNodeThatFailsGetsNoShareEvenForAMoment() {
+    balanced(
+        run -> {
+          run.cluster.probes.answers.put(2, 0.0);
+          run.startAll();
+          assertThat(run.cluster.story()).doesNotContainPattern("n1 divides among .*n3");
+          assertThat(run.status().leftOut()).isEqualTo(Map.of("n3", LeftOut.PROBE_FAILED));
+          run.cluster.probes.answers.clear();
+          run.talk(5_000);
+          run.expectServers(List.of(0, 1, 2));
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NO_SYN", "NONE"})
+  void anOwnerWhoseRulesMissTheFlowsNeverDividesThem(Forwarding found) {
+    balanced(
+        run -> {
+          run.cluster.probes.forwarding = found;
+          run.startAll();
+          assertThat(run.cluster.story()).doesNotContain("divides among [[");
+          assertThat(run.status().alone())
+              .isEqualTo(found == Forwarding.NONE ? Alone.CANNOT_FORWARD : Alone.FLOWS_TAKEN);
+          run.cluster.probes.forwarding = Forwarding.ALL;
+          run.talk(15_000);
+          run.expectServers(List.of(0, 1, 2));
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ALL", "NONE"})
+  void aCordonMovesAnIpOnlyIfItsConnectionsSurvive(Forwarding found) {
+    balanced(
+        run -> {
+          Cluster cluster = run.cluster;
+          cluster.fromFiles = false;
+          cluster.probes.forwarding = found;
+          run.placed.together = false;
+          run.startAll();
+          PlacementRules plain = cluster.configuration.placement.apply(cluster.nodes.getFirst());
+          var cordon =
+              cluster.ips.stream()
+                  .collect(Collectors.toMap(ip -> ip, _ -> ClusterDemotion.CORDONED));
+          cluster.configuration.placement =
+              _ -> new PlacementRules(plain.defaults(), plain.services(), false, cordon, true);
+          run.placed.reload(0);
+          run.talk(2_000);
+          assertThat(run.owner(run.ips.getFirst())).isEqualTo(found == Forwarding.ALL ? 1 : 0);
+        });
+  }
+
+  @Test
+  void aHostInACrashLoopWaitsForItsShare() {
+    balanced(
+        run -> {
+          Cluster cluster = run.cluster;
+          cluster.graceNanos = 0;
+          run.startAll();
+          for (int crashes = 1; crashes <= 2; crashes++) {
+            run.expectServers(List.of(0, 1, 2));
+            cluster.nodes.forEach(node -> cluster.step(node, new Event.DampingConfigured(true)));
+            cluster.kill(2);
+            cluster.runMillis(4_000);
+            run.start(2);
+            cluster.step(cluster.nodes.get(2), new Event.DampingConfigured(true));
+            cluster.runMillis(4_000);
+          }
+          run.expectServers(List.of(0, 1));
+          assertThat(run.status().leftOut()).isEqualTo(Map.of("n3", LeftOut.DAMPED));
+          cluster.runMillis(5_000);
+          run.expectServers(List.of(0, 1, 2));
+        });
+  }
+}

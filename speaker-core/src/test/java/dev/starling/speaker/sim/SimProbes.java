@@ -1,0 +1,100 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.probe.Observation;
+import dev.starling.speaker.core.probe.Observation.Listening;
+import dev.starling.speaker.core.probe.Observation.Replies;
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.probe.ProbeRound;
+import dev.starling.speaker.core.probe.RoundResult;
+import dev.starling.speaker.core.probe.RoundResult.Forwarding;
+import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
+import dev.starling.speaker.core.probe.ServicePort;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** The hosts' answers to service probes, and the threads that send them. */
+final class SimProbes {
+  private static final long MS = 1_000_000;
+
+  /** The part of the SYNs that each host answers; a missing host answers all. */
+  final Map<Integer, Double> answers = new HashMap<>();
+
+  /** How each host's server listens, unless on all addresses. */
+  final Map<Integer, Listening> listening = new HashMap<>();
+
+  final Set<Integer> unhealthyProxies = new HashSet<>();
+  Forwarding forwarding = Forwarding.ALL;
+  boolean onHosts;
+  long syns;
+
+  private final Cluster cluster;
+  private final SplittableRandom random;
+
+  SimProbes(Cluster cluster, long seed) {
+    this.cluster = cluster;
+    random = new SplittableRandom(seed + 71);
+  }
+
+  /** Returns a plan with one port for each IP. */
+  static ProbePlan planOf(List<ServiceIp> ips) {
+    Map<ServicePort, ProbePlan.Target> targets = new LinkedHashMap<>();
+    ips.forEach(
+        ip -> targets.put(new ServicePort(ip, 80), new ProbePlan.Target("web", null, true)));
+    return new ProbePlan(true, targets, Set.copyOf(ips));
+  }
+
+  void run(SimNode node, ProbeRound round) {
+    SimNode partner = Objects.requireNonNull(cluster.node(round.partner()));
+    if (!partner.isAwake(cluster.nowNanos())
+        || !cluster.faults.areConnected(node.index, partner.index)) {
+      report(node, RoundResult.empty(round.number()), 1_200);
+      return;
+    }
+    int count = round.kind().count;
+    Map<ServicePort, Observation> seen = new LinkedHashMap<>();
+    long millis = 2L * count;
+    for (ServicePort port : round.ports()) {
+      Replies own = replies(node.index, port, count);
+      seen.put(
+          port,
+          new Observation(
+              own,
+              count == 1 || own.passes(count) ? null : replies(partner.index, port, count),
+              false));
+      millis = own.passes(count) ? millis : round.kind().waitMillis;
+    }
+    report(
+        node,
+        new RoundResult(round.number(), seen, false, forwarding, proxyOf(node), proxyOf(partner)),
+        millis);
+  }
+
+  private Replies replies(int host, ServicePort port, int count) {
+    syns += count;
+    boolean hosts = onHosts || cluster.fromFiles;
+    Listening way =
+        listening.getOrDefault(host, hosts ? Listening.ON_ALL_ADDRESSES : Listening.UNKNOWN);
+    double part = listening.containsKey(host) ? 0 : answers.getOrDefault(host, 1.0);
+    int answered = (int) random.doubles(count).filter(it -> it < part).count();
+    boolean hasIp = !hosts || cluster.addresses.has(host, port.ip());
+    return new Replies(hasIp, way, hasIp ? answered : 0, answered);
+  }
+
+  private ProxyHealth proxyOf(SimNode node) {
+    return unhealthyProxies.contains(node.index) ? ProxyHealth.UNHEALTHY : ProxyHealth.HEALTHY;
+  }
+
+  private void report(SimNode node, RoundResult result, long millis) {
+    cluster.timeline.in(
+        millis * MS,
+        () -> cluster.whenAwake(node, () -> cluster.step(node, new Event.ServicesProbed(result))));
+  }
+}
