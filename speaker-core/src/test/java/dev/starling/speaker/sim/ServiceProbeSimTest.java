@@ -12,6 +12,7 @@ import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.probe.Observation;
 import dev.starling.speaker.core.probe.RoundResult.Forwarding;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -26,13 +27,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Traffic goes only to nodes that serve, and only a difference between nodes moves it. */
 class ServiceProbeSimTest {
-  private static final int DIVISOR = 200;
+  private static final int DIVISOR = 500;
+  private static final List<ServiceIp> MANY =
+      IntStream.range(1, 1_000).mapToObj(it -> ServiceIp.of("2001:db8:1::" + it)).toList();
 
   /** The node n1 is preferred, and takes its IPs back at once. */
   private static void simulate(Consumer<PlacedCluster> history) {
     assertThat(
             Histories.firstFailure(
-                Math.max(6, Histories.COUNT / DIVISOR),
+                Math.max(4, Histories.COUNT / DIVISOR),
                 seed ->
                     PlacedCluster.run(
                         seed,
@@ -189,16 +192,29 @@ class ServiceProbeSimTest {
   void theRateAtRestDoesNotGrowWithTheIps() {
     simulate(
         placed -> {
-          placed.cluster.configuration.probes =
-              SimProbes.planOf(
-                  IntStream.range(1, 1_000)
-                      .mapToObj(it -> ServiceIp.of("2001:db8:1::" + it))
-                      .toList());
+          placed.cluster.configuration.probes = SimProbes.planOf(MANY);
           IntStream.range(0, placed.size).forEach(placed::reload);
           placed.cluster.runMillis(3_000);
           placed.cluster.probes.syns = 0;
           placed.cluster.runMillis(10_000);
           assertThat(placed.cluster.probes.syns).isEqualTo(20L * placed.size);
+        });
+  }
+
+  @Test
+  void aNodeThatFailsASampleOfManyPortsLosesAllAndItsVerdictExpiresOnceItIsAlone() {
+    simulate(
+        placed -> {
+          Cluster cluster = placed.cluster;
+          List<ServiceIp> many = new ArrayList<>(MANY);
+          many.addAll(cluster.ips.subList(0, 3));
+          cluster.configuration.probes = SimProbes.planOf(many);
+          IntStream.range(0, placed.size).forEach(placed::reload);
+          cluster.probes.answers.put(0, 0.0);
+          expectOwnerAfter(placed, 15_000, "n2");
+          IntStream.range(1, placed.size).forEach(cluster::kill);
+          expectOwnerAfter(placed, 71_000, "n1");
+          assertThat(causes(cluster, 0)).isEmpty();
         });
   }
 

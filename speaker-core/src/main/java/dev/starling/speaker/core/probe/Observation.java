@@ -55,9 +55,11 @@ public record Observation(Replies own, @Nullable Replies partner, boolean serves
     int answered = own.answered(Trial.COUNT);
     // The user's check, with its thresholds, decides about a server that has stopped.
     boolean stopped = own.listening == Listening.NOT_AT_ALL && target.checked();
-    boolean refusesOnlyProbes =
-        servesClients && (answered == 0 || own.listening != Listening.UNKNOWN);
-    if (partner == null || stopped || refusesOnlyProbes || own.listening == Listening.BUSY) {
+    // A server that accepts clients is busy or refuses only probes, unless each SYN draws a Pod of
+    // any node.
+    boolean draws = own.listening == Listening.UNKNOWN && target.nodes() == null;
+    boolean serves = servesClients && (answered == 0 || !draws);
+    if (partner == null || stopped || serves || own.listening == Listening.BUSY) {
       return null;
     }
     if (!partnerServes) {

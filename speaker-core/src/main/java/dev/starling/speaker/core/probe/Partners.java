@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the member that probes this node: by default the next by name, so each has one to probe.
@@ -21,6 +22,11 @@ final class Partners {
   private final Map<MemberId, Long> remoteUntilNanos = new HashMap<>();
   private List<MemberId> ring = List.of();
   private long revision = -1;
+
+  /** The last member that has probed this node. */
+  private @Nullable MemberId near;
+
+  private int misses;
 
   Partners(String node, MemberTable members) {
     this.node = node;
@@ -53,12 +59,29 @@ final class Partners {
   MemberId choose(Predicate<String> serves, int attempt) {
     List<MemberId> best = ring.stream().filter(it -> serves.test(members.nameOf(it))).toList();
     List<MemberId> from = best.isEmpty() ? ring : best;
-    return from.get(Math.floorMod(attempt, from.size()));
+    return from.get(Math.floorMod(misses + attempt, from.size()));
   }
 
-  /** Passes over a member that shares no subnet with this node. */
-  void isRemote(MemberId member, long nowNanos) {
-    remoteUntilNanos.put(member, Instants.after(nowNanos, REMOTE_MILLIS));
-    revision = -1;
+  /**
+   * Takes the result of a round with ports, and returns whether the member is passed over from now
+   * on.
+   */
+  boolean report(ProbeRound round, RoundResult result, long nowNanos) {
+    MemberId member = round.partner();
+    if (!result.ports().isEmpty()) {
+      near = member;
+    } else if (result.remote() && !member.equals(near) && ring.size() > 1) {
+      remoteUntilNanos.put(member, Instants.after(nowNanos, REMOTE_MILLIS));
+      revision = -1;
+      return true;
+    } else if (round.kind() != ProbeRound.Kind.COMPARE) {
+      // A trial counts its own attempts.
+      misses++;
+    }
+    return false;
+  }
+
+  boolean any(Predicate<String> test) {
+    return ring.stream().map(members::nameOf).anyMatch(test);
   }
 }

@@ -18,6 +18,9 @@ final class PortVerdicts {
    */
   private static final long QUIET_MILLIS = 20_000;
 
+  /** Limits the probes of a node that fails at many ports. */
+  static final int TRIALS_MAX = 32;
+
   /** The ports whose last round has passed. */
   final Set<ServicePort> passed = new HashSet<>();
 
@@ -41,8 +44,14 @@ final class PortVerdicts {
   }
 
   void begin(ServicePort port, long nowNanos) {
-    trial(port).begin(nowNanos);
-    running.add(port);
+    if (running.size() < TRIALS_MAX) {
+      trial(port).begin(nowNanos);
+      running.add(port);
+    }
+  }
+
+  boolean expire(long nowNanos) {
+    return failed.keySet().removeIf(port -> trial(port).expire(nowNanos) && running.remove(port));
   }
 
   boolean isOnTrial(ServicePort port) {

@@ -101,6 +101,13 @@ final class Rounds {
     deadlineNanos = Instants.earlier(deadlineNanos, nowNanos);
   }
 
+  /** Begins the trials of further ports, because one has failed. */
+  void sweep(long nowNanos) {
+    for (int left = Math.min(ports.size(), PortVerdicts.TRIALS_MAX); left > 0; left--) {
+      verdicts.begin(ports.get(Math.floorMod(cursor++, ports.size())), nowNanos);
+    }
+  }
+
   /** Has the next round include kube-proxy's health. */
   void askProxy(long nowNanos) {
     if (kubernetes) {
@@ -115,6 +122,8 @@ final class Rounds {
         open != null
             && Instants.hasCome(limitNanos, nowNanos)
             && finish(RoundResult.empty(numbers), nowNanos);
+    changed |= verdicts.expire(nowNanos);
+    changed |= proxy.expire(nowNanos);
     if (!plan.enabled() || partners.all(nowNanos).isEmpty()) {
       // Nothing waits for a probe that no member can send.
       changed |= !verdicts.pending.isEmpty();
@@ -122,8 +131,7 @@ final class Rounds {
       if (!waits.ips().isEmpty()) {
         waits.end(_ -> true);
       }
-      boolean mayReturn = plan.enabled() && !members.others().isEmpty();
-      deadlineNanos = mayReturn ? Instants.after(nowNanos, PROXY_MILLIS) : Instants.NEVER;
+      deadlineNanos = plan.enabled() ? Instants.after(nowNanos, PROXY_MILLIS) : Instants.NEVER;
       return changed;
     }
     if (open == null && Instants.hasCome(dueNanos(), nowNanos)) {
@@ -184,9 +192,11 @@ final class Rounds {
   }
 
   private MemberId partnerOf(ServicePort port) {
-    return partners.choose(
-        peer -> target(port).isServedBy(peer) && table.standings().canServe(peer, port.ip()),
-        verdicts.trial(port).attempts);
+    return partners.choose(peer -> serves(peer, port), verdicts.trial(port).attempts);
+  }
+
+  private boolean serves(String peer, ServicePort port) {
+    return target(port).isServedBy(peer) && table.standings().canServe(peer, port.ip());
   }
 
   /** Takes the result of the open round, and returns whether a verdict may have changed. */
@@ -197,8 +207,7 @@ final class Rounds {
     }
     open = null;
     gapNanos = Instants.after(nowNanos, GAP_MILLIS);
-    if (result.remote()) {
-      partners.isRemote(round.partner(), nowNanos);
+    if (!round.ports().isEmpty() && partners.report(round, result, nowNanos)) {
       return false;
     }
     Map<ServicePort, Observation> seen = new LinkedHashMap<>(result.ports());
@@ -232,13 +241,23 @@ final class Rounds {
   private void compare(
       ServicePort port, @Nullable Observation seen, ProbeRound round, long nowNanos) {
     ProbePlan.Target target = target(port);
-    if (seen == null) {
-      verdicts.compared(port, null, Observation.Listening.UNKNOWN, nowNanos);
-    } else {
+    String partner = members.nameOf(round.partner());
+    Trial trial = verdicts.trial(port);
+    Trial.Score score = seen == null ? null : seen.score(target, target.isServedBy(partner));
+    if (!partners.any(peer -> serves(peer, port))) {
+      trial.release(nowNanos);
+    }
+    // Two nodes that have booted together may both be broken.
+    boolean bothFail =
+        score != null
+            && score.partner() == 0
+            && trial.attempts == 0
+            && partners.any(peer -> !peer.equals(partner) && serves(peer, port));
+    if ((seen != null && !bothFail) || !trial.retry()) {
       verdicts.compared(
           port,
-          seen.score(target, target.isServedBy(members.nameOf(round.partner()))),
-          seen.own().listening(),
+          score,
+          seen == null ? Observation.Listening.UNKNOWN : seen.own().listening(),
           nowNanos);
     }
   }

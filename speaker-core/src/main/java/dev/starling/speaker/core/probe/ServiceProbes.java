@@ -6,6 +6,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.cluster.LocalNode;
+import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.placement.LocalRank;
@@ -15,6 +16,7 @@ import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * failover waits.
  */
 public final class ServiceProbes implements Part {
-  /** A proof tests this many ports. The others follow if one fails. */
-  private static final int SAMPLE_MAX = 32;
+  /** Afterwards a new speaker is a candidate, and ranks last only for the undecided ports. */
+  private static final long START_MILLIS = 2_000;
 
   private static final long PROOF_MILLIS = 10_000;
   private static final long CHECK_GAP_MILLIS = 1_000;
@@ -47,6 +49,13 @@ public final class ServiceProbes implements Part {
   private final BooleanSupplier resuming;
   private final Rounds rounds;
   private final Set<ServicePort> proof = new HashSet<>();
+
+  /** The ports that wait for the proof of others, because it has no room for them. */
+  private final Set<ServicePort> unsampled = new HashSet<>();
+
+  /** The ports that the running proof has taken. */
+  private final Set<ServicePort> sampled = new HashSet<>();
+
   private Event.@Nullable PlanChanged plan;
   private Set<ServiceIp> unproven = Set.of();
   private Set<ServicePort> unfit = Set.of();
@@ -58,7 +67,8 @@ public final class ServiceProbes implements Part {
   private @Nullable Long checkNanos;
   private @Nullable Long checkedNanos;
   private boolean hasPartner;
-  private boolean swept;
+  private long provingNanos;
+  private int failures;
   private boolean stale;
 
   private enum Start {
@@ -103,7 +113,7 @@ public final class ServiceProbes implements Part {
       case Event.ProbesWanted _ -> check(nowNanos);
       case Event.ViewInstalled _ when !step.viewChange().orderly() -> {
         // The member that has failed may have left IPs that only this node can take.
-        start = start == Start.PROVING ? endStart(nowNanos) : start;
+        start = start == Start.PROVING ? endStart() : start;
         rounds.waits.end(_ -> true);
       }
       default -> {}
@@ -127,6 +137,7 @@ public final class ServiceProbes implements Part {
       start = Start.OVER;
     } else if (start == Start.JOINING && hasPartner && local.members().isEstablished()) {
       start = Start.PROVING;
+      provingNanos = nowNanos;
       prove(_ -> true, nowNanos);
       rounds.askProxy(nowNanos);
     }
@@ -138,9 +149,10 @@ public final class ServiceProbes implements Part {
         || Instants.hasCome(proofNanos, nowNanos)) {
       endProof(nowNanos);
     } else if (start == Start.PROVING
-        && rounds.partners.all(nowNanos).stream()
-            .allMatch(it -> local.members().descriptionOf(it).draining())) {
-      start = endStart(nowNanos);
+        && (Instants.hasCome(startEndNanos(), nowNanos)
+            || rounds.partners.all(nowNanos).stream()
+                .allMatch(it -> local.members().descriptionOf(it).draining()))) {
+      start = endStart();
     }
     if (rounds.advance(nowNanos, out) || stale) {
       stale = false;
@@ -168,7 +180,7 @@ public final class ServiceProbes implements Part {
     if (!returned.isEmpty() && start == Start.OVER && local.isCandidate()) {
       Set<ServiceIp> ips = ipsOf(returned);
       prove(ips::contains, nowNanos);
-      hold(proof.stream().filter(returned::contains).toList());
+      hold(returned);
     }
   }
 
@@ -176,11 +188,15 @@ public final class ServiceProbes implements Part {
    * Ranks this node last for these ports until their trials end, unless it serves their service
    * already.
    */
-  private void hold(List<ServicePort> ports) {
+  private void hold(Collection<ServicePort> ports) {
     Set<ServiceIp> served = withCompanions(ip -> !isServedElsewhere(ip));
-    ports.stream()
-        .filter(it -> !served.contains(it.ip()) && rounds.verdicts.isUndecided(it))
-        .forEach(rounds.verdicts.pending::add);
+    for (ServicePort port : ports.stream().filter(it -> !served.contains(it.ip())).toList()) {
+      if (rounds.verdicts.isUndecided(port)) {
+        rounds.verdicts.pending.add(port);
+      } else if (isProving() && !sampled.contains(port)) {
+        unsampled.add(port);
+      }
+    }
     stale = true;
   }
 
@@ -195,36 +211,46 @@ public final class ServiceProbes implements Part {
     List<ServicePort> ports =
         rounds.ports().stream()
             .filter(it -> ips.test(it.ip()))
-            .limit(hasPartner ? SAMPLE_MAX : 0)
+            .sorted(Comparator.comparing(it -> !isLikelyOwn(it.ip())))
+            .limit(hasPartner ? PortVerdicts.TRIALS_MAX : 0)
             .toList();
     for (ServicePort port : ports) {
       rounds.begin(port, nowNanos);
       proof.add(port);
+      sampled.add(port);
     }
 
     proofNanos = Instants.earlier(proofNanos, Instants.after(nowNanos, PROOF_MILLIS));
   }
 
+  private boolean isLikelyOwn(ServiceIp ip) {
+    IpRanking ranking = table.rankings().get(ip);
+    return ranking != null && ranking.hashed().getFirst().equals(step.node());
+  }
+
   private void endProof(long nowNanos) {
+    stale |= !unsampled.isEmpty();
     proof.clear();
+    sampled.clear();
+    unsampled.clear();
     proofNanos = Instants.NEVER;
     checkedNanos = checkNanos == null ? checkedNanos : checkNanos;
     checkNanos = null;
-    start = start == Start.PROVING ? endStart(nowNanos) : start;
-    boolean anyFailed = !rounds.verdicts.failed.isEmpty();
-    if (anyFailed && !swept) {
-      rounds.ports().forEach(port -> rounds.verdicts.begin(port, nowNanos));
+    start = start == Start.PROVING ? endStart() : start;
+    if (rounds.verdicts.failed.size() > failures) {
+      rounds.sweep(nowNanos);
     }
-    swept = anyFailed;
+    failures = rounds.verdicts.failed.size();
   }
 
-  /* A node that fails much of its sample is at fault as a whole. */
-  private Start endStart(long nowNanos) {
-    if (4 * rounds.verdicts.failed.size() > SAMPLE_MAX) {
-      rounds.ports().stream()
-          .skip(SAMPLE_MAX)
-          .forEach(port -> rounds.verdicts.begin(port, nowNanos));
-    }
+  /* A restarted speaker cannot tell which IPs its host has kept, so it awaits the verdicts, well within its grace. */
+  private long startEndNanos() {
+    long millis = rounds.proxy.isRunning() ? PROOF_MILLIS : START_MILLIS;
+    millis = resuming.getAsBoolean() ? step.restartGraceNanos() / 4_000_000 : millis;
+    return start == Start.PROVING ? Instants.after(provingNanos, millis) : Instants.NEVER;
+  }
+
+  private Start endStart() {
     if (!resuming.getAsBoolean()) {
       hold(rounds.ports());
     }
@@ -233,7 +259,8 @@ public final class ServiceProbes implements Part {
 
   private void publish() {
     Set<ServicePort> failed = Set.copyOf(rounds.verdicts.failed.keySet());
-    Set<ServicePort> pending = Set.copyOf(rounds.verdicts.pending);
+    Set<ServicePort> pending = new HashSet<>(rounds.verdicts.pending);
+    pending.addAll(unsampled);
     boolean all = rounds.proxy.hasFailed();
     List<Object> state = List.of(failed, pending, all);
     if (state.equals(published) || plan == null) {
@@ -244,7 +271,11 @@ public final class ServiceProbes implements Part {
     if (all || !failed.isEmpty() || !pending.isEmpty()) {
       withCompanions(ipsOf(pending)::contains)
           .forEach(ip -> verdicts.put(ip, Unfitness.PROBE_PENDING));
-      withCompanions(all ? _ -> true : ipsOf(failed)::contains)
+      // A node that fails half of a sample is at fault for the ports that it stands for.
+      boolean most =
+          rounds.ports().size() > PortVerdicts.TRIALS_MAX
+              && 2 * failed.size() >= PortVerdicts.TRIALS_MAX;
+      withCompanions(all ? _ -> true : ipsOf(most ? rounds.ports() : failed)::contains)
           .forEach(ip -> verdicts.put(ip, Unfitness.PROBE_FAILED));
     }
     rank.probed(verdicts);
@@ -284,7 +315,9 @@ public final class ServiceProbes implements Part {
 
   /** Returns the IPs that must get no new route yet. A route needs no candidacy. */
   public Set<ServiceIp> unproven() {
-    return start == Start.OVER || local.isCandidate() ? awaitingRules() : unproven;
+    return start == Start.OVER || local.isCandidate() || local.members().others().isEmpty()
+        ? awaitingRules()
+        : unproven;
   }
 
   public DataPlane dataPlane() {
@@ -309,6 +342,6 @@ public final class ServiceProbes implements Part {
 
   @Override
   public long deadlineNanos() {
-    return Instants.earlier(proofNanos, rounds.deadlineNanos());
+    return Instants.earlier(Instants.earlier(proofNanos, startEndNanos()), rounds.deadlineNanos());
   }
 }

@@ -21,6 +21,8 @@ final class Trial {
   private static final double FAILING = 5;
 
   private static final double ALIKE = 1.5;
+  private static final int RETRIES_MAX = 2;
+  private static final long VALID_MILLIS = 60_000;
   private static final long HOLD_MILLIS = 10_000;
   private static final long HOLD_MILLIS_MAX = 600_000;
 
@@ -32,6 +34,8 @@ final class Trial {
   private final Deque<Score> scores = new ArrayDeque<>();
   private boolean failed;
   private int failures;
+  private int retries;
+  private long scoredNanos;
   private long holdNanos;
   private long forgetNanos = Instants.NEVER;
   private long dueNanos = Instants.NEVER;
@@ -43,6 +47,28 @@ final class Trial {
     dueNanos = isRunning() ? dueNanos : nowNanos;
   }
 
+  /** Has the next partner repeat a round that was lost, and returns whether it will. */
+  boolean retry() {
+    boolean again = !failed && retries < RETRIES_MAX;
+    retries += again ? 1 : 0;
+    attempts += again ? 1 : 0;
+    return again;
+  }
+
+  /** Lets the node return as soon as it passes, because no other can serve. */
+  void release(long nowNanos) {
+    holdNanos = nowNanos;
+  }
+
+  /** Ends a failure that no round has confirmed for a minute, and returns whether it did. */
+  boolean expire(long nowNanos) {
+    boolean over = failed && Instants.millisBetween(scoredNanos, nowNanos) >= VALID_MILLIS;
+    if (over) {
+      end();
+    }
+    return over;
+  }
+
   /** Takes a round's score, or null if it has none. */
   void record(@Nullable Score score, long nowNanos) {
     boolean passedBefore = Score.PASSED.equals(scores.peekLast());
@@ -50,6 +76,7 @@ final class Trial {
     dueNanos = Instants.after(nowNanos, PAUSE_MILLIS);
     if (score != null) {
       scores.addLast(score);
+      scoredNanos = nowNanos;
     }
     if (scores.size() > ROUNDS) {
       scores.removeFirst();
@@ -85,6 +112,7 @@ final class Trial {
   private void end() {
     failed = false;
     scores.clear();
+    retries = 0;
     dueNanos = Instants.NEVER;
   }
 

@@ -6,6 +6,7 @@ import dev.starling.speaker.core.probe.Observation.Listening;
 import dev.starling.speaker.core.probe.Observation.Replies;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,12 @@ class TrialTest {
       trial.record(seen.score(new ProbePlan.Target("web", null, true), true), round * SECOND);
     }
     assertThat(trial.hasFailed()).as(what).isEqualTo(fails);
+  }
+
+  @Test
+  void aBusyPodOfALocalServiceIsNoEvidence() {
+    var seen = new Observation(replies("true 5 0 UNKNOWN"), replies("true 16 0 UNKNOWN"), true);
+    assertThat(seen.score(new ProbePlan.Target("web", Set.of("n1", "n2"), false), true)).isNull();
   }
 
   private static Replies replies(String text) {
