@@ -203,6 +203,13 @@ public final class AddressBook {
     return blocked.contains(ip);
   }
 
+  List<ServiceIp> reservedIn(Pool pool, Family family) {
+    return reserved.stream()
+        .filter(ip -> Family.of(ip) == family && pool.contains(ip))
+        .sorted()
+        .toList();
+  }
+
   boolean isReserved(ServiceIp ip) {
     return reserved.contains(ip);
   }

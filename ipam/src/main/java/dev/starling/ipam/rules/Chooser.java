@@ -324,6 +324,16 @@ final class Chooser {
   }
 
   String shortage(Pool pool, Family family) {
+    List<String> reserved = book.reservedIn(pool, family).stream().map(ServiceIp::text).toList();
+    String owners =
+        joined(reserved, ", ")
+            + (reserved.size() == 1
+                ? " is the address of a node or gateway"
+                : " are addresses of nodes or gateways");
+    if (!reserved.isEmpty() && reserved.size() >= pool.size(family)) {
+      return "pool %s needs an %s address that no machine has: %s"
+          .formatted(pool.name(), family, owners);
+    }
     String free = pool.size(family) == 0 ? "" : "free ";
     return "pool "
         + pool.name()
@@ -331,6 +341,7 @@ final class Chooser {
         + free
         + family
         + " address"
+        + (reserved.isEmpty() ? "" : ", and " + owners)
         + otherHosts(pool, family);
   }
 

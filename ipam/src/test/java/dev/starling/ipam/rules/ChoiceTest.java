@@ -32,6 +32,19 @@ class ChoiceTest extends RulesCase {
   private final Draft web = service("web");
 
   @Test
+  void aPoolOfANodesAddressSaysSoAndWorksWithAnotherAddress() {
+    book.reserve(Set.copyOf(ips("10.0.0.1", "10.0.9.1")));
+    pools(pool("lan", "10.0.0.1"));
+    assertThat(decide(web))
+        .endsWith("that no machine has: 10.0.0.1 is the address of a node or gateway");
+    pools(pool("lan", "10.0.0.1-10.0.0.2"));
+    assertThat(decide(web)).isEqualTo("lan [10.0.0.2]");
+    exists(service("a").holding("lan", "10.0.0.2"));
+    assertThat(decide(web))
+        .endsWith("no free IPv4 address, and 10.0.0.1 is the address of a node or gateway");
+  }
+
+  @Test
   void rangesAreSearchedAsListedAndAFreedAddressIsReused() {
     pools(pool("lan", "10.0.0.9", "10.0.0.1-10.0.0.2"));
     assertThat(decide(web)).isEqualTo("lan [10.0.0.9]");
