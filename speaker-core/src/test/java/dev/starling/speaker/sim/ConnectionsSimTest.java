@@ -226,6 +226,7 @@ class ConnectionsSimTest {
           run.cluster.runMillis(4_000);
           run.placed.agreedOwners();
           assertThat(owner.speaker.diagnosis().connections().draining()).isEmpty();
+          run.cluster.runMillis(7_000);
           assertThat(owner.speaker.diagnosis().problems())
               .extracting(Problem::cause)
               .contains("connections_peer_unable");

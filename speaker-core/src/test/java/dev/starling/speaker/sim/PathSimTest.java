@@ -23,6 +23,26 @@ class PathSimTest {
       new ConnectionRule("web", Duration.ofMinutes(5), true, true);
 
   @Test
+  void aPeerWithoutTheSettingIsNamedOnlyIfThatLastsAndUntilItGetsIt() {
+    simulate(
+        run -> {
+          Map<ServiceIp, ConnectionRule> all = run.cluster.configuration.connections;
+          run.cluster.configuration.connections = Map.of();
+          run.placed.reload(1);
+          run.cluster.runMillis(9_000);
+          assertThat(run.causes(0)).isEmpty();
+          assertThat(status(run.node(0)).paths()).noneMatch(it -> it.reason().contains("older"));
+          run.cluster.runMillis(2_000);
+          assertThat(run.node(0).speaker.diagnosis().problems())
+              .anyMatch(it -> it.message().endsWith("has no service with connections.drain"));
+          run.cluster.configuration.connections = all;
+          run.placed.reload(1);
+          run.cluster.runMillis(1_000);
+          assertThat(run.causes(0)).isEmpty();
+        });
+  }
+
+  @Test
   void everyPathPassesAtTheStartAndIsProbedOnceAMinute() {
     simulate(
         run -> {
@@ -89,8 +109,7 @@ class PathSimTest {
     simulate(
         run -> {
           run.cluster.afterStep =
-              (_, _) ->
-                  run.cluster.nodes.forEach(it -> assertThat(status(it).problems()).isEmpty());
+              (_, _) -> run.cluster.nodes.forEach(it -> assertThat(run.causes(it.index)).isEmpty());
           for (int round = 0; round < 5; round++) {
             run.disturb(1 + run.placed.random.nextInt(run.placed.size - 1));
             run.cluster.runMillis(12_000);

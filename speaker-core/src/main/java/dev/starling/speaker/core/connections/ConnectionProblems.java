@@ -1,11 +1,9 @@
 package dev.starling.speaker.core.connections;
 
-import dev.starling.election.NodeFacts;
 import dev.starling.membership.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,32 +46,11 @@ final class ConnectionProblems {
         "give both nodes addresses of the service IP's family on one segment");
   }
 
-  static List<Problem> of(
-      String node,
-      SortedMap<String, NodeFacts> facts,
-      PeerHolders peers,
-      Rings rings,
-      HolderReport own,
-      int keysMax) {
+  static List<Problem> ofLimits(@Nullable Rings rings, @Nullable HolderReport own, int keysMax) {
+    if (rings == null || own == null) {
+      return List.of();
+    }
     List<Problem> problems = new ArrayList<>();
-    facts.forEach(
-        (peer, known) -> {
-          HolderReport theirs = peers.live().get(peer);
-          if (!peer.equals(node) && known.settled() && (theirs == null || !theirs.forwards())) {
-            problems.add(
-                new Problem(
-                    "connections_peer_unable",
-                    peer,
-                    "connections break when an IP moves to or from "
-                        + peer
-                        + (theirs == null
-                            ? ", which runs an older release or lacks the setting"
-                            : ", which does not forward packets"),
-                    "set connections.drain on "
-                        + peer
-                        + ", after an upgrade if need be, and run 'starling doctor' there"));
-          }
-        });
     if (rings.tooLarge) {
       problems.add(
           new Problem(

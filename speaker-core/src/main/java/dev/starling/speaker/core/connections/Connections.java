@@ -224,7 +224,7 @@ public final class Connections implements Part, FieldSource {
       afterwardsNanos = forwarding.isClaiming() ? nowNanos + AFTERWARDS_NANOS : Instants.NEVER;
       hosts.update(report, support, status.draining().keySet(), nowNanos, out);
       prepareResets(nowNanos, out);
-      summarize();
+      summarize(nowNanos);
       memory.due(report, null).forEach(out::send);
     }
     paths.advance(report, peers.live(), undrained, nowNanos, out);
@@ -468,17 +468,17 @@ public final class Connections implements Part, FieldSource {
     }
   }
 
-  private void summarize() {
+  private void summarize(long nowNanos) {
     var others = new OtherHolders(ips.values(), peers, this::isSettled);
     status = new ConnectionStatus(status.draining(), others.draining, others.absent, coverage());
-    List<Problem> found = new ArrayList<>();
-    if (report != null && rings != null && !drained.isEmpty() && support.forwards()) {
-      found.addAll(ConnectionProblems.of(node, facts, peers, rings, report, field.keysMax()));
-    }
+    problems = new ArrayList<>();
+    boolean able = !drained.isEmpty() && support.forwards();
+    long next = paths.unable.report(it -> able && isSettled(it), peers.live(), nowNanos, problems);
+    updateNanos = Instants.earlier(updateNanos, next);
+    problems.addAll(ConnectionProblems.ofLimits(able ? rings : null, report, field.keysMax()));
     Supplier<Set<String>> heirs =
         () -> replicas.heirsOf(serving.stream().map(ips::get).toList(), facts);
-    found.addAll(ConnectionProblems.ofSegments(peers, support, heirs, rings));
-    problems = found;
+    problems.addAll(ConnectionProblems.ofSegments(peers, support, heirs, rings));
   }
 
   private ConnectionStatus.@Nullable Coverage coverage() {

@@ -45,6 +45,7 @@ public final class PathTests {
 
   private record Round(Map<Key, PathProbe> probes, boolean afterCheck, long untilNanos) {}
 
+  final UnablePeers unable;
   private final String node;
   private final MemberTable members;
   private final PeerField<PathField> peerFields =
@@ -81,6 +82,7 @@ public final class PathTests {
   PathTests(String node, MemberTable members) {
     this.node = node;
     this.members = members;
+    unable = new UnablePeers(members);
   }
 
   void handle(Event event, long nowNanos) {
@@ -281,11 +283,13 @@ public final class PathTests {
     } else if (token == 0) {
       return "this host does not have its rules yet";
     } else if (peer.field == null || peer.report == null) {
-      return "the peer runs an older release, lacks connections.drain, or is starting";
-    } else if (!peer.report.forwards()) {
-      return "the peer does not forward packets";
+      return unable.mayBeOlder(peer.name)
+          ? "the peer runs an older release, lacks connections.drain, or is starting"
+          : "the peer has not reported a service with connections.drain";
     } else if (peer.report.leaving()) {
       return "the peer's speaker is ending";
+    } else if (!peer.report.forwards()) {
+      return peer.report.ready() ? "the peer does not forward packets" : "the peer is starting";
     }
     return peer.field.token() == 0 ? "the peer does not have its rules yet" : "";
   }
