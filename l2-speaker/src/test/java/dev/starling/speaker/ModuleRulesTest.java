@@ -329,6 +329,8 @@ final class ModuleRulesTest {
           .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.(net)?link\\.(Netlink|Echo|Raw)Socket.*")
           .and()
+          .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.Offloads.*")
+          .and()
           .haveNameNotMatching("dev\\.starling\\.speaker\\.jvm\\.(KernelAlarm|PortDescriptor).*")
           .should()
           .dependOnClassesThat()

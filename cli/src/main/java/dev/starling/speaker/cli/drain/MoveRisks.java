@@ -51,7 +51,9 @@ final class MoveRisks {
 
   /** Whether only the check before a move, or {@code --strict}, looks at this cause. */
   static boolean isOfTheCheck(String cause) {
-    return OF_PATHS.contains(cause) || cause.equals(PathProblems.DRAIN_DIFFERS);
+    return OF_PATHS.contains(cause)
+        || Set.of(PathProblems.DRAIN_DIFFERS, "connections_qdisc_fq", "connections_lro")
+            .contains(cause);
   }
 
   /** Returns the risks before the move, given the node's new check if there is one. */

@@ -2,7 +2,9 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.HostRouting;
+import dev.starling.arpndp.link.LinkStack;
 import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.link.Offloads;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.model.Neighbor;
@@ -25,19 +27,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Selects the links and addresses by which peers pass packets to this host. For one thread. */
 final class CardSurvey {
+  private static final Logger LOG = LoggerFactory.getLogger(CardSurvey.class);
+
   /** What a report to the peers holds. */
   private static final int CARDS_MAX = 4;
 
   private static final int ADDRESSES_MAX = 6;
   private static final long FOREVER = 0xffff_ffffL;
 
-  /** The cards by name, and why a service's link is not among them. */
+  /** The cards by name, and why a service's link is not among them or loses packets. */
   record Result(Map<String, Card> cards, List<Problem> problems) {}
 
   private final Netlink host = new Netlink();
+  private final LinkStack stack = new LinkStack();
   private final HostRouting routing;
   private final String node;
   private final InetAddress bind;
@@ -64,12 +71,35 @@ final class CardSurvey {
     wanted.addAll(ports);
     Map<String, Card> cards = new TreeMap<>(all);
     cards.keySet().retainAll(wanted.stream().filter(all::containsKey).limit(CARDS_MAX).toList());
-    return new Result(
-        cards,
-        named.stream()
-            .filter(link -> ports.contains(link) && !cards.containsKey(link))
-            .map(link -> unusable(link, all.containsKey(link)))
-            .toList());
+    List<Problem> problems = new ArrayList<>();
+    named.stream()
+        .filter(link -> ports.contains(link) && !cards.containsKey(link))
+        .forEach(link -> problems.add(unusable(link, all.containsKey(link))));
+    problems.addAll(hazards(plan, all, cards.keySet()));
+    return new Result(cards, problems);
+  }
+
+  /** Leaves out the cards that no drained IP uses, such as one for heartbeats. */
+  private List<Problem> hazards(Event.PlanChanged plan, Map<String, Card> all, Set<String> cards) {
+    List<ServiceIp> drained =
+        plan.connections().entrySet().stream()
+            .filter(it -> it.getValue().drains())
+            .map(Map.Entry::getKey)
+            .toList();
+    if (drained.isEmpty()) {
+      return List.of();
+    }
+    try {
+      Set<String> used = namedLinks(plan);
+      used.addAll(having(all, own -> drained.stream().anyMatch(own.subnet()::contains)));
+      used.addAll(towardsRouters(plan, all));
+      used.retainAll(cards);
+      return CardHazards.of(used.isEmpty() ? cards : used, stack.read(), Offloads::driverWithLro);
+    } catch (IOException e) {
+      // A failed diagnosis must not stop the forwarding.
+      LOG.debug("cannot read the links' queueing disciplines: {}", e.getMessage());
+      return List.of();
+    }
   }
 
   private static Problem unusable(String link, boolean addressed) {

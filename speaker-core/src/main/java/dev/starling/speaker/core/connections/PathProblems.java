@@ -30,8 +30,10 @@ public final class PathProblems {
       return new Problem(
           OUTPUT_FILTERED,
           "",
-          "connections are not drained: this host's firewall drops the packets that it forwards",
-          "accept untracked packets first in each output and postrouting chain that filters:"
+          "connections are not drained: this host's queueing discipline or firewall"
+              + " drops the packets that it forwards",
+          "replace the queueing discipline fq if the status names it; otherwise let the firewall"
+              + " accept untracked packets first in each output and postrouting chain that filters:"
               + " 'ct state untracked accept' in nftables, or 'iptables -I OUTPUT -m conntrack"
               + " --ctstate UNTRACKED -j ACCEPT' and the same with ip6tables");
     }

@@ -50,6 +50,7 @@ final class Findings {
           Map.entry(
               "connections_path_failed",
               List.of("connections_output_filtered", "connections_rules_refused")),
+          Map.entry("connections_output_filtered", List.of("connections_qdisc_fq")),
           Map.entry(
               "connections_peer_unable",
               List.of(

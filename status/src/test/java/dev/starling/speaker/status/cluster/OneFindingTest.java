@@ -40,6 +40,13 @@ class OneFindingTest {
   }
 
   @Test
+  void fqIsNotBlamedOnTheFirewall() {
+    reports("n1", "connections_output_filtered", "connections_qdisc_fq");
+    reports("n2", "connections_path_failed n1");
+    assertThat(findings()).containsExactly("connections_qdisc_fq[n1]");
+  }
+
+  @Test
   void aDeadNodeIsOneFindingWithTheAskedSpeakersRemedy() {
     cluster = new LargeCluster(4, 5, 1);
     for (String node : List.of("n1", "n2", "n3", "n4")) {
