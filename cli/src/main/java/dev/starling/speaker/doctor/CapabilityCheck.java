@@ -71,12 +71,24 @@ public final class CapabilityCheck {
     String remedy =
         config.kubernetes() == null
             ? "Start the speaker with " + names(missing, " and ") + "."
-            : "Add it to securityContext.capabilities.add of the speaker's container.";
+            : missing.keySet().stream()
+                .map(CapabilityCheck::inPod)
+                .collect(Collectors.joining(" "));
     Finding finding =
         OPTIONAL.containsAll(missing.values())
             ? Topic.CAPABILITIES.warning(lacks, remedy)
             : Topic.CAPABILITIES.failure(lacks, remedy);
     return List.of(process.unit() ? finding.fixedBy(dropIn(needed, process.root())) : finding);
+  }
+
+  private static String inPod(Capability missing) {
+    String add =
+        "Add " + missing + " to securityContext.capabilities.add of the speaker's container";
+    return switch (missing) {
+      case SYS_NICE -> "Remove the setting realtime, and raise resources.requests.cpu instead.";
+      case NET_ADMIN -> add + "; with Helm, set connections.enabled or balance.enabled.";
+      default -> add + ".";
+    };
   }
 
   /** Returns the finding that libpcap cannot be loaded. */

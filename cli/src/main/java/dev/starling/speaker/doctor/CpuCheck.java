@@ -13,9 +13,6 @@ public final class CpuCheck {
   /** Every start is throttled for a few periods, which does no harm. */
   private static final long THROTTLED_PERCENT_MAX = 1;
 
-  private static final String REMEDY =
-      "Raise the speaker's CPU request or weight, or set 'realtime: true'.";
-
   private CpuCheck() {}
 
   /**
@@ -36,6 +33,11 @@ public final class CpuCheck {
   /** Judges the kernel's figures, and what the speakers say about themselves. */
   public static List<Finding> judge(Load load, @Nullable SpeakerView view, boolean kubernetes) {
     List<Finding> found = new ArrayList<>();
+    // A Pod lacks CAP_SYS_NICE, and its cgroup may have no real-time budget.
+    String remedy =
+        kubernetes
+            ? "Raise resources.requests.cpu of the speaker's container."
+            : "Raise the speaker's CPU request or weight, or set 'realtime: true'.";
     List<String> good = new ArrayList<>();
     if (view != null) {
       List<String> strained =
@@ -46,7 +48,7 @@ public final class CpuCheck {
       if (!strained.isEmpty()) {
         found.add(
             Topic.CPU.warning(
-                "The speaker runs late on " + Phrases.some(strained) + ", and may stall.", REMEDY));
+                "The speaker runs late on " + Phrases.some(strained) + ", and may stall.", remedy));
       }
       good.add("The speaker runs on time.");
     }
@@ -61,7 +63,7 @@ public final class CpuCheck {
       String waited =
           "Tasks waited for a CPU during " + Math.round(load.pressure()) + "% of the last minute.";
       if (load.pressure() > PRESSURE_PERCENT_MAX) {
-        found.add(Topic.CPU.warning(waited, REMEDY));
+        found.add(Topic.CPU.warning(waited, remedy));
       }
       good.add(waited);
     }

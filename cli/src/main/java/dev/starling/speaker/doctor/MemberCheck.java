@@ -167,7 +167,9 @@ public final class MemberCheck {
       results.add(
           Topic.SETTINGS.failure(
               name + " has refused its changed settings file: " + faults.getFirst(),
-              (node.self() ? "Correct the file" : "Correct the file there")
+              (view.isOnKubernetes()
+                      ? "Correct the Helm values or the ConfigMap"
+                      : "Correct the file" + (node.self() ? "" : " there"))
                   + "; 'starling check' lists every fault."));
       reported.add(List.of(Topic.SETTINGS, name));
     }
@@ -196,7 +198,9 @@ public final class MemberCheck {
         results.add(
             topic.warning(
                 name + " is not in the group.",
-                "Start its speaker, or run 'starling doctor' there."));
+                view.isOnKubernetes()
+                    ? "Check its Node and its speaker's Pod."
+                    : "Start its speaker, or run 'starling doctor' there."));
       } else {
         results.skip(topic, "Not in the group", name);
       }
@@ -240,7 +244,9 @@ public final class MemberCheck {
       results.add(
           Topic.PEER_KEY.warning(
               "The newest key of " + name + " is " + key + ", and this speaker's is " + own + ".",
-              "Finish the change of key: give every node the same key file."));
+              view.isOnKubernetes()
+                  ? "Wait for the Secret to reach both Pods, or delete the Pod with the older key."
+                  : "Finish the change of key: give every node the same key file."));
     }
   }
 

@@ -47,6 +47,10 @@ public record SpeakerView(ClusterStatus cluster, IpPage ips, @Nullable DrainChec
     return self().usableLinks().stream().filter(link -> !link.equals(ServicePlan.ROUTED)).toList();
   }
 
+  boolean isOnKubernetes() {
+    return report().settings().values().containsKey(NodeReport.Settings.DRAIN_ANNOTATION);
+  }
+
   NodeReport report() {
     return self().reported();
   }

@@ -47,6 +47,13 @@ class ChecksTest {
   }
 
   @Test
+  void aPodIsNotAdvisedToAskForRealTime() {
+    assertThat(CpuCheck.judge(new CpuCheck.Load(List.of(), 75.0), null, true))
+        .extracting(Finding::remedy)
+        .containsExactly("Raise resources.requests.cpu of the speaker's container.");
+  }
+
+  @Test
   void theWayToTheRoutersIsNoInterface() throws IOException {
     assertThat(view("{'self':true,'usableLinks':['bgp/static','eth0']}").interfaces())
         .containsExactly("eth0");

@@ -21,18 +21,19 @@ final class MembershipWiring {
     SpeakerSettings.Detection detection = config.detection();
     var group =
         new JGroupsMembership(
-            new Config(
-                config.node(),
-                config.cluster(),
-                new InetSocketAddress(config.bind(), config.port()),
-                DetectorSettings.of(
-                    detection.interval(), detection.timeout(), detection.observers()),
-                keys,
-                FilePlanSource.peers(config),
-                Config.Policy.standard(),
-                new SecureRandom()),
-            listener,
-            config.detection().fewerObservers());
+                new Config(
+                    config.node(),
+                    config.cluster(),
+                    new InetSocketAddress(config.bind(), config.port()),
+                    DetectorSettings.of(
+                        detection.interval(), detection.timeout(), detection.observers()),
+                    keys,
+                    FilePlanSource.peers(config),
+                    Config.Policy.standard(),
+                    new SecureRandom()),
+                listener,
+                config.detection().fewerObservers())
+            .inPod(config.kubernetes() != null);
     group.probeHostsBy(echo, config.detection().hostProbe());
     group.wakeDetectorBy(KernelAlarm::open);
     return group;

@@ -17,6 +17,7 @@ import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.diagnose.Diagnoser;
+import dev.starling.membership.diagnose.PodRemedies;
 import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.Hosts;
 import java.net.DatagramSocket;
@@ -82,6 +83,7 @@ public final class JGroupsMembership implements Membership {
   private volatile boolean evictsEarly;
   private volatile Supplier<Optional<Alarm>> alarms = Optional::empty;
   private volatile Seeker seeker = peer -> {};
+  private volatile boolean inPod;
   private volatile String problem = "";
   private volatile Activity activity = Activity.NONE;
   private boolean diagnosisFailed;
@@ -382,8 +384,22 @@ public final class JGroupsMembership implements Membership {
         gate.drops());
   }
 
+  /** Words the remedies for a speaker whose peers come from Kubernetes. */
+  @Internal
+  public JGroupsMembership inPod(boolean inPod) {
+    this.inPod = inPod;
+    return this;
+  }
+
   @Override
   public List<Problem> problems() {
+    List<Problem> found = findProblems();
+    return inPod
+        ? found.stream().map(it -> PodRemedies.apply(it, config.bind().getPort())).toList()
+        : found;
+  }
+
+  private List<Problem> findProblems() {
     String failure = problem;
     if (failure.isEmpty() || activity != Activity.NONE) {
       return diagnostics.problems();

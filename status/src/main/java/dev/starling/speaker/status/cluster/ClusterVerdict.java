@@ -216,7 +216,7 @@ final class ClusterVerdict {
         named(node -> !node.expected()),
         "is a member, but is not among this node's peers.",
         "are members, but are not among this node's peers.",
-        state.nodes().stream().anyMatch(ClusterState.Node::isOnKubernetes)
+        isOnKubernetes()
             ? "Check that its Node and its speaker's Pod exist, and that this speaker reaches the"
                 + " API server."
             : "Give all nodes the same peers.");
@@ -231,7 +231,14 @@ final class ClusterVerdict {
         named(node -> node.reported().strained()),
         "is short of CPU time, so its speaker may stall.",
         "are short of CPU time, so their speakers may stall.",
-        "Run `starling doctor` there. Lower the node's load or lift a CPU limit, or set `realtime: true`.");
+        isOnKubernetes()
+            ? "Raise `resources.requests.cpu` of the speakers, and remove any CPU limit."
+            : "Run `starling doctor` there. Lower the node's load or lift a CPU limit,"
+                + " or set `realtime: true`.");
+  }
+
+  private boolean isOnKubernetes() {
+    return state.nodes().stream().anyMatch(ClusterState.Node::isOnKubernetes);
   }
 
   private void judgeExclusions() {

@@ -67,8 +67,7 @@ public final class ElectionReasons {
       case "LOCAL_STALL" ->
           new Reason(
               "the speaker has lost its lease",
-              "Look for CPU starvation or packet loss; realtime: true helps against"
-                  + " starvation.");
+              "Look for CPU starvation or packet loss: run starling doctor there.");
       case "STALE_PLAN" -> OWNER_UNKNOWN;
       case "OWNER_LACKS_IP" -> OWNER_LACKS_IP;
       case "IP_OF_GATEWAY" ->

@@ -150,7 +150,7 @@ public final class KubernetesReasons {
       case "noAddress" ->
           new Reason(
               "no pool has an address for it",
-              "Add addresses to a pool that the Service may use, or delete a Service.");
+              "Add unused addresses to a pool that the Service may use, or free one that a Service has.");
       case "invalidRequest" ->
           new Reason(
               "it requests an IP or a pool that it cannot have",

@@ -1,0 +1,40 @@
+package dev.starling.membership.diagnose;
+
+import dev.starling.membership.Problem;
+
+/** The remedies on Kubernetes, where Pods give the peers and their names, and a Secret the key. */
+public final class PodRemedies {
+  private static final String PODS =
+      "`kubectl get pods -A -o wide -l app.kubernetes.io/name=starling`";
+
+  private PodRemedies() {}
+
+  /** Replaces a remedy that only a host with its own settings file can follow. */
+  public static Problem apply(Problem problem, int port) {
+    String remedy =
+        switch (problem.cause()) {
+          case "peer_silent" ->
+              "Check the Node and its Pod: "
+                  + PODS
+                  + ". If both run, allow UDP port "
+                  + port
+                  + " both ways. If the Node is gone for good, delete it.";
+          case "key_mismatch", "cluster_mismatch" ->
+              "Finish the rollout, or delete the speaker's Pod that has the old Secret or ConfigMap;"
+                  + " `starling status` shows the key ids of each.";
+          case "node_name_mismatch", "duplicate_node_name" ->
+              "Leave `node` and `bind` out of the settings, and delete the old Node of a renamed machine: "
+                  + PODS
+                  + " must show each IP once.";
+          case Messages.UNEXPECTED_SENDER ->
+              "If "
+                  + PODS
+                  + " shows that IP, check that this speaker reaches the API server. If not, stop that speaker.";
+          case "cannot_bind" ->
+              "Check that the Node has its InternalIP on a link. If another program has the port"
+                  + " (`ss -ulpn` on the node), stop it, or give all speakers another `port`.";
+          default -> problem.remedy();
+        };
+    return new Problem(problem.cause(), problem.peer(), problem.message(), remedy);
+  }
+}
