@@ -119,6 +119,8 @@ final class BirdRouter extends Router {
     String bfd = neighbor.has(Option.GRACEFUL_RESTART) ? "graceful" : "on";
     text.append(neighbor.has(Option.BFD) ? "  bfd " + bfd + ";\n" : "");
     text.append(neighbor.has(Option.GRACEFUL_RESTART) ? "  graceful restart on;\n" : "");
+    // As in the manual. Otherwise an expired hold timer starts a graceful restart.
+    text.append("  long lived graceful restart off;\n");
     if (neighbor.password() != null) {
       text.append("  password \"%s\";\n".formatted(neighbor.password()));
     }
