@@ -161,7 +161,7 @@ public final class KubeCluster implements AutoCloseable {
   }
 
   static String names(Plan plan, String prefix) {
-    return Stream.concat(plan.nodes().stream(), Stream.of("switch", "client", "control"))
+    return Stream.concat(plan.nodes().stream(), Stream.of("switch", "client", "control", "user"))
         .map(machine -> prefix + "-" + machine + "\n")
         .reduce("", String::concat);
   }

@@ -51,6 +51,24 @@ final class ChartRelease {
    * @param more further values, each as {@code name=value}
    */
   List<String> install(List<String> ranges, String... more) {
+    return installWith("--set=addresses={" + String.join(",", ranges) + "}", more);
+  }
+
+  /** The same with the pool and the peers of the manual's BGP example. */
+  List<String> installWithBgp() {
+    Path file = cache.resolve("values.yaml");
+    try {
+      Files.writeString(
+          file, PlannedRouter.valuesIn(Files.readString(home.resolve(PlannedRouter.MANUAL))));
+    } catch (IOException e) {
+      throw new LabException("cannot copy the example of " + PlannedRouter.MANUAL, e);
+    }
+    List<String> values = new ArrayList<>(installWith("--values=" + file));
+    values.add("the example of " + PlannedRouter.MANUAL);
+    return values;
+  }
+
+  private List<String> installWith(String poolFlag, String... more) {
     List<String> values;
     try {
       values = valuesIn(Files.readString(home.resolve("README.md")));
@@ -59,7 +77,7 @@ final class ChartRelease {
     }
     List<String> flags = new ArrayList<>();
     flags.add("--create-namespace");
-    flags.add("--set=addresses={" + String.join(",", ranges) + "}");
+    flags.add(poolFlag);
     Stream.concat(values.stream(), Stream.of(more)).forEach(value -> flags.add("--set=" + value));
     run("install", flags);
     return values;

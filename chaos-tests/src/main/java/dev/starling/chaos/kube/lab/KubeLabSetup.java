@@ -36,6 +36,12 @@ public record KubeLabSetup(KubeTools tools, Path image, boolean metalLb) {
     return home.resolve("target/image/starling-" + arch + ".tar");
   }
 
+  /** Where {@code bin/image --frr} puts its image. */
+  Path frrImage() {
+    return image.resolveSibling(
+        String.valueOf(image.getFileName()).replace("starling-", "starling-frr-"));
+  }
+
   /** The same without MetalLB's kinds. */
   public KubeLabSetup withoutMetalLb() {
     return new KubeLabSetup(tools, image, false);

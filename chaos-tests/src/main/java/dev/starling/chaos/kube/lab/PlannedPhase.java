@@ -26,7 +26,7 @@ record PlannedPhase(
 
   record Step(double millis, String text) {}
 
-  /** The client's cable carried a claim for {@code ip} by another node than before. */
+  /** The client's cable carried a claim for {@code ip} by another node, or its route changed. */
   record Move(double millis, String policy, String ip, String from, String to) {}
 
   record Failure(double millis, String policy, String ip, String cause) {}

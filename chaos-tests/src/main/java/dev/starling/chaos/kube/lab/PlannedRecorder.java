@@ -1,7 +1,9 @@
 package dev.starling.chaos.kube.lab;
 
+import dev.starling.chaos.bgp.router.KernelTable;
 import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.Capture;
 import dev.starling.chaos.observe.RequestClient;
@@ -13,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Runs the client, and divides its requests and the claims on its cable into phases. */
+/** Runs the client, and divides its requests and the moves of the IPs into phases. */
 final class PlannedRecorder implements AutoCloseable {
   private final Map<String, String> policies;
   private final Map<String, String> nodes = new HashMap<>();
@@ -22,20 +25,36 @@ final class PlannedRecorder implements AutoCloseable {
   private final List<PlannedPhase.Step> steps = new ArrayList<>();
   private final Capture capture;
   private final RequestClient client;
+  private final Namespace namespace;
+  private final @Nullable PlannedRouter router;
+  private @Nullable RequestClient extra;
   private long sinceNanos = System.nanoTime();
   private Instant since = Instant.now();
 
   /** {@code policies} has the {@code externalTrafficPolicy} of each IP. */
-  PlannedRecorder(KubeCluster cluster, Map<String, String> policies) {
-    this.policies = policies;
+  PlannedRecorder(
+      KubeCluster cluster, Map<String, String> policies, @Nullable PlannedRouter router) {
+    this.policies = new HashMap<>(policies);
+    this.router = router;
+    namespace = router == null ? cluster.network().client() : router.client();
     cluster.plan().nodes().forEach(node -> nodes.put(Plan.macOf(node), node));
     capture = new Capture(cluster.network().client(), policies.keySet());
-    client =
-        new RequestClient(
-            cluster.network().client(),
-            List.copyOf(policies.keySet()),
-            Echo.STREAM_PORT,
-            RequestClient.SLOW);
+    client = ask(List.copyOf(policies.keySet()));
+  }
+
+  private RequestClient ask(List<String> ips) {
+    return new RequestClient(namespace, ips, Echo.STREAM_PORT, RequestClient.SLOW);
+  }
+
+  /** Returns where the client runs. */
+  Namespace namespace() {
+    return namespace;
+  }
+
+  /** Also asks these IPs, until the phase ends. */
+  void include(List<String> ips, String policy) {
+    ips.forEach(ip -> policies.put(ip, policy));
+    extra = ask(ips);
   }
 
   void step(String text) {
@@ -48,7 +67,12 @@ final class PlannedRecorder implements AutoCloseable {
     Instant beganAt = since;
     sinceNanos = System.nanoTime();
     since = Instant.now();
-    List<RequestClient.Request> requests = client.take();
+    List<RequestClient.Request> requests = new ArrayList<>(client.take());
+    if (extra != null) {
+      extra.close();
+      requests.addAll(extra.take());
+      extra = null;
+    }
     List<PlannedPhase.Failure> failures = new ArrayList<>();
     for (RequestClient.Request each : requests) {
       if (each.failure() != null) {
@@ -65,7 +89,7 @@ final class PlannedRecorder implements AutoCloseable {
         Millis.between(began, sinceNanos),
         requests.size(),
         taken,
-        moves(began),
+        router == null ? moves(began) : routeChanges(router, began),
         failures,
         failures.isEmpty() ? List.of() : log.apply(beganAt));
   }
@@ -86,12 +110,32 @@ final class PlannedRecorder implements AutoCloseable {
     return moves;
   }
 
+  private List<PlannedPhase.Move> routeChanges(PlannedRouter through, long began) {
+    List<PlannedPhase.Move> moves = new ArrayList<>();
+    for (String ip : policies.keySet()) {
+      List<String> before = List.of();
+      for (KernelTable.Change change : through.history(ip)) {
+        List<String> after = through.nodesOf(change);
+        if (change.nanos() - began >= 0 && change.nanos() - sinceNanos < 0) {
+          double millis = Millis.between(began, change.nanos());
+          moves.add(
+              new PlannedPhase.Move(millis, policy(ip), ip, before.toString(), after.toString()));
+        }
+        before = after;
+      }
+    }
+    return moves;
+  }
+
   private String policy(String ip) {
     return Objects.requireNonNull(policies.get(ip));
   }
 
   @Override
   public void close() {
+    if (extra != null) {
+      extra.close();
+    }
     client.close();
     capture.close();
   }

@@ -3,6 +3,7 @@ package dev.starling.chaos.kube.lab;
 import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.kube.KubeClusterSetup;
 import dev.starling.chaos.kube.Kubectl;
+import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,6 +32,7 @@ final class PlannedWork implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int STATUS_PERIOD_MILLIS = 250;
   private static final long QUIET_MILLIS = 1_000;
+  private static final long AFTERMATH_MILLIS = 10_000;
   private static final int STREAMS_PER_IP = 50;
 
   /**
@@ -46,14 +49,17 @@ final class PlannedWork implements AutoCloseable {
   private final WebApplication application;
   private final List<StatusPage> pages = new ArrayList<>();
   private final Map<String, String> policies = new LinkedHashMap<>();
+  private final boolean bgp;
+  private @Nullable PlannedRouter router;
   private volatile @Nullable PlannedRecorder recorder;
 
-  /** Starts the cluster. */
-  PlannedWork(KubeLabSetup setup, Path helm) {
+  /** Starts the cluster. With {@code bgp} the client will be behind a router. */
+  PlannedWork(KubeLabSetup setup, Path helm, boolean bgp) {
+    this.bgp = bgp;
+    List<Path> images = bgp ? List.of(setup.image(), setup.frrImage()) : List.of(setup.image());
     cluster =
         KubeCluster.start(
-            KubeClusterSetup.withDefaultTimers(
-                KubeLabSetup.NODES, setup.tools(), List.of(setup.image())));
+            KubeClusterSetup.withDefaultTimers(KubeLabSetup.NODES, setup.tools(), images));
     kubectl = cluster.plane().kubectl();
     release = new ChartRelease(cluster.plane(), helm);
     application = new WebApplication(kubectl);
@@ -68,7 +74,8 @@ final class PlannedWork implements AutoCloseable {
 
   /** Installs the speakers and the application, starts the client, and returns the values. */
   List<String> install() {
-    List<String> values = release.install(POOL);
+    router = bgp ? new PlannedRouter(cluster) : null;
+    List<String> values = bgp ? release.installWithBgp() : release.install(POOL);
     application.deploy();
     for (String policy : WebApplication.POLICIES) {
       application.awaitIps(policy).forEach(ip -> policies.put(ip, policy));
@@ -76,7 +83,7 @@ final class PlannedWork implements AutoCloseable {
     application.awaitNodes();
     cluster.favourPods();
     awaitSpeakers();
-    recorder = new PlannedRecorder(cluster, policies);
+    recorder = new PlannedRecorder(cluster, policies, router);
     PlannedPhase[] last = new PlannedPhase[1];
     Patience.await(
         "a second without a failed request or a move",
@@ -152,9 +159,21 @@ final class PlannedWork implements AutoCloseable {
   /** Replaces each speaker, while further connections stay open. {@code meanwhile} runs once. */
   Upgrade upgradeSpeakers(Runnable meanwhile) {
     List<String> before = release.pods();
-    List<String> ips = List.copyOf(policies.keySet());
+    List<String> ips = new ArrayList<>(policies.keySet());
+    if (router != null) {
+      // No other node's route covers for this Service while its speaker restarts.
+      String node = application.exposeOnePod();
+      List<String> single = application.awaitIps(WebApplication.SINGLE);
+      for (String ip : single) {
+        router.awaitRoute(ip, List.of(node));
+      }
+      // The start of a new Service is no part of an upgrade.
+      Patience.pause(QUIET_MILLIS);
+      recorder().include(single, "Local, one Pod");
+      ips.addAll(single);
+    }
     try (var streams =
-        StreamClient.echoed(cluster.network().client(), ips, Echo.STREAM_PORT, STREAMS_PER_IP)) {
+        StreamClient.echoed(recorder().namespace(), ips, Echo.STREAM_PORT, STREAMS_PER_IP)) {
       recorder().step("helm upgrade");
       release.upgrade();
       meanwhile.run();
@@ -191,7 +210,37 @@ final class PlannedWork implements AutoCloseable {
     int failed = phases.stream().mapToInt(phase -> phase.failures().size()).sum();
     int requests = phases.stream().mapToInt(PlannedPhase::requests).sum();
     say.accept("%nIn all, %s of %s requests failed.".formatted(failed, requests));
+    if (router != null) {
+      cutPower(router, say);
+    }
     return failed == 0 && broken == 0;
+  }
+
+  /** Shows what an unplanned failure costs with the same settings. */
+  private void cutPower(PlannedRouter through, Consumer<String> say) {
+    String node = application.awaitNodes().getFirst();
+    say.accept("%nPower cut of %s without a drain, which is not counted:".formatted(node));
+    recorder().end("before the power cut", _ -> List.of());
+    recorder().step("power off");
+    long cut = cluster.powerOff(node);
+    policies.keySet().forEach(ip -> through.awaitRemoval(ip, node, cut));
+    Patience.pause(AFTERMATH_MILLIS);
+    PlannedPhase phase = recorder().end("Power cut", _ -> List.of());
+    double cutMillis = phase.steps().getFirst().millis();
+    for (var each : policies.entrySet()) {
+      String ip = each.getKey();
+      var failures = phase.failures().stream().filter(it -> it.ip().equals(ip)).toList();
+      say.accept(
+          String.format(
+              Locale.ROOT,
+              "  %s (%s): rerouted after %.1f s; %d requests failed in the first %.1f of %.0f s",
+              ip,
+              each.getValue(),
+              Millis.between(cut, through.awaitRemoval(ip, node, cut)) / 1000,
+              failures.size(),
+              failures.isEmpty() ? 0 : (failures.getLast().millis() - cutMillis) / 1000,
+              (phase.millis() - cutMillis) / 1000));
+    }
   }
 
   private PlannedPhase end(String name) {
@@ -202,17 +251,29 @@ final class PlannedWork implements AutoCloseable {
 
   private void awaitSpeakers() {
     Patience.await("one view, and one owner of each IP", LIMIT, this::agree, this::describe);
+    if (router != null) {
+      router.awaitSessions();
+      List<String> withPod = application.awaitNodes();
+      for (var each : policies.entrySet()) {
+        boolean local = each.getValue().equals("Local");
+        router.awaitRoute(each.getKey(), local ? withPod : cluster.plan().nodes());
+      }
+    }
   }
 
   private boolean agree() {
     List<NodeStatus> all = statuses();
     return all.size() == pages.size()
         && all.stream().allMatch(it -> it.isServing() && it.members().size() == pages.size())
-        && policies.keySet().stream()
-            .allMatch(
-                ip ->
-                    all.stream().map(it -> it.ownerOf(ip)).distinct().count() == 1
-                        && all.stream().filter(it -> it.answersFor(ip)).count() == 1);
+        && (bgp || haveOneOwner(all));
+  }
+
+  private boolean haveOneOwner(List<NodeStatus> all) {
+    return policies.keySet().stream()
+        .allMatch(
+            ip ->
+                all.stream().map(it -> it.ownerOf(ip)).distinct().count() == 1
+                    && all.stream().filter(it -> it.answersFor(ip)).count() == 1);
   }
 
   /** Returns the status of each speaker that answers. */
@@ -232,6 +293,7 @@ final class PlannedWork implements AutoCloseable {
   public void close() {
     try {
       Optional.ofNullable(recorder).ifPresent(PlannedRecorder::close);
+      Optional.ofNullable(router).ifPresent(PlannedRouter::close);
       pages.forEach(StatusPage::close);
     } finally {
       cluster.close();

@@ -16,6 +16,9 @@ public final class PlannedWorkCommand implements Callable<Integer> {
   @Option(names = "--planned", required = true)
   private boolean planned;
 
+  @Option(names = "--bgp")
+  private boolean bgp;
+
   @Option(names = "--runs", defaultValue = "1", paramLabel = "N")
   private int runs;
 
@@ -37,7 +40,7 @@ public final class PlannedWorkCommand implements Callable<Integer> {
     }
     Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
     System.out.println("Starting a Kubernetes of three nodes on this machine.");
-    try (var lab = new PlannedWork(KubeLabSetup.find(home), Path.of(helm))) {
+    try (var lab = new PlannedWork(KubeLabSetup.find(home), Path.of(helm), bgp)) {
       return lab.measure(runs, System.out::println) ? 0 : 1;
     } catch (LabException e) {
       System.err.println("bin/lab: " + e.getMessage());

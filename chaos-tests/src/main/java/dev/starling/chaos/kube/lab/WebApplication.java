@@ -16,6 +16,9 @@ final class WebApplication {
   /** The policies, which in lower case also name the Services. */
   static final List<String> POLICIES = List.of("Cluster", "Local");
 
+  /** Names the Service of {@link #exposeOnePod}, as a policy names the others. */
+  static final String SINGLE = "Single";
+
   private static final int REPLICAS = 2;
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final long POLL_MILLIS = 500;
@@ -28,7 +31,8 @@ final class WebApplication {
 
   void deploy() {
     Stream<String> pods = Stream.of(Workload.echoClass(), deploymentYaml());
-    Stream<String> services = POLICIES.stream().map(WebApplication::serviceYaml);
+    Stream<String> services =
+        POLICIES.stream().map(policy -> serviceYaml(policy, policy, "app: web"));
     kubectl.apply(String.join("---\n", Stream.concat(pods, services).toList()));
   }
 
@@ -70,7 +74,7 @@ final class WebApplication {
         .formatted(REPLICAS, Echo.class.getName(), Workload.ECHO_PATH);
   }
 
-  private static String serviceYaml(String policy) {
+  private static String serviceYaml(String name, String policy, String selector) {
     return """
       apiVersion: v1
       kind: Service
@@ -79,10 +83,18 @@ final class WebApplication {
         type: LoadBalancer
         externalTrafficPolicy: %s
         ipFamilyPolicy: RequireDualStack
-        selector: {app: web}
+        selector: {%s}
         ports: [{port: %s}]
       """
-        .formatted(service(policy), policy, Echo.STREAM_PORT);
+        .formatted(service(name), policy, selector, Echo.STREAM_PORT);
+  }
+
+  /** Gives one of the present Pods a {@code Local} Service of its own, and returns its node. */
+  String exposeOnePod() {
+    String pod = kubectl.run("get", "pods", "--output=jsonpath={.items[0].metadata.name}");
+    kubectl.run("label", "pod", pod, "single=" + pod);
+    kubectl.apply(serviceYaml(SINGLE, "Local", "single: " + pod));
+    return kubectl.run("get", "pod", pod, "--output=jsonpath={.spec.nodeName}");
   }
 
   /** Waits until the Service of a policy has both IPs, and returns them. */

@@ -33,7 +33,9 @@ class PlannedWorkIT {
   void install() {
     KubeNeeds.assumeNodes();
     SpeakerImage.assumeMade();
-    lab = new PlannedWork(KubeLabSetup.find(Needs.home()), Helm.assume(3).program());
+    lab =
+        new PlannedWork(
+            KubeLabSetup.find(Needs.home()), Helm.assume(3).program(), /* bgp= */ false);
     started = lab;
     lab.install();
   }
