@@ -31,6 +31,12 @@ final class RouteSelection {
   /** How long a demoted Kubernetes node waits for its peers to list their routes. */
   private static final long LISTS_NANOS = 500_000_000L;
 
+  /**
+   * How long a Kubernetes node keeps its route beside a better one. One command can demote several
+   * nodes at once, and each would yield to the outdated report of another.
+   */
+  private static final long CROSSING_NANOS = 250_000_000L;
+
   private static final String ANNOUNCED = "";
   private static final String DRAINING = "draining";
   private static final String NOT_OWNER = "notOwner";
@@ -67,8 +73,9 @@ final class RouteSelection {
       Predicate<ServiceIp> joining) {}
 
   private final LocalRank rank;
-  private final Timing unfit = new Timing();
   private final PeerReports peers;
+  private final Timing unfit = new Timing();
+  private final Timing outranked = new Timing();
   private final Timing fit = new Timing();
   private final Timing lost = new Timing();
   private final Timing healthy = new Timing();
@@ -122,6 +129,7 @@ final class RouteSelection {
     fit.finish();
     lost.finish();
     unfit.finish();
+    outranked.finish();
     healthy.finish();
   }
 
@@ -172,7 +180,11 @@ final class RouteSelection {
     if (peers.isAnnounced(ip)
         || (byBgp && peers.isKept(ip))
         || peers.hasLighter(ip, rank.weight(service.name(), ip), byBgp)) {
-      return reason.routeCode;
+      boolean waits =
+          !in.checked
+              && announced.contains(ip)
+              && !outranked.hasLasted(ip, CROSSING_NANOS, nowNanos);
+      return waits ? ANNOUNCED : reason.routeCode;
     }
     return (in.facts.settled && informed) || announced.contains(ip) ? ANNOUNCED : "joining";
   }
@@ -285,8 +297,9 @@ final class RouteSelection {
   }
 
   long deadlineNanos() {
+    long ranked = Instants.earlier(unfit.deadlineNanos(), outranked.deadlineNanos());
     return Instants.earlier(
-        Instants.earlier(fit.deadlineNanos(), unfit.deadlineNanos()),
+        Instants.earlier(fit.deadlineNanos(), ranked),
         Instants.earlier(lost.deadlineNanos(), healthy.deadlineNanos()));
   }
 }
