@@ -67,9 +67,7 @@ final class ConfigReader {
     String node = node(file);
     InetAddress bind = bind(file, node);
     int port = file.integer(Settings.PORT);
-    String cluster =
-        Objects.requireNonNullElse(
-            file.get(Settings.CLUSTER).name(), Section.defaultOf(Settings.CLUSTER));
+    String cluster = cluster(file);
     boolean oneNodeCluster = file.isSet(Settings.ONE_NODE_CLUSTER);
     boolean routed = file.raw("bgp") != null || frrSockets != null;
     KubernetesSection kubernetes =
@@ -124,6 +122,11 @@ final class ConfigReader {
         restartGrace,
         realtime,
         http);
+  }
+
+  private static String cluster(Section file) {
+    return Objects.requireNonNullElse(
+        file.get(Settings.CLUSTER).name(), Section.defaultOf(Settings.CLUSTER));
   }
 
   private static boolean isDrained(Section file) {

@@ -50,6 +50,7 @@ class ConfigFileTest {
       realtime: true
       restartGrace: 45s
       failbackDamping: false
+      serviceProbes: false
       http: {address: "::", port: 80, hosts: [lb.example.org]}
       """;
 

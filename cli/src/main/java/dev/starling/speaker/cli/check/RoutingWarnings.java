@@ -70,7 +70,7 @@ final class RoutingWarnings {
       if (peer.gracefulRestart() && peer.bfd() != null) {
         warn(
             entry.path(),
-            "with gracefulRestart a router may keep the routes of a dead node although BFD is down; keep one of the two");
+            "with gracefulRestart a router may keep the routes of a dead node although BFD is down; test a power cut");
       }
     }
   }

@@ -20,6 +20,7 @@ import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.core.probe.ProbeStatus;
 import dev.starling.speaker.core.stall.StallStatus;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
@@ -107,7 +108,8 @@ public final class NodeSamples {
                   new PathStatus.Path("n3", "eth0", "ipv4", PathStatus.UNTESTED, "it is old")),
               List.of(),
               null),
-          Map.of());
+          Map.of(),
+          ProbeStatus.NONE);
   private static final List<Problem> PROBLEMS =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
   private static final AddressReport ADDRESSES =

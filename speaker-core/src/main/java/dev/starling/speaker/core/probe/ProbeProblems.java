@@ -29,7 +29,8 @@ final class ProbeProblems {
                     new Problem(
                         "service_probe_failed",
                         "",
-                        "this node ranks last for %s: it fails the probes of %s, which another node has passed"
+                        ("this node ranks last for %s: it fails the probes of %s,"
+                                + " which another node has passed")
                             .formatted(rounds.target(it.getKey()).service(), it.getKey().text()),
                         fromFile
                             ? remedy(it.getKey(), it.getValue())

@@ -243,7 +243,7 @@ public final class ServiceProbes implements Part {
     failures = rounds.verdicts.failed.size();
   }
 
-  /* A restarted speaker cannot tell which IPs its host has kept, so it awaits the verdicts, well within its grace. */
+  /* A restarted speaker awaits the verdicts, well within its grace. */
   private long startEndNanos() {
     long millis = rounds.proxy.isRunning() ? PROOF_MILLIS : START_MILLIS;
     millis = resuming.getAsBoolean() ? step.restartGraceNanos() / 4_000_000 : millis;
