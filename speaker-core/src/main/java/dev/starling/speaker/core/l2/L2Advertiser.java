@@ -126,7 +126,7 @@ public final class L2Advertiser implements Advertiser {
   public void record(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.Configured(Plan next, _) -> replacePlan(next);
-      case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _, _, _, _, _, _) -> {
+      case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _, _, _, _, _, _, _) -> {
         replacePlan(next);
         deference.plan(next, policy);
         links.ipLinks(policy.ipLinks());
