@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,19 +38,28 @@ public final class BalanceTable implements AutoCloseable {
   /** The names of one family's objects in the kernel. */
   private static final class Written {
     final Map<Buckets, String> chains = new HashMap<>();
+    final Set<ServiceIp> served = new HashSet<>();
     String ips = "";
     int ttlMax;
   }
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Map<Family, Written> written = new EnumMap<>(Family.class);
+  private final Map<Family, Sessions> sessions = new EnumMap<>(Family.class);
+  private final Function<Boolean, Duration> idleTimes;
   private final TableListing listing;
   private final String name;
 
   /** The host's monotonic clock keeps the names apart from those of an earlier process. */
   private long serial = System.nanoTime();
 
-  public BalanceTable(String cluster) {
+  /**
+   * Opens no socket yet.
+   *
+   * @param idleTimes returns how long an idle session is remembered, for {@link Buckets#byClient}
+   */
+  public BalanceTable(String cluster, Function<Boolean, Duration> idleTimes) {
+    this.idleTimes = idleTimes;
     name = TableListing.nameOf(PREFIX, cluster);
     listing = new TableListing(netlink, name);
   }
@@ -79,7 +89,7 @@ public final class BalanceTable implements AutoCloseable {
    * Replaces all rules, and removes the table of a family without any.
    *
    * @param ttlMax a packet is passed on only if it would arrive with a higher TTL, and then arrives
-   *     with the next one. No host passes it on again
+   *     with the next one. No host divides it again
    */
   public void write(Map<Buckets, Set<Flows>> all, int ttlMax, Duration lifetime)
       throws IOException {
@@ -88,6 +98,7 @@ public final class BalanceTable implements AutoCloseable {
       own.values().removeIf(flows -> Family.of(flows.iterator().next().ip()) != family);
       if (own.isEmpty() || lifetime.toMillis() <= 0) {
         written.remove(family);
+        sessions.remove(family);
         listing.remove(family);
       } else {
         write(family, own, ttlMax, lifetime);
@@ -106,6 +117,9 @@ public final class BalanceTable implements AutoCloseable {
     next.ips = "ips-" + Long.toHexString(++serial);
     var batch = new Batch(netlink, name);
     batch.add(Batch.NEW_TABLE, family);
+    if (!intact) {
+      sessionsOf(family).restore(batch);
+    }
     Map<String, Map<Flows, String>> byLink = new TreeMap<>();
     Set<ServiceIp> ips = new HashSet<>();
     for (var each : all.entrySet()) {
@@ -117,12 +131,21 @@ public final class BalanceTable implements AutoCloseable {
       for (Flows flows : each.getValue()) {
         byLink.computeIfAbsent(buckets.link(), _ -> new HashMap<>()).put(flows, chain);
         ips.add(flows.ip());
+        if (buckets.serves()) {
+          next.served.add(flows.ip());
+        }
       }
     }
     Sets.addIps(batch, family, next.ips, ips, lifetime);
+    Sets.addIps(batch, family, Sessions.PREFIX + next.ips, ips, lifetime);
     addHook(batch, family, next, byLink);
+    sessionsOf(family).recordRequests(batch, Sessions.PREFIX + next.ips);
     batch.commit();
     written.put(family, next);
+  }
+
+  private Sessions sessionsOf(Family family) {
+    return sessions.computeIfAbsent(family, _ -> new Sessions(listing, family, idleTimes));
   }
 
   private String addChain(Batch batch, Family family, Buckets buckets, int ttlMax)
@@ -130,16 +153,18 @@ public final class BalanceTable implements AutoCloseable {
     String chain = "buckets-" + Long.toHexString(++serial);
     batch.add(Batch.NEW_CHAIN, family).text(Batch.CHAIN_NAME, chain);
     List<@Nullable ServiceIp> gateways = buckets.gateways();
-    if (gateways.stream().allMatch(Objects::isNull)) {
-      // A chain is found by its rules, and nft cannot load an empty map.
-      new Rule(batch, family, chain).count().proceed();
-    } else {
+    Supplier<Rule> rule = () -> new Rule(batch, family, chain);
+    Sessions.acceptReplies(rule.get());
+    // nft cannot load an empty map.
+    if (gateways.stream().anyMatch(Objects::nonNull)) {
       int map = Maps.addBuckets(batch, family, gateways);
-      new Rule(batch, family, chain)
+      rule.get()
+          .ttlAbove(ttlMax + 1)
           .setTtl(ttlMax + 2)
           .dupByHash(buckets.byClient(), gateways.size(), map)
           .drop();
     }
+    Sessions.addRules(rule, buckets, ttlMax);
     batch.commitIfLarge();
     return chain;
   }
@@ -154,7 +179,7 @@ public final class BalanceTable implements AutoCloseable {
               new Rule(batch, family, HOOK_CHAIN)
                   .arrivesOn(link.getKey())
                   .destinationIn(next.ips)
-                  .ttlAbove(next.ttlMax + 1);
+                  .ttlAbove(Sessions.LAST_TTL - 1);
       for (boolean byPort : List.of(true, false)) {
         Map<Flows, String> chains = new HashMap<>(link.getValue());
         chains.keySet().removeIf(flows -> (flows.port() != 0) != byPort);
@@ -182,20 +207,21 @@ public final class BalanceTable implements AutoCloseable {
     try {
       var batch = new Batch(netlink, name);
       for (String set : listing.sets(family)) {
-        if (!set.startsWith(used.ips) && !Maps.isAnonymous(set)) {
+        if (set.contains("ips-") && !set.contains(used.ips)) {
           // Before Linux 6.4, the elements of a deleted map keep their chains for a while.
           batch.delete(Batch.DELETE_ELEMENTS, family).text(Batch.SET_NAME, set);
           batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, set);
         }
       }
       Set<String> unused = new HashSet<>(listing.chainsOfRules(family));
-      unused.remove(HOOK_CHAIN);
+      unused.removeAll(Set.of(HOOK_CHAIN, Sessions.CHAIN));
       used.chains.values().forEach(unused::remove);
       for (String chain : unused) {
         batch.delete(Batch.DELETE_CHAIN, family).text(Batch.CHAIN_NAME, chain);
         batch.commitIfLarge();
       }
       batch.commit();
+      sessionsOf(family).retain(used.served);
     } catch (IOException _) {
       // Another program has changed the table.
     }
@@ -204,7 +230,7 @@ public final class BalanceTable implements AutoCloseable {
   /** Deletes a cluster's table, without loading nf_tables on a host that cannot have one. */
   public static void removeOf(String cluster) throws IOException {
     if (ConntrackSettings.isLoaded()) {
-      try (var table = new BalanceTable(cluster)) {
+      try (var table = new BalanceTable(cluster, _ -> Duration.ZERO)) {
         table.write(Map.of(), 0, Duration.ZERO);
       }
     }

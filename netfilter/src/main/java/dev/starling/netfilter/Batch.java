@@ -34,6 +34,7 @@ final class Batch {
   static final int INPUT = 1;
   static final int FORWARD = 2;
   static final int OUTPUT = 3;
+  static final int POSTROUTING = 4;
 
   private static final int CHAIN_HOOK = 4;
   private static final int CHAIN_TYPE = 7;

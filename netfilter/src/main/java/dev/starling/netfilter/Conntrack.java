@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -30,7 +31,9 @@ public final class Conntrack implements AutoCloseable {
   private static final int CTA_STATUS = 3;
   private static final int CTA_PROTOINFO = 4;
   private static final int CTA_TIMEOUT = 7;
+  private static final int CTA_MARK = 8;
   private static final int CTA_ID = 12;
+  private static final int CTA_MARK_MASK = 21;
   private static final int CTA_ZONE = 18;
   private static final int CTA_FILTER = 25;
   private static final int CTA_TUPLE_IP = 1;
@@ -60,6 +63,9 @@ public final class Conntrack implements AutoCloseable {
   /** The kernel's default for an established connection. */
   private static final int ADOPTED_SECONDS = 5 * 24 * 3_600;
 
+  /** The bits that are inverted in the mark of an entry that is about to be deleted. */
+  private static final int DOOMED = 0x7fed_0000;
+
   private static final int CHANGES_MAX = 65_536;
   private static final int ROUNDS_MAX = 16;
   private static final int CHANGES_PER_TURN = 256;
@@ -77,6 +83,10 @@ public final class Conntrack implements AutoCloseable {
     TIME_WAIT,
     CLOSE;
 
+    boolean isClosed() {
+      return this == TIME_WAIT || this == CLOSE;
+    }
+
     /** A half-closed connection can still carry data. */
     boolean isOpen() {
       return compareTo(SYN_RECV) >= 0 && compareTo(CLOSE_WAIT) <= 0;
@@ -91,7 +101,10 @@ public final class Conntrack implements AutoCloseable {
     boolean visit(Connection connection, Reply entry) throws IOException;
   }
 
-  /** Names an entry in a request. The ID spares a new connection with the same ports. */
+  /**
+   * Names an entry in a request. A later entry with the same ports often has the same ID, which is
+   * a hash of them and of its place in memory.
+   */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Key(boolean ipv6, int direction, byte[] tuple, int zone, int id) {
     static Key of(Connection connection, Reply entry) throws IOException {
@@ -250,15 +263,46 @@ public final class Conntrack implements AutoCloseable {
     return out.bytes(CTA_PROTOINFO_TCP_FLAGS_REPLY, BE_LIBERAL, BE_LIBERAL).end().end();
   }
 
-  /** Deletes the entries of closed connections, which would capture a client's reused port. */
+  /**
+   * Deletes the entries of closed connections, which would capture a client's reused port. A new
+   * connection may replace an entry at any time. So each entry is marked and read again, and then
+   * the kernel deletes those with the mark, which a new one lacks.
+   */
   public void deleteClosed(Set<ServiceIp> ips) throws IOException {
     List<Key> closed = new ArrayList<>();
     dump(
         ips,
-        state -> state == State.TIME_WAIT || state == State.CLOSE,
+        State::isClosed,
         (connection, entry) ->
             closed.add(Key.of(connection, entry)) && closed.size() < CHANGES_MAX);
-    change(closed, key -> key.request(CT_DELETE));
+    Set<Integer> marks = new HashSet<>();
+    forEach(closed, key -> doom(key, marks));
+    for (int mark : marks) {
+      netlink.send(
+          new Request().message(CT_DELETE, 0, 0).u32(CTA_MARK, mark).u32(CTA_MARK_MASK, -1));
+    }
+  }
+
+  private void doom(Key key, Set<Integer> marks) throws IOException {
+    // With an empty mask, the kernel inverts the bits.
+    Request invert = key.request(CT_NEW).u32(CTA_MARK, DOOMED).u32(CTA_MARK_MASK, 0);
+    boolean[] spared = {false};
+    Reply.Reader judge =
+        entry -> {
+          int mark = entry.number(entry.find(CTA_MARK));
+          if (Integer.bitCount(mark ^ DOOMED) < Integer.bitCount(mark)) {
+            // Each further mark costs a walk of the whole table.
+            spared[0] =
+                !stateOf(entry).isClosed()
+                    || !(marks.contains(mark) || (marks.size() < ROUNDS_MAX && marks.add(mark)));
+          }
+          return true;
+        };
+    if (netlink.ifPresent(invert, _ -> true)
+        && netlink.ifPresent(key.request(CT_GET), judge)
+        && spared[0]) {
+      netlink.ifPresent(invert, _ -> true);
+    }
   }
 
   /**
@@ -335,9 +379,17 @@ public final class Conntrack implements AutoCloseable {
     return state < STATES.size() ? STATES.get(state) : State.NONE;
   }
 
+  private <T> void change(List<T> entries, Function<T, Request> request) throws IOException {
+    forEach(entries, each -> netlink.ifPresent(request.apply(each), _ -> true));
+  }
+
+  private interface Change<T> {
+    void apply(T entry) throws IOException;
+  }
+
   /** Passes over the entries that have come or gone since they were listed. */
   @SuppressWarnings("ThreadPriorityCheck")
-  private <T> void change(List<T> entries, Function<T, Request> request) throws IOException {
+  private static <T> void forEach(List<T> entries, Change<T> change) throws IOException {
     int changed = 0;
     for (T each : entries) {
       if (++changed % CHANGES_PER_TURN == 0) {
@@ -345,7 +397,7 @@ public final class Conntrack implements AutoCloseable {
         Thread.yield();
       }
       try {
-        netlink.ifPresent(request.apply(each), _ -> true);
+        change.apply(each);
       } catch (RefusedException e) {
         if (e.errno != NetlinkException.EEXIST) {
           throw e;

@@ -1,11 +1,13 @@
 package dev.starling.netfilter;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /**
  * The rules for connections of which conntrack cannot tell the server's host: those under a {@code
- * notrack} rule, and those whose client runs on this host.
+ * notrack} rule, those whose client runs on this host, and those that have crossed it, as from a
+ * guest on its bridge.
  *
  * <p>The TCP stack tells instead. Its RST for an unknown connection is dropped, and marks the flow
  * as <i>foreign</i>. The client's retransmission and all later packets then take the detours. If
@@ -16,7 +18,12 @@ final class ForeignFlows {
   static final String CHAIN = "resets";
   static final String FOREIGN = "foreign";
   private static final String UNCLAIMED = "unclaimed";
-  static final Set<String> SETS = Set.of(FOREIGN, UNCLAIMED);
+
+  /** The flows of which a packet has just found no further detour. */
+  private static final String SEARCHED = "searched";
+
+  static final Set<String> SETS = Set.of(FOREIGN, UNCLAIMED, SEARCHED);
+  private static final Duration MOMENT = Duration.ofMillis(100);
 
   /** After the operator's notrack rules, and before conntrack, which a RST would mislead. */
   private static final int PRIORITY = -201;
@@ -40,13 +47,27 @@ final class ForeignFlows {
 
   /** Creates the sets. They outlast each write that has detours. */
   static void addSets(Batch batch, Family family) {
-    SETS.forEach(set -> Sets.addFlows(batch, family, set, FLOWS_MAX, IDLE));
+    SETS.forEach(
+        set -> Sets.addFlows(batch, family, set, FLOWS_MAX, set.equals(SEARCHED) ? MOMENT : IDLE));
+  }
+
+  /**
+   * Adds the last rule of the chain {@code detours}: a packet that gets there may be reset at once.
+   */
+  void endSearch(String detours) {
+    new Rule(batch, family, detours)
+        .transport(false)
+        .destinationIn(ips)
+        .flow()
+        .update(SEARCHED)
+        .proceed();
   }
 
   /** Replaces the rules that learn from this host's RSTs. */
   void learn() {
     batch.emptyHook(family, CHAIN, Batch.OUTPUT, PRIORITY);
     hold(reset().state(Rule.CT_UNTRACKED));
+    hold(reset().leavesHost().replyFlow().notIn(SEARCHED));
     // A client that has the service IP as its source has never had another server.
     hold(reset().leavesOn(Rule.LOOPBACK).destinationNotIn(ips));
   }
@@ -62,7 +83,7 @@ final class ForeignFlows {
   /** Adds the rules to {@code hook} that send foreign flows to the chain {@code detours}. */
   void divert(String hook, String detours) {
     // The client uses its port again.
-    for (String set : SETS) {
+    for (String set : List.of(FOREIGN, UNCLAIMED)) {
       new Rule(batch, family, hook).tcpWithSyn().flow().in(set).flow().delete(set).proceed();
     }
     foreign(hook).flow().notIn(UNCLAIMED).flow().update(FOREIGN).jump(detours);

@@ -138,13 +138,17 @@ public final class ForwardingTable implements AutoCloseable {
     if (ips != null) {
       var foreign = new ForeignFlows(batch, family, ips);
       foreign.learn();
+      ResetGuard.approve(batch, family, ips);
       foreign.divert(HOOK_CHAIN, chain);
     }
     new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_NEW).tcpWithoutSyn().goTo(chain);
     Rule invalid = new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).tcpWithoutSyn();
     // Before Linux 6.1 a late segment of a known connection is invalid too. Another host resets it.
     (ConntrackSettings.isLoose() ? invalid.withFinOrRst() : invalid).goTo(chain);
-    new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).icmpError().goTo(chain);
+    new Rule(batch, family, HOOK_CHAIN)
+        .state(Rule.CT_INVALID | Rule.CT_UNTRACKED)
+        .icmpError()
+        .goTo(chain);
     new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).tcpSynAck().goTo(chain);
   }
 
@@ -174,6 +178,7 @@ public final class ForwardingTable implements AutoCloseable {
       addDetour(batch, chain, detour, Objects.requireNonNull(sets.get(detour.ips())));
       batch.commitIfLarge();
     }
+    new ForeignFlows(batch, family, chain + "-0").endSearch(chain);
     return Optional.of(chain + "-0");
   }
 
@@ -189,6 +194,8 @@ public final class ForwardingTable implements AutoCloseable {
     for (Detour.Gateway gateway : detour.gateways()) {
       UnaryOperator<Rule> fits =
           it -> it.ttlAbove(gateway.ttlAbove()).ttlAtMost(gateway.ttlAtMost()).destinationIn(set);
+      // Under a notrack rule, the flow of an ICMP error may be this host's. So each host keeps one.
+      fits.apply(remote.get().icmpError()).dup(gateway.address()).setTtl(1).proceed();
       fits.apply(remote.get()).dup(gateway.address()).drop();
       // No route tells the link of such an IPv6 address. The host's own clients are then reset.
       if (!(gateway.address().isIpv6() && gateway.address().address().isLinkLocalAddress())) {
@@ -201,6 +208,7 @@ public final class ForwardingTable implements AutoCloseable {
       throws IOException {
     for (String old : Set.copyOf(listing.chainsOfRules(family))) {
       boolean used = old.equals(HOOK_CHAIN) || (detours && old.equals(ForeignFlows.CHAIN));
+      used |= detours && old.equals(ResetGuard.CHAIN);
       used |= old.equals(ProbeChain.NAME) && probeToken != 0;
       if (!old.equals(chain) && !used) {
         batch.delete(Batch.DELETE_CHAIN, family).text(Batch.CHAIN_NAME, old);

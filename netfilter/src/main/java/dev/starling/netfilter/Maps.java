@@ -38,10 +38,6 @@ final class Maps {
 
   private Maps() {}
 
-  static boolean isAnonymous(String set) {
-    return set.startsWith("__map");
-  }
-
   /**
    * Adds a map from buckets to neighbours, and returns its id. A rule must use it before the next
    * commit. It has no name, because nft has no type with which it could load a named one.

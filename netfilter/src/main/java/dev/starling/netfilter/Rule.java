@@ -33,6 +33,7 @@ final class Rule {
   private static final int LINK_NAME_BYTES = 16;
   private static final int META_L4PROTO = 16;
   private static final int CT_STATE = 0;
+  private static final int CT_DIRECTION = 1;
   private static final int CT_STATUS = 2;
   private static final int CT_SOURCE_PORT = 11;
   private static final int CT_DESTINATION_PORT = 12;
@@ -53,6 +54,7 @@ final class Rule {
   private static final int AT_MOST = 3;
   private static final int GREATER = 4;
   private static final int DROP = 0;
+  private static final int ACCEPT = 1;
   private static final int JUMP = -3;
   private static final int CHECKSUM_INET = 1;
   private static final int IPV4_CHECKSUM = 10;
@@ -81,6 +83,11 @@ final class Rule {
   Rule state(int anyOf) {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATE));
     return mask(Request.hostOrder(anyOf)).compare(UNEQUAL, new byte[4]);
+  }
+
+  /** Matches the packets of the end that has begun a flow. */
+  Rule fromInitiator() {
+    return end(expression("ct").u32(1, REGISTER).u32(2, CT_DIRECTION)).compare(EQUAL, CT_ORIGINAL);
   }
 
   Rule withoutNat() {
@@ -167,6 +174,16 @@ final class Rule {
     return load(TRANSPORT_HEADER, TCP_WINDOW, 2).compare(EQUAL, new byte[2]);
   }
 
+  /** Follows a match for TCP. */
+  Rule setWindow(int value) {
+    immediate(REGISTER, (byte) (value >> 8), (byte) value);
+    return end(store(TRANSPORT_HEADER, TCP_WINDOW, 2).u32(6, CHECKSUM_INET).u32(7, TCP_CHECKSUM));
+  }
+
+  Rule opensConnection() {
+    return tcpFlags().mask((byte) (SYN | ACK)).compare(EQUAL, SYN);
+  }
+
   private Rule tcpFlags() {
     return meta(META_L4PROTO).compare(EQUAL, TCP).load(TRANSPORT_HEADER, TCP_FLAGS, 1);
   }
@@ -194,6 +211,10 @@ final class Rule {
 
   Rule arrivesFromOutside() {
     return meta(META_IIFNAME).compare(UNEQUAL, linkName(LOOPBACK));
+  }
+
+  Rule leavesHost() {
+    return meta(META_OIFNAME).compare(UNEQUAL, linkName(LOOPBACK));
   }
 
   Rule leavesOn(String link) {
@@ -224,6 +245,14 @@ final class Rule {
   /** Loads the key of the flow in the other direction. */
   Rule replyFlow() {
     return endpoint(0, family.destination, 2).endpoint(1, family.source, 0);
+  }
+
+  /** Loads the key for a set of clients: the source and the destination. */
+  Rule addresses() {
+    int words = family.addressBytes / Integer.BYTES;
+    load(FIRST_WORD_REGISTER, NETWORK_HEADER, family.source, family.addressBytes);
+    return load(
+        FIRST_WORD_REGISTER + words, NETWORK_HEADER, family.destination, family.addressBytes);
   }
 
   private Rule endpoint(int position, int address, int port) {
@@ -372,6 +401,10 @@ final class Rule {
     }
     end(expression("meta").u32(1, SECOND_REGISTER).u32(2, META_IIF));
     return end(expression("dup").u32(1, REGISTER).u32(2, SECOND_REGISTER));
+  }
+
+  void accept() {
+    end(verdict(ACCEPT).end().end()).proceed();
   }
 
   void drop() {

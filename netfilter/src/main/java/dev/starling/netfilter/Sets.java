@@ -5,7 +5,9 @@ import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Gatherers;
 
 /** Adds sets to a batch. Their elements expire. */
 final class Sets {
@@ -36,15 +38,36 @@ final class Sets {
         .u32(FLAGS, FLAG_TIMEOUT)
         .u32(KEY_TYPE, addressType(family))
         .u32(KEY_LENGTH, family.addressBytes);
-    for (var rest = ips.iterator(); rest.hasNext(); ) {
-      Request out = batch.add(Batch.NEW_ELEMENTS, family).text(Batch.SET_NAME, set).nest(ELEMENTS);
-      for (int count = 0; count < ELEMENTS_MAX && rest.hasNext(); count++) {
-        out.nest(Batch.LIST_ELEMENT).nest(ELEMENT_KEY);
-        out.bytes(Batch.DATA_VALUE, rest.next().address().getAddress()).end().end();
-      }
-      out.end();
+    for (List<byte[]> part : parts(ips.stream().map(ServiceIp::toBytes).toList())) {
+      elements(batch.add(Batch.NEW_ELEMENTS, family), set, part);
       batch.commitIfLarge();
     }
+  }
+
+  /** Splits keys into the parts that fit one message. */
+  static List<List<byte[]>> parts(List<byte[]> keys) {
+    return keys.stream().gather(Gatherers.windowFixed(ELEMENTS_MAX)).toList();
+  }
+
+  /** Completes a message that adds or deletes elements. */
+  static void elements(Request out, String set, List<byte[]> keys) {
+    out.text(Batch.SET_NAME, set).nest(ELEMENTS);
+    keys.forEach(
+        key ->
+            out.nest(Batch.LIST_ELEMENT)
+                .nest(ELEMENT_KEY)
+                .bytes(Batch.DATA_VALUE, key)
+                .end()
+                .end());
+    out.end();
+  }
+
+  /** Adds a set that rules fill with {@link Rule#addresses}, unless it exists. */
+  static void addClients(Batch batch, Family family, String set, int size, Duration lifetime) {
+    add(batch, family, set, size, lifetime)
+        .u32(FLAGS, FLAG_TIMEOUT | FLAG_DYNAMIC)
+        .u32(KEY_TYPE, addressType(family) << TYPE_BITS | addressType(family))
+        .u32(KEY_LENGTH, 2 * family.addressBytes);
   }
 
   /** Adds a set that rules fill with {@link Rule#flow}s, unless it exists. */

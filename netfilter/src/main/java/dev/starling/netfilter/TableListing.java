@@ -66,6 +66,24 @@ record TableListing(NetlinkChannel netlink, String name) {
     return millis[0] > least.toMillis();
   }
 
+  /** Returns the keys of a set's elements. */
+  List<byte[]> keys(Family family, String set) throws IOException {
+    List<byte[]> keys = new ArrayList<>();
+    netlink.exchange(
+        dump(Batch.GET_ELEMENTS, family).text(Batch.SET_NAME, set),
+        reply -> {
+          int list = reply.find(Sets.ELEMENTS);
+          for (int at = 0; at < reply.length(list); ) {
+            int element = reply.findBetween(list, at, reply.length(list), Batch.LIST_ELEMENT);
+            keys.add(
+                reply.bytes(reply.find(reply.find(element, Sets.ELEMENT_KEY), Batch.DATA_VALUE)));
+            at += Integer.BYTES + reply.length(element);
+          }
+          return true;
+        });
+    return keys;
+  }
+
   /** Deletes the table of a family, if it is there. */
   void remove(Family family) throws IOException {
     Request query = new Request().message(Batch.GET_TABLE, 0, family.number);

@@ -114,6 +114,11 @@ public final class TcpSockets implements AutoCloseable {
     }
   }
 
+  /** Returns the bytes that a socket's program has not read; 0 while it is sending. */
+  static int unread(Reply entry) throws IOException {
+    return entry.hostInt(BODY, SEND_QUEUE) > 0 ? 0 : entry.hostInt(BODY, RECEIVE_QUEUE);
+  }
+
   /** A listening socket. With a {@code full} accept queue, the kernel drops its SYNs. */
   public record Listener(ServiceIp address, boolean full) {}
 

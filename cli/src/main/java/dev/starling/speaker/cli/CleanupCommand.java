@@ -9,6 +9,7 @@ import dev.starling.netfilter.BalanceTable;
 import dev.starling.netfilter.ConntrackSettings;
 import dev.starling.netfilter.ForwardingTable;
 import dev.starling.netfilter.RedrawTable;
+import dev.starling.netfilter.ResetGuard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,6 +59,7 @@ final class CleanupCommand implements Command {
         }
       }
       if (ConntrackSettings.isLoaded()) {
+        ResetGuard.removeOf(null);
         Stream.of(BalanceTable.removeAll(), ForwardingTable.removeAll(), RedrawTable.removeAll())
             .flatMap(Set::stream)
             .forEach(name -> console.out().println("removed the nftables table " + name));

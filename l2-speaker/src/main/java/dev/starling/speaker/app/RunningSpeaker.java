@@ -29,6 +29,7 @@ import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.probe.ServiceProber;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.connections.kernel.FinalDrainTimer;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.reset.ResetWorker;
 import dev.starling.speaker.core.Event;
@@ -178,7 +179,7 @@ final class RunningSpeaker {
     var targets =
         new PlanSource.Targets(
             membership::expect,
-            this::planChanged,
+            new FinalDrainTimer(this::planChanged),
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
     plans =
         config.kubernetes() == null

@@ -6,11 +6,13 @@ import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Encodings;
 import dev.starling.speaker.config.ReleasedViews;
 import dev.starling.speaker.config.RestartKeys;
+import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.host.SettingsFiles;
 import java.nio.file.InvalidPathException;
@@ -275,8 +277,30 @@ public final class FileSource {
     List<String> fixed = config == null ? List.of() : RestartKeys.between(config, latest, frrInUse);
     String remedy = "only a restart applies a change of this; restart the speaker, or undo it";
     return fixed.isEmpty()
-        ? List.of()
+        ? lostAddresses(latest)
         : List.of(name + ": " + String.join(", ", fixed) + ": " + remedy);
+  }
+
+  private List<String> lostAddresses(SpeakerSettings latest) {
+    List<String> found = new ArrayList<>();
+    for (ServiceSettings was : config == null ? List.<ServiceSettings>of() : config.services()) {
+      if (was.balance() != null
+          && was.balance().impliesAddress()
+          && latest.services().stream()
+              .anyMatch(
+                  it ->
+                      it.name().equals(was.name())
+                          && it.balance() == null
+                          && it.address() == AddressMode.NONE)) {
+        found.add(
+            name
+                + ": the service "
+                + was.name()
+                + " has its address only through balance, and would be unreachable without it;"
+                + " add 'address: owner'");
+      }
+    }
+    return found;
   }
 
   private List<String> keyFaults() {

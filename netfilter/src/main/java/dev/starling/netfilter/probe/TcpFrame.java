@@ -19,8 +19,8 @@ public record TcpFrame(End from, End to, int sequence, int acknowledged, int fla
   /** The TTL of a segment with a token. Its copy gets no further than its sender. */
   public static final int RETURNED_TTL = 2;
 
-  /** So low that an owner serves the segment itself, and divides it to no other node. */
-  private static final int TTL = 16;
+  /** So low that a node neither divides the segment, nor searches for its session. */
+  private static final int TTL = 8;
 
   static final int IPV4 = 0x0800;
   static final byte TCP = 6;

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.address.ServiceRoute;
 import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
@@ -34,6 +35,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Turns a settings file into the plan that the core follows. */
 public final class FilePlan {
@@ -90,8 +92,19 @@ public final class FilePlan {
         bgp(config, before),
         connections(config),
         HashOrders.NONE,
-        config.services().stream().flatMap(service -> service.routes().stream()).toList(),
+        routes(config),
         FileProbes.of(config));
+  }
+
+  private static List<ServiceRoute> routes(SpeakerSettings config) {
+    List<ServiceRoute> given =
+        config.services().stream().flatMap(service -> service.routes().stream()).toList();
+    Set<ServiceRoute.Key> keys = given.stream().map(ServiceRoute::key).collect(Collectors.toSet());
+    return given.stream()
+        .flatMap(
+            route ->
+                route.inKernel().filter(part -> part.equals(route) || !keys.contains(part.key())))
+        .toList();
   }
 
   private static Map<ServiceIp, ConnectionRule> connections(SpeakerSettings config) {

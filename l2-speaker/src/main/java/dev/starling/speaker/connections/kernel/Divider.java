@@ -51,6 +51,17 @@ final class Divider {
       hashing.serversOf(table).forEach(server -> gateways.add(server.address()));
       return gateways;
     }
+
+    @Override
+    public boolean serves() {
+      return table.serves();
+    }
+
+    @Override
+    public @Nullable Search search() {
+      BucketTable.Search search = table.search();
+      return search == null ? null : new Search(search.next(), search.hops(), search.open());
+    }
   }
 
   final Routine routine = new Routine();
@@ -66,7 +77,7 @@ final class Divider {
   private int failures;
 
   Divider(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
-    table = new BalanceTable(cluster);
+    table = new BalanceTable(cluster, BucketTable::idleTime);
     this.hasPort = hasPort;
     this.reports = reports;
   }

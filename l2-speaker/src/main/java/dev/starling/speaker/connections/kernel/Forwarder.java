@@ -6,6 +6,7 @@ import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Detour;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
+import dev.starling.netfilter.ResetGuard;
 import dev.starling.speaker.core.connections.Hop;
 import dev.starling.speaker.core.connections.KernelReport;
 import dev.starling.speaker.core.connections.KernelRequest;
@@ -13,13 +14,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +44,7 @@ final class Forwarder {
   private final RulesetWatch watch = new RulesetWatch(routine::wake);
   private final AtomicReference<@Nullable Wish> pending = new AtomicReference<>();
   private final ForwardingTable table;
+  private final @Nullable ResetGuard guard;
   private final Consumer<KernelReport> reports;
   private final BooleanSupplier hasPort;
   private volatile @Nullable Setup wanted;
@@ -53,8 +58,10 @@ final class Forwarder {
   private final AtomicInteger installations = new AtomicInteger();
   private long probeToken;
 
-  Forwarder(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
-    table = new ForwardingTable(cluster);
+  Forwarder(KernelWorker.Host host, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
+    table = new ForwardingTable(host.cluster());
+    // A Kubernetes node does not have the IPs, so it resets nothing.
+    guard = host.kubernetes() ? null : new ResetGuard(host.cluster());
     this.hasPort = hasPort;
     this.reports = reports;
   }
@@ -73,6 +80,8 @@ final class Forwarder {
         this::turn,
         () -> {
           finish();
+          guard(null);
+          Optional.ofNullable(guard).ifPresent(ResetGuard::close);
           watch.routine.stop();
           table.close();
         });
@@ -175,10 +184,29 @@ final class Forwarder {
     if (installations() != installationsBefore || !rules().equals(rulesBefore)) {
       listener.run();
     }
+    guard(failures <= QUICK_RETRIES_MAX ? setup : null);
     boolean active = setup != null && !setup.families.isEmpty();
-    // Without its rule, each packet of a drained connection causes a reset.
+    // Without its rule, the packets of a drained connection are lost.
     watch.need(active && !rules().isEmpty() && failures <= QUICK_RETRIES_MAX);
     return active ? VERIFY_NANOS : Routine.UNTIL_WOKEN;
+  }
+
+  private void guard(@Nullable Setup setup) {
+    if (guard == null) {
+      return;
+    }
+    Set<Integer> links = new HashSet<>();
+    if (setup != null && setup.probeToken != 0) {
+      setup.cards.values().forEach(card -> links.add(card.index()));
+    }
+    try {
+      guard.set(links, rules().values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+    } catch (IOException e) {
+      LOG.warn(
+          "a 'flush ruleset' can reset connections: the kernel refuses a tc filter, which needs"
+              + " the modules sch_ingress and cls_bpf, and a link without the qdisc 'ingress': {}",
+          e.getMessage());
+    }
   }
 
   private void keep(Setup setup) throws IOException {

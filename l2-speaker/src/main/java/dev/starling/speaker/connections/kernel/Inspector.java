@@ -9,6 +9,7 @@ import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.netfilter.Obstacles;
+import dev.starling.netfilter.StuckSockets;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.connections.KernelReport;
@@ -58,6 +59,7 @@ final class Inspector {
   private final CardSurvey survey;
   private final ConnectionCounter counter;
   private final Adoption adoption;
+  private final StuckSockets stuck = new StuckSockets();
   private final EarlyClients early = new EarlyClients(conntrack);
   private final ReturnRouteSurvey returnRoutes;
   private final Set<ServiceIp> regained = ConcurrentHashMap.newKeySet();
@@ -80,6 +82,8 @@ final class Inspector {
   private long countNanos = System.nanoTime();
   private long regainNanos = System.nanoTime();
   private String failure = "";
+  private Runnable adopted = () -> {};
+  private volatile Set<ServiceIp> failing = Set.of();
 
   Inspector(
       KernelWorker.Host host,
@@ -97,6 +101,11 @@ final class Inspector {
     adoption = new Adoption(conntrack, forwarder);
   }
 
+  /** Sets what runs whenever conntrack is up to date, before the start. */
+  void afterAdoption(Runnable next) {
+    adopted = next;
+  }
+
   void start() {
     routine.start("conntrack", this::turn, this::closeSockets);
   }
@@ -111,12 +120,13 @@ final class Inspector {
     routine.wake();
   }
 
-  void count(Set<ServiceIp> ips) {
+  void count(Set<ServiceIp> ips, Set<ServiceIp> unhealthy) {
+    failing = unhealthy;
     counted = ips;
     routine.wake();
   }
 
-  /** Takes the IPs of which this host has got more buckets, to delete their closed entries. */
+  /** Takes the IPs whose shares have changed, to delete their closed entries. */
   void regain(Set<ServiceIp> ips) {
     if (regained.addAll(ips)) {
       routine.wake();
@@ -158,6 +168,7 @@ final class Inspector {
       // kube-proxy keeps conntrack on.
       adoption.follow(
           host.kubernetes() ? Set.of() : current.connections().keySet(), deleteClosed());
+      adopted.run();
       regainIfDue();
       if (allowsReset(obstacle)) {
         early.deleteIfDue();
@@ -280,6 +291,7 @@ final class Inspector {
     if (!ips.isEmpty() && began - countNanos >= 0) {
       try {
         reports.accept(new KernelReport.Counted(counter.count(ips, cards.keySet())));
+        stuck.abort(failing, began);
       } finally {
         countNanos =
             began
@@ -290,6 +302,7 @@ final class Inspector {
 
   private void closeSockets() {
     conntrack.close();
+    stuck.close();
     if (changes != null) {
       changes.close();
       changes = null;

@@ -2,6 +2,8 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.BalanceTable;
+import dev.starling.netfilter.ConntrackSettings;
+import dev.starling.netfilter.ResetGuard;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.connections.KernelReport;
 import dev.starling.speaker.core.connections.KernelRequest;
@@ -57,19 +59,16 @@ public final class KernelWorker {
   /** Takes a plan, before the core gets it. */
   public synchronized void plan(Event.PlanChanged plan) {
     if (parts == null && !closed && !plan.connections().isEmpty()) {
-      var forwarder = new Forwarder(host.cluster, () -> hasPort, this::report);
+      var forwarder = new Forwarder(host, () -> hasPort, this::report);
       var paths =
           new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
       var inspector = new Inspector(host, forwarder, paths, this::report);
       var prober = new Prober(inspector::cards, () -> forwarder.rules().keySet(), this::report);
       var divider = new Divider(host.cluster, () -> hasPort, this::report);
       parts = new Parts(forwarder, divider, inspector, prober, paths);
-      // The program that has flushed the forwarding table has flushed the other one too.
-      forwarder.onChange(
-          () -> {
-            inspector.routine.wake();
-            divider.routine.wake();
-          });
+      forwarder.onChange(inspector.routine::wake);
+      // A flush takes both tables. The buckets wait until conntrack knows this host's connections.
+      inspector.afterAdoption(divider.routine::wake);
       forwarder.start();
       divider.start();
       inspector.start();
@@ -98,6 +97,9 @@ public final class KernelWorker {
   private void removeBuckets() {
     try {
       BalanceTable.removeOf(host.cluster);
+      if (!host.kubernetes && ConntrackSettings.isLoaded()) {
+        ResetGuard.removeOf(host.cluster);
+      }
     } catch (IOException e) {
       LOG.debug("cannot look for an earlier speaker's bucket tables: {}", e.getMessage());
     }
@@ -142,7 +144,7 @@ public final class KernelWorker {
       } else if (request instanceof KernelRequest.DeleteClosed delete) {
         running.inspector.regain(delete.ips());
       } else if (request instanceof KernelRequest.Watch watch) {
-        running.inspector.count(watch.counted());
+        running.inspector.count(watch.counted(), watch.failing());
         running.prober.probe(watch.probed());
       } else if (request instanceof KernelRequest.Bypassed(boolean found)) {
         running.inspector.setBypassed(found);

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.address;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,19 @@ public record ServiceRoute(
    */
   public boolean expires() {
     return key.isIpv6() || (source != null && key.table == MAIN_TABLE);
+  }
+
+  /**
+   * Returns the routes that stand for this one. Two halves precede the host's own default route,
+   * and leave its place free.
+   */
+  public Stream<ServiceRoute> inKernel() {
+    if (key.isIpv6() || key.to.length() > 0 || key.metric != 0 || key.table != MAIN_TABLE) {
+      return Stream.of(this);
+    }
+    return Stream.of("0.0.0.0", "128.0.0.0")
+        .map(first -> new Key(new Subnet(ServiceIp.of(first), 1), 0, MAIN_TABLE))
+        .map(half -> new ServiceRoute(service, ip, half, via, link, source, onLink));
   }
 
   ServiceRoute withoutSource() {

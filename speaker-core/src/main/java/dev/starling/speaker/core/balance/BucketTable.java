@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.balance;
 
 import dev.starling.election.ServiceIp;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param byClient whether the hash leaves out the client's port
  * @param buckets at most {@link #BUCKETS_MAX}
- * @param servers in the order of their names; at least one has an address
+ * @param servers in the order of their names; at least one
+ * @param search null without a peer, or while a member cannot search
  */
-public record BucketTable(String link, boolean byClient, int buckets, List<Server> servers) {
+public record BucketTable(
+    String link, boolean byClient, int buckets, List<Server> servers, @Nullable Search search) {
   public static final int BUCKETS_MAX = 1_024;
 
   private static final int BUCKETS_MIN = 256;
@@ -31,10 +34,38 @@ public record BucketTable(String link, boolean byClient, int buckets, List<Serve
    */
   public record Target(ServiceIp ip, Balance.@Nullable Port port) {}
 
-  /** Returns the part of the flows that stays on this node, from 0 to 1. */
-  public double ownShare() {
-    double own = servers.stream().filter(it -> it.address == null).mapToInt(Server::weight).sum();
-    return own / servers.stream().mapToInt(Server::weight).sum();
+  /**
+   * The ring in which a packet finds the node that has its UDP flow or its client.
+   *
+   * @param hops the number of nodes in the ring
+   * @param open whether the shares have changed within the {@link #idleTime}
+   */
+  public record Search(ServiceIp next, int hops, boolean open) {}
+
+  /** A table whose flows follow their buckets. */
+  public BucketTable(String link, boolean byClient, int buckets, List<Server> servers) {
+    this(link, byClient, buckets, servers, null);
+  }
+
+  /** Whether this node gets new flows. */
+  public boolean serves() {
+    return servers.stream().anyMatch(it -> it.address == null);
+  }
+
+  /** Returns this table with an open search. */
+  public BucketTable opened() {
+    return search == null
+        ? this
+        : new BucketTable(
+            link, byClient, buckets, servers, new Search(search.next, search.hops, true));
+  }
+
+  /**
+   * Returns how long a node remembers an idle client, as kube-proxy does, or an idle UDP flow, as
+   * conntrack does.
+   */
+  public static Duration idleTime(boolean byClient) {
+    return byClient ? Duration.ofHours(3) : Duration.ofMinutes(2);
   }
 
   /**

@@ -7,10 +7,9 @@ import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.balance.BucketTable.Target;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Sends the bucket tables to the kernel, and renews them. No claim waits for them: without a table
@@ -24,7 +23,9 @@ final class BalanceRequests {
   private static final long INHERIT_NANOS = 10 * SECOND_NANOS;
 
   private Map<BucketTable, Set<Target>> tables = Map.of();
-  private Map<BucketTable, Set<Target>> sent = Map.of();
+  private final ShareChanges changes = new ShareChanges();
+  private final Set<ServiceIp> unswept = new HashSet<>();
+  private long sweepNanos = Instants.NEVER;
   private int ttlMax;
   private long renewNanos = Instants.NEVER;
   private long inheritNanos = Instants.NEVER;
@@ -72,40 +73,27 @@ final class BalanceRequests {
   /** The tables then last for {@code lifetimeNanos} or more. */
   void sendIfDue(long lifetimeNanos, long nowNanos, StepEffects out) {
     if (Instants.hasCome(renewNanos, nowNanos)) {
-      Set<ServiceIp> gained = gainedIps();
-      if (!gained.isEmpty()) {
-        out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(gained)));
+      Set<ServiceIp> changed = changes.follow(tables, nowNanos);
+      if (!changed.isEmpty()) {
+        out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(changed)));
+        unswept.addAll(changed);
+        sweepNanos = nowNanos + SECOND_NANOS;
       }
-      sent = tables;
       int seconds = (int) Math.ceilDiv(lifetimeNanos + RENEW_NANOS, SECOND_NANOS);
-      out.send(new Effect.AskKernel(new KernelRequest.Divide(tables, ttlMax, seconds)));
+      out.send(
+          new Effect.AskKernel(
+              new KernelRequest.Divide(changes.withSearches(nowNanos), ttlMax, seconds)));
       renewNanos = tables.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
     }
-  }
-
-  /* A target without a table has all of its flows on this host. */
-  private Set<ServiceIp> gainedIps() {
-    if (tables.equals(sent)) {
-      return Set.of();
+    // Connections go on closing until the owner has the new shares too.
+    if (Instants.hasCome(sweepNanos, nowNanos)) {
+      out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(Set.copyOf(unswept))));
+      unswept.clear();
+      sweepNanos = Instants.NEVER;
     }
-    Map<Target, Double> shares = ownShares(tables);
-    return ownShares(sent).entrySet().stream()
-        .filter(before -> shares.getOrDefault(before.getKey(), 1.0) > before.getValue())
-        .map(before -> before.getKey().ip())
-        .collect(Collectors.toSet());
-  }
-
-  private static Map<Target, Double> ownShares(Map<BucketTable, Set<Target>> tables) {
-    Map<Target, Double> shares = new HashMap<>();
-    tables.forEach(
-        (table, targets) -> {
-          double share = table.ownShare();
-          targets.forEach(target -> shares.put(target, share));
-        });
-    return shares;
   }
 
   long deadlineNanos() {
-    return renewNanos;
+    return Instants.earlier(renewNanos, sweepNanos);
   }
 }

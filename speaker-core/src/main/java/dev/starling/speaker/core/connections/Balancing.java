@@ -83,7 +83,7 @@ final class Balancing {
     this.tests = tests;
     this.graces = graces;
     offers = new PeerOffers(members, peers, graces);
-    own = new OwnOffers(node, peers, offers, admission.probes());
+    own = new OwnOffers(node, peers, admission.probes());
     paths = new ProvenPaths(tests, offers);
   }
 
@@ -155,9 +155,6 @@ final class Balancing {
         holds,
         ip -> first && held.test(ip),
         nowNanos);
-    own.followSick(
-        ips.stream().filter(it -> admission.rank().health().isDown(it.rule().service())).toList(),
-        nowNanos);
     divideSoon(nowNanos);
     return own.served();
   }
@@ -223,7 +220,13 @@ final class Balancing {
     alone = alone == null && !older.isEmpty() ? Alone.OLDER_SPEAKER : alone;
     alone =
         alone == null && admission.probes().dataPlane().keepsNewFlows() ? Alone.FLOWS_TAKEN : alone;
-    var able = new Division.Own(own.offered(), routes, alone, BucketTable.bucketsFor(groups));
+    var able =
+        new Division.Own(
+            own.offered(),
+            routes,
+            alone,
+            BucketTable.bucketsFor(groups),
+            members.nodesKnownToLack(Capability.BALANCE_SESSIONS).isEmpty());
     var division = new Division(able, known, paths);
     for (KeptIp ip : ips) {
       division.add(ip, linksOf(ip), table.owners().get(ip.ip()));
@@ -279,9 +282,9 @@ final class Balancing {
     return own.served();
   }
 
-  /** Whether a node that fails the IP's checks should end its connections. */
-  boolean isReplaced(KeptIp ip, boolean idle) {
-    return own.isReplaced(ip, idle);
+  /** Whether another node takes new flows. */
+  boolean isOfferedByPeer(KeptIp ip) {
+    return offers.any(ip);
   }
 
   @Nullable List<Byte> field() {

@@ -222,7 +222,7 @@ public final class Connections implements Part, FieldSource {
     forwarding.sendIfDue(nowNanos, out);
     if (Instants.hasCome(afterwardsNanos, nowNanos)) {
       afterwardsNanos = forwarding.isClaiming() ? nowNanos + AFTERWARDS_NANOS : Instants.NEVER;
-      hosts.update(report, support, status.draining().keySet(), nowNanos, out);
+      hosts.update(report, support, status.draining().keySet(), this::isFailing, nowNanos, out);
       prepareResets(nowNanos, out);
       summarize(nowNanos);
       memory.due(report, null).forEach(out::send);
@@ -386,13 +386,18 @@ public final class Connections implements Part, FieldSource {
     drains.begin(lost, !ready, nowNanos, out);
   }
 
-  /* A speaker has its first check results before it is ready. */
+  /* A server that stops gracefully fails its checks, so they end no drain that has connections. */
   private boolean isSick(KeptIp ip) {
-    boolean down =
-        ip.isBalanced()
-            ? balancing.isReplaced(ip, drains.isIdle(ip.ip()))
-            : health.isDown(ip.rule().service());
-    return ready && (!ip.rule().hasBackend() || down);
+    boolean waits = ip.isBalanced() || drains.all().containsKey(ip.ip());
+    return ready
+        && (!ip.rule().hasBackend() || (isFailing(ip.ip()) && (!waits || drains.isIdle(ip.ip()))));
+  }
+
+  private boolean isFailing(ServiceIp address) {
+    KeptIp ip = ips.get(address);
+    return ip != null
+        && health.isDown(ip.rule().service())
+        && (!ip.isBalanced() || balancing.isOfferedByPeer(ip));
   }
 
   private LocalDrains.@Nullable End obstacle(KeptIp ip, long nowNanos) {

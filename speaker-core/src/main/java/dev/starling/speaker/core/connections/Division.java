@@ -10,6 +10,7 @@ import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.balance.BucketTable.Server;
 import dev.starling.speaker.core.balance.BucketTable.Target;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Computes this node's bucket tables, and the status of each balanced IP. */
@@ -32,12 +34,14 @@ final class Division {
    * @param offered the IPs for which it takes new flows
    * @param alone why it divides no flows at all; null if it does
    * @param buckets the size of its tables
+   * @param searches whether all members pass a search on
    */
   record Own(
       Set<ServiceIp> offered,
       KernelReport.ReturnRoutes routes,
       @Nullable Alone alone,
-      int buckets) {}
+      int buckets,
+      boolean searches) {}
 
   /** The nodes that get the flows of one link, each with its address unless it is this node. */
   private record Servers(
@@ -147,14 +151,42 @@ final class Division {
             servers.add(new Server(name, group.weightOf(name), address.orElse(null)));
           }
         });
-    if (servers.stream().anyMatch(it -> it.address() != null)) {
-      var table = new BucketTable(link, group.byClient(), own.buckets, servers);
+    // A node that serves alone needs a table too, to record its sessions.
+    if (!servers.isEmpty()) {
+      var search = own.searches ? search(servers, () -> untested(ip, group, link, all)) : null;
+      var table = new BucketTable(link, group.byClient(), own.buckets, servers, search);
       Set<Target> targets = tables.computeIfAbsent(table, _ -> new HashSet<>());
       if (group.ports().isEmpty()) {
         targets.add(new Target(ip.ip(), null));
       }
       group.ports().forEach(port -> targets.add(new Target(ip.ip(), port)));
     }
+  }
+
+  /* A returning node may get flows before its own path tests have ended. */
+  private BucketTable.@Nullable Search search(
+      List<Server> servers, Supplier<List<Server>> untested) {
+    List<Server> ring = new ArrayList<>(servers);
+    if (ring.stream().allMatch(it -> it.address() == null)) {
+      ring.addAll(untested.get());
+    }
+    return ring.stream()
+        .filter(it -> it.address() != null)
+        .min(
+            Comparator.comparing((Server it) -> it.node().compareTo(node) < 0)
+                .thenComparing(Server::node))
+        .map(Server::address)
+        .map(next -> new BucketTable.Search(next, ring.size(), false))
+        .orElse(null);
+  }
+
+  private List<Server> untested(KeptIp ip, Balance.Group group, String link, Servers all) {
+    return all.leftOut.keySet().stream()
+        .filter(name -> all.leftOut.get(name) == LeftOut.PATH_UNTESTED && group.weightOf(name) > 0)
+        // The owner risks no flow on such a path: it may be serving alone.
+        .filter(_ -> !node.equals(fitness.table().owners().get(ip.ip())))
+        .map(name -> new Server(name, 1, paths.of(name, link, ip.ip().isIpv6()).address()))
+        .toList();
   }
 
   private BalanceStatus status(

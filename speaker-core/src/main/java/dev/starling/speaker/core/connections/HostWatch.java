@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the edge which hosts to probe, and whose connections to count. */
@@ -24,6 +26,7 @@ final class HostWatch {
       @Nullable HolderReport own,
       KernelReport.Support support,
       Set<ServiceIp> draining,
+      Predicate<ServiceIp> failing,
       long nowNanos,
       StepEffects out) {
     Set<String> nodes = new TreeSet<>();
@@ -47,7 +50,9 @@ final class HostWatch {
                       .ifPresent(address -> hosts.add(new Neighbour(peer, link, address))));
     }
     silence.watch(hosts, nowNanos);
-    var next = new KernelRequest.Watch(draining, hosts);
+    var next =
+        new KernelRequest.Watch(
+            draining, hosts, draining.stream().filter(failing).collect(Collectors.toSet()));
     if (!next.equals(watch)) {
       watch = next;
       out.send(new Effect.AskKernel(next));

@@ -27,13 +27,24 @@ public sealed interface KernelRequest {
       implements KernelRequest {}
 
   /**
-   * This host gets more buckets of these IPs: delete their closed conntrack entries. One from an
+   * The shares of these IPs have changed: delete their closed conntrack entries. One from an
    * earlier time would capture another host's connection with the same ports.
    */
   record DeleteClosed(Set<ServiceIp> ips) implements KernelRequest {}
 
-  /** Keep counting these IPs' connections and probing these hosts. Replaces the last request. */
-  record Watch(Set<ServiceIp> counted, Set<Neighbour> probed) implements KernelRequest {}
+  /**
+   * Keep counting these IPs' connections and probing these hosts. Replaces the last request.
+   *
+   * @param failing the counted IPs whose checks fail: reset the connections that their server does
+   *     not read
+   */
+  record Watch(Set<ServiceIp> counted, Set<Neighbour> probed, Set<ServiceIp> failing)
+      implements KernelRequest {
+    /** A request while all checks pass. */
+    public Watch(Set<ServiceIp> counted, Set<Neighbour> probed) {
+      this(counted, probed, Set.of());
+    }
+  }
 
   /**
    * Send these probes and count these IPs' connections, then report {@link

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Decides which balanced IPs this node serves. It first joins the IP's ring, then passes the
@@ -20,12 +19,8 @@ final class OwnOffers {
   /** By then the host has the address, and every holder has this node in its ring. */
   private static final long JOIN_NANOS = 500_000_000L;
 
-  /** A check that fails on all nodes has done so within this time. */
-  private static final long SICK_NANOS = 10_000_000_000L;
-
   private final String node;
   private final PeerHolders peers;
-  private final PeerOffers others;
   private final ServiceProbes probes;
 
   /** The IPs whose offers wait for the service probes. */
@@ -35,15 +30,13 @@ final class OwnOffers {
   private Map<ServiceIp, Long> fromNanos = Map.of();
 
   private Set<ServiceIp> offered = Set.of();
-  private final Map<ServiceIp, Long> sickNanos = new HashMap<>();
   private long joinNanos = Instants.NEVER;
   private long withdrawals;
 
-  OwnOffers(String node, PeerHolders peers, PeerOffers others, ServiceProbes probes) {
+  OwnOffers(String node, PeerHolders peers, ServiceProbes probes) {
     this.probes = probes;
     this.node = node;
     this.peers = peers;
-    this.others = others;
   }
 
   /**
@@ -116,28 +109,7 @@ final class OwnOffers {
     return withdrawals;
   }
 
-  /**
-   * Follows the IPs whose checks fail here. Their connections end only if another node has been
-   * healthy for a while, so that a failure of all nodes breaks none.
-   */
-  void followSick(List<KeptIp> sick, long nowNanos) {
-    Set<ServiceIp> replaced =
-        sick.stream().filter(others::any).map(KeptIp::ip).collect(Collectors.toSet());
-    sickNanos.keySet().retainAll(replaced);
-    replaced.forEach(ip -> sickNanos.putIfAbsent(ip, nowNanos + SICK_NANOS));
-    sickNanos.replaceAll((_, end) -> Instants.hasCome(end, nowNanos) ? Instants.NEVER : end);
-  }
-
-  /**
-   * Whether the clients of a sick node are better off with another node. Its own programs reach
-   * that one only when the address has left, so an {@code idle} node does not wait.
-   */
-  boolean isReplaced(KeptIp ip, boolean idle) {
-    Long endNanos = sickNanos.get(ip.ip());
-    return endNanos != null && (idle || endNanos == Instants.NEVER);
-  }
-
   long deadlineNanos() {
-    return sickNanos.values().stream().reduce(joinNanos, Instants::earlier);
+    return joinNanos;
   }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class ProvenPaths {
   private record Path(String peer, String link, boolean ipv6) {}
 
-  /** A peer's address on a link, or else what keeps flows from it. */
+  /** A peer's address on a link, and what keeps flows from it. */
   record Verdict(@Nullable ServiceIp address, @Nullable LeftOut obstacle) {}
 
   private final PathTests tests;
@@ -64,6 +64,6 @@ final class ProvenPaths {
     }
     return address.equals(proven.get(path))
         ? new Verdict(address, null)
-        : new Verdict(null, LeftOut.PATH_UNTESTED);
+        : new Verdict(address, LeftOut.PATH_UNTESTED);
   }
 }

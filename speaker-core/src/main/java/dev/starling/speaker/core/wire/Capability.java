@@ -58,7 +58,13 @@ public enum Capability {
   BALANCE(21, "balance"),
 
   /** The speaker sends service probes for a peer. Two such members are enough. */
-  SERVICE_PROBES(22, "service-probes");
+  SERVICE_PROBES(22, "service-probes"),
+
+  /**
+   * The speaker keeps the UDP flows and sticky clients of balanced IPs, and passes searches for
+   * them on.
+   */
+  BALANCE_SESSIONS(23, "balance-sessions");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

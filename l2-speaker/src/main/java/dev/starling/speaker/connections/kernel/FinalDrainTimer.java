@@ -1,0 +1,44 @@
+package dev.starling.speaker.connections.kernel;
+
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.connections.FinalDrains;
+import dev.starling.speaker.core.time.Instants;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes each plan through {@link FinalDrains}, and again when such a drain ends. Its thread starts
+ * with the first one.
+ */
+public final class FinalDrainTimer implements Consumer<Event.PlanChanged> {
+  private final FinalDrains drains = new FinalDrains();
+  private final Routine routine = new Routine();
+  private final Consumer<Event.PlanChanged> target;
+  private Event.@Nullable PlanChanged plan;
+  private boolean started;
+
+  public FinalDrainTimer(Consumer<Event.PlanChanged> target) {
+    this.target = target;
+  }
+
+  @Override
+  public synchronized void accept(Event.PlanChanged next) {
+    plan = next;
+    target.accept(drains.apply(next, System.nanoTime()));
+    if (drains.deadlineNanos() != Instants.NEVER) {
+      if (!started) {
+        started = true;
+        routine.startOptional("final-drains", this::turn);
+      }
+      routine.wake();
+    }
+  }
+
+  private synchronized long turn() {
+    if (plan != null && Instants.hasCome(drains.deadlineNanos(), System.nanoTime())) {
+      accept(plan);
+    }
+    long end = drains.deadlineNanos();
+    return end == Instants.NEVER ? Routine.UNTIL_WOKEN : end - System.nanoTime();
+  }
+}

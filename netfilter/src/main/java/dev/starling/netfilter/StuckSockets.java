@@ -1,0 +1,56 @@
+package dev.starling.netfilter;
+
+import dev.starling.election.ServiceIp;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Resets the connections that a hung server does not read, so that their clients try another node.
+ * For one thread.
+ */
+public final class StuckSockets implements AutoCloseable {
+  private static final long STUCK_NANOS = 10_000_000_000L;
+  private static final int SOCKETS_MAX = 65_536;
+
+  private record Unread(int bytes, long sinceNanos) {}
+
+  private final TcpSockets sockets = TcpSockets.shortLived();
+  private Map<TcpSockets.Socket, Unread> seen = Map.of();
+
+  /** Looks at the sockets of these IPs. Call it about once a second. */
+  public void abort(Set<ServiceIp> ips, long nowNanos) throws IOException {
+    Map<TcpSockets.Socket, Unread> before = seen;
+    seen = new HashMap<>();
+    if (ips.isEmpty()) {
+      return;
+    }
+    List<TcpSockets.Key> stuck = new ArrayList<>();
+    sockets.forEachWaiting(
+        ips,
+        (socket, entry) -> {
+          int bytes = TcpSockets.unread(entry);
+          if (bytes > 0 && ips.contains(socket.local()) && seen.size() < SOCKETS_MAX) {
+            Unread last = before.get(socket);
+            long since = last == null || bytes < last.bytes ? nowNanos : last.sinceNanos;
+            seen.put(socket, new Unread(bytes, since));
+            if (nowNanos - since >= STUCK_NANOS) {
+              stuck.add(TcpSockets.Key.of(entry));
+            }
+          }
+          return true;
+        });
+    for (TcpSockets.Key each : stuck) {
+      // The key has the socket's cookie, so it fits no later one. A failure leaves it to the drain.
+      var _ = sockets.abort(each);
+    }
+  }
+
+  @Override
+  public void close() {
+    sockets.close();
+  }
+}
