@@ -15,7 +15,7 @@ import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.balance.BucketTable.Server;
 import dev.starling.speaker.core.balance.BucketTable.Target;
-import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.kernel.KernelRequest;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

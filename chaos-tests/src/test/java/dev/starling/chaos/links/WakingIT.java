@@ -17,7 +17,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.netfilter.wake.ReplyCapture;
 import dev.starling.netfilter.wake.Segments;
 import dev.starling.speaker.connections.reset.ResetWorker;
-import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;

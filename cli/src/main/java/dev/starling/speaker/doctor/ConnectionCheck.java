@@ -3,7 +3,7 @@ package dev.starling.speaker.doctor;
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.speaker.host.HostFaults;
 import dev.starling.speaker.status.cluster.DrainCheck;
 import dev.starling.speaker.status.cluster.Verdict;

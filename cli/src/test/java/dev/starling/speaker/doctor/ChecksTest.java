@@ -7,7 +7,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.Obstacle;
-import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.speaker.doctor.AnnouncerCheck.Members;
 import dev.starling.speaker.doctor.AnnouncerCheck.Question;
 import dev.starling.speaker.doctor.AnnouncerCheck.Survey;

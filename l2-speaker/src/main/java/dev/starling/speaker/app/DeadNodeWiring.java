@@ -11,7 +11,7 @@ import dev.starling.speaker.connections.reset.ResetWorker;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
 import dev.starling.speaker.kube.deadnode.rules.Standing;
 import dev.starling.speaker.loop.Loop;

@@ -5,7 +5,7 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.PeerMessage;
-import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.restart.RestartState;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.metrics;
 
 import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.util.List;
 

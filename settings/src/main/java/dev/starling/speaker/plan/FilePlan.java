@@ -18,7 +18,7 @@ import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;

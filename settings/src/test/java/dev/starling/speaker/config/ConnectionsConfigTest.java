@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.ServiceFiles;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.plan.FilePlan;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import dev.starling.membership.StallPolicy;
 import dev.starling.speaker.core.address.CardAddress;
 import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.speaker.core.bgp.BgpStatus;
-import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.restart.RestartState;

@@ -9,7 +9,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BalanceStatus.Alone;
 import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
-import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.time.Duration;
 import java.util.ArrayList;

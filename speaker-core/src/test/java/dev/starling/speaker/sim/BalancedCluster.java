@@ -7,7 +7,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BalanceStatus;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.sim.SimConnections.Connection;
 import dev.starling.speaker.sim.SimConnections.Fate;
 import java.util.Collection;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.sim.ConnectionsSimTest.Run;
 import dev.starling.speaker.sim.SimConnections.Connection;
 import dev.starling.speaker.sim.SimConnections.Fate;

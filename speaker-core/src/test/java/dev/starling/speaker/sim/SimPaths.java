@@ -1,10 +1,10 @@
 package dev.starling.speaker.sim;
 
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.connections.KernelReport;
-import dev.starling.speaker.core.connections.KernelRequest;
-import dev.starling.speaker.core.connections.PathProbe;
-import dev.starling.speaker.core.connections.PathProbe.Reach;
+import dev.starling.speaker.core.kernel.KernelReport;
+import dev.starling.speaker.core.kernel.KernelRequest;
+import dev.starling.speaker.core.kernel.PathProbe;
+import dev.starling.speaker.core.kernel.PathProbe.Reach;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

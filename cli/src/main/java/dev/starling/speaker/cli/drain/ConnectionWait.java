@@ -6,7 +6,7 @@ import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.drain.DrainResult.Outcome;
 import dev.starling.speaker.cli.status.Table;
-import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
+import dev.starling.speaker.core.ring.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.NodeReport.Draining;
 import java.io.PrintWriter;

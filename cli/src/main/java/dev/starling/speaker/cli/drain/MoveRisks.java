@@ -3,9 +3,9 @@ package dev.starling.speaker.cli.drain;
 import static dev.starling.speaker.cli.drain.DrainResult.count;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
-import dev.starling.speaker.core.connections.PathProblems;
-import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.core.paths.PathProblems;
+import dev.starling.speaker.core.paths.PathStatus;
+import dev.starling.speaker.core.ring.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.DrainCheck;
 import dev.starling.speaker.status.cluster.Forecast;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.cli.status;
 
-import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.core.paths.PathStatus;
 import java.util.Comparator;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.starling.speaker.kube.plan;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.balance.Balance;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

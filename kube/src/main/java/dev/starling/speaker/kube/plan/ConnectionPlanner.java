@@ -2,7 +2,7 @@ package dev.starling.speaker.kube.plan;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.balance.Balance;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.kube.model.Admitted;
 import dev.starling.speaker.kube.model.FaultReason;
 import dev.starling.speaker.kube.model.KubeEndpoints;

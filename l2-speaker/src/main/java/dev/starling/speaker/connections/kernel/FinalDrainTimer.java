@@ -1,7 +1,7 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.connections.FinalDrains;
+import dev.starling.speaker.core.division.FinalDrains;
 import dev.starling.speaker.core.time.Instants;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

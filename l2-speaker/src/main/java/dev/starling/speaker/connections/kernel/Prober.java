@@ -2,9 +2,9 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.connections.Hop;
-import dev.starling.speaker.core.connections.KernelReport;
-import dev.starling.speaker.core.connections.Neighbour;
+import dev.starling.speaker.core.kernel.Hop;
+import dev.starling.speaker.core.kernel.KernelReport;
+import dev.starling.speaker.core.kernel.Neighbour;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashMap;

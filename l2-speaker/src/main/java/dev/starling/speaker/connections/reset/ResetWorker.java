@@ -2,7 +2,7 @@ package dev.starling.speaker.connections.reset;
 
 import dev.starling.membership.MemberId;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.reset.ListMessage;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.wake.Segments;
 import dev.starling.speaker.connections.reset.WakeJob.Cause;
-import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.reset.Replication;
 import dev.starling.speaker.core.reset.Waking;
 import dev.starling.speaker.core.time.Instants;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.report.overview;
 
-import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.speaker.http.BadRequest;
 import dev.starling.speaker.http.Query;
 import dev.starling.speaker.http.Reply;

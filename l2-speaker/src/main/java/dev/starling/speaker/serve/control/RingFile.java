@@ -1,7 +1,7 @@
 package dev.starling.speaker.serve.control;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.connections.RingMemory;
+import dev.starling.speaker.core.kernel.RingMemory;
 import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.io.InputStream;

@@ -9,7 +9,7 @@ import dev.starling.netfilter.Conntrack;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.connections.kernel.Routine;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.kube.deadnode.rules.Action;
 import dev.starling.speaker.kube.deadnode.rules.AvoidedPods;
 import dev.starling.speaker.kube.deadnode.rules.ProbeResult;

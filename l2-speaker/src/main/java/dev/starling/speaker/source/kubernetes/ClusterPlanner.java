@@ -9,7 +9,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.ClusterDemotion;

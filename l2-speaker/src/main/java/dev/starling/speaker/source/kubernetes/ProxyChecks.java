@@ -1,7 +1,7 @@
 package dev.starling.speaker.source.kubernetes;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.kube.model.KubeNode;
 import dev.starling.speaker.kube.model.Snapshot;

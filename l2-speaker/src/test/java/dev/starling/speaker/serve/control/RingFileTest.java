@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.connections.RingMemory;
-import dev.starling.speaker.core.connections.RingMemory.Holder;
+import dev.starling.speaker.core.kernel.RingMemory;
+import dev.starling.speaker.core.kernel.RingMemory.Holder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

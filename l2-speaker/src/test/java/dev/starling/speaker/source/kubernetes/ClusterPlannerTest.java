@@ -13,7 +13,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.probe.ProbePlan;

@@ -1,6 +1,11 @@
 package dev.starling.speaker.core.connections;
 
 import dev.starling.membership.Problem;
+import dev.starling.speaker.core.kernel.HolderReport;
+import dev.starling.speaker.core.kernel.Hop;
+import dev.starling.speaker.core.kernel.KernelReport;
+import dev.starling.speaker.core.ring.PeerHolders;
+import dev.starling.speaker.core.ring.Rings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

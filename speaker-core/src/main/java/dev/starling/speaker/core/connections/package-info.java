@@ -1,8 +1,4 @@
-/**
- * Keeps TCP connections when an IP moves. The <i>holders</i> of an IP are the nodes that serve it
- * or drain its connections. They form a ring, in which each kernel passes on the packets of
- * connections that it does not know.
- */
+/** The part that runs the ring, the division and the path tests, and asks for resets. */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.connections;

@@ -2,7 +2,7 @@ package dev.starling.speaker.core.reset;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.core.connections.Hop;
+import dev.starling.speaker.core.kernel.Hop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -2,7 +2,7 @@ package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
+import dev.starling.speaker.core.ring.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.GroupStatus;

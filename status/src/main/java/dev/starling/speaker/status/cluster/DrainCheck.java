@@ -1,7 +1,7 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
+import dev.starling.speaker.core.ring.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.Division;

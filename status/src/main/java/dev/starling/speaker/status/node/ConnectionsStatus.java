@@ -1,7 +1,7 @@
 package dev.starling.speaker.status.node;
 
-import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
-import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.core.paths.PathStatus;
+import dev.starling.speaker.core.ring.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.json.Json;
 import java.util.List;
 import java.util.Objects;

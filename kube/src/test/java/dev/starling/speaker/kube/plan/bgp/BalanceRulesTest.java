@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.balance.Balance;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.kube.inputs.CacheContent;
 import dev.starling.speaker.kube.inputs.CountedSlice;
 import dev.starling.speaker.kube.inputs.SliceReader;

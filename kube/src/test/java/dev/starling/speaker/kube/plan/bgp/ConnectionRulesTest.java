@@ -3,7 +3,7 @@ package dev.starling.speaker.kube.plan.bgp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.kube.inputs.SliceReader;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
 import dev.starling.speaker.kube.plan.ConnectionPlanner;

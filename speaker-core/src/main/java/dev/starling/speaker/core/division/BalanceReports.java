@@ -1,0 +1,123 @@
+package dev.starling.speaker.core.division;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.balance.BalanceStatus;
+import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
+import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Logs the changes of the shares, and finds the lasting faults that cost a node its share. */
+final class BalanceReports {
+  /** A join, a reload of all files or a change from the API server takes less. */
+  private static final long LASTING_NANOS = 10_000_000_000L;
+
+  private static final Problem FLOWS_TAKEN =
+      new Problem(
+          "balance_flows_taken",
+          "",
+          "this node serves its balanced IPs alone: another program, such as IPVS, takes the"
+              + " flows that it passes on",
+          "use kube-proxy in mode nftables or iptables, or turn balance off; on a host, delete"
+              + " the IP's services that 'ipvsadm -Ln' lists");
+
+  private Map<ServiceIp, BalanceStatus> logged = Map.of();
+  private final Map<Problem, Long> fromNanos = new LinkedHashMap<>();
+  private List<Problem> problems = List.of();
+  private long deadlineNanos = Instants.NEVER;
+
+  /** Notes the first IP whose shares differ from the last ones. */
+  void log(Map<ServiceIp, BalanceStatus> statuses, StepEffects out) {
+    Map<ServiceIp, BalanceStatus> before = logged;
+    logged = statuses;
+    List<ServiceIp> changed =
+        statuses.keySet().stream()
+            .filter(ip -> differ(before.get(ip), Objects.requireNonNull(statuses.get(ip))))
+            .sorted()
+            .toList();
+    if (!changed.isEmpty()) {
+      BalanceStatus first = Objects.requireNonNull(statuses.get(changed.getFirst()));
+      out.note(new Note.SharesChanged(changed.getFirst().text(), changed.size(), first));
+    }
+  }
+
+  private static boolean differ(@Nullable BalanceStatus before, BalanceStatus now) {
+    return before == null || before.alone() != now.alone() || !before.groups().equals(now.groups());
+  }
+
+  /** Follows a division, and the members that run an {@code older} release. */
+  void diagnose(Division division, List<String> older, long nowNanos) {
+    Set<Problem> found = new LinkedHashSet<>();
+    if (!division.statuses.isEmpty()) {
+      older.forEach(peer -> found.add(olderSpeaker(peer)));
+    }
+    if (division.statuses.values().stream()
+        .anyMatch(it -> it.alone() == BalanceStatus.Alone.FLOWS_TAKEN)) {
+      found.add(FLOWS_TAKEN);
+    }
+    division.causes.forEach(
+        (node, all) -> all.forEach(why -> problemOf(node, why).ifPresent(found::add)));
+    fromNanos.keySet().retainAll(found);
+    found.forEach(it -> fromNanos.putIfAbsent(it, nowNanos + LASTING_NANOS));
+    problems = new ArrayList<>();
+    deadlineNanos = Instants.NEVER;
+    fromNanos.forEach(
+        (problem, from) -> {
+          if (Instants.hasCome(from, nowNanos)) {
+            problems.add(problem);
+          } else {
+            deadlineNanos = Instants.earlier(deadlineNanos, from);
+          }
+        });
+  }
+
+  private static Problem olderSpeaker(String peer) {
+    return new Problem(
+        "balance_older_speaker",
+        peer,
+        "the owners of balanced IPs serve alone, because " + peer + " runs an older release",
+        "upgrade the speaker of " + peer);
+  }
+
+  /* The problems of a drain cover the kernel, the segment and the path. */
+  private static Optional<Problem> problemOf(String node, LeftOut why) {
+    return switch (why) {
+      case NOT_OFFERED ->
+          Optional.of(
+              new Problem(
+                  "balance_node_idle",
+                  node,
+                  node + " gets no flows of a balanced IP, because it does not offer to serve it",
+                  "give all nodes the same setting balance, and read 'starling status' on "
+                      + node));
+      case NO_RETURN_ROUTE ->
+          Optional.of(
+              new Problem(
+                  "balance_no_return_route",
+                  node,
+                  node
+                      + " gets no flows of a balanced IP, because its replies to clients behind a"
+                      + " router would not leave by the IP's link",
+                  "give " + node + " the default route that the other nodes have on that link"));
+      default -> Optional.empty();
+    };
+  }
+
+  List<Problem> problems() {
+    return problems;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+}

@@ -1,0 +1,100 @@
+package dev.starling.speaker.core.division;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
+import dev.starling.speaker.core.balance.BucketTable;
+import dev.starling.speaker.core.balance.BucketTable.Target;
+import dev.starling.speaker.core.kernel.KernelRequest;
+import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Sends the bucket tables to the kernel, and renews them. No claim waits for them: without a table
+ * the ring still finds every TCP connection.
+ */
+final class BalanceRequests {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+  private static final long RENEW_NANOS = 10 * SECOND_NANOS;
+
+  /** The longest that a new speaker leaves its predecessor's tables in force. */
+  private static final long INHERIT_NANOS = 10 * SECOND_NANOS;
+
+  private Map<BucketTable, Set<Target>> tables = Map.of();
+  private final ShareChanges changes = new ShareChanges();
+  private final Set<ServiceIp> unswept = new HashSet<>();
+  private long sweepNanos = Instants.NEVER;
+  private int ttlMax;
+  private long renewNanos = Instants.NEVER;
+  private long inheritNanos = Instants.NEVER;
+  private boolean begun;
+
+  /**
+   * Replaces the tables. The first ones wait until they are complete, or else a restart would move
+   * the flows of all nodes that this speaker has not probed yet.
+   *
+   * @param awaitsPeers whether a speaker is restarting or settling
+   * @param urgent whether there are no earlier tables, or a node has stopped taking flows since
+   */
+  void set(Division next, int ringTtlMax, boolean awaitsPeers, boolean urgent, long nowNanos) {
+    if (!begun) {
+      inheritNanos = Instants.earlier(inheritNanos, nowNanos + INHERIT_NANOS);
+      if (!urgent && (awaitsPeers || isIncomplete(next)) && inheritNanos - nowNanos > 0) {
+        return;
+      }
+    }
+    if (!begun || ttlMax != ringTtlMax || !tables.equals(next.tables)) {
+      tables = next.tables;
+      ttlMax = ringTtlMax;
+      renewNanos = nowNanos;
+    }
+    begun = true;
+    inheritNanos = Instants.NEVER;
+  }
+
+  private static boolean isIncomplete(Division division) {
+    return division.causes.values().stream()
+        .flatMap(Set::stream)
+        .anyMatch(it -> it == LeftOut.NOT_OFFERED || it == LeftOut.PATH_UNTESTED);
+  }
+
+  /** Whether the kernel has been sent the last tables. */
+  boolean hasBegun() {
+    return begun;
+  }
+
+  /** Returns when {@link #set} must be called again. */
+  long inheritNanos() {
+    return inheritNanos;
+  }
+
+  /** The tables then last for {@code lifetimeNanos} or more. */
+  void sendIfDue(long lifetimeNanos, long nowNanos, StepEffects out) {
+    if (Instants.hasCome(renewNanos, nowNanos)) {
+      Set<ServiceIp> changed = changes.follow(tables, nowNanos);
+      if (!changed.isEmpty()) {
+        out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(changed)));
+        unswept.addAll(changed);
+        sweepNanos = nowNanos + SECOND_NANOS;
+      }
+      int seconds = (int) Math.ceilDiv(lifetimeNanos + RENEW_NANOS, SECOND_NANOS);
+      out.send(
+          new Effect.AskKernel(
+              new KernelRequest.Divide(changes.withSearches(nowNanos), ttlMax, seconds)));
+      renewNanos = tables.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
+    }
+    // Connections go on closing until the owner has the new shares too.
+    if (Instants.hasCome(sweepNanos, nowNanos)) {
+      out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(Set.copyOf(unswept))));
+      unswept.clear();
+      sweepNanos = Instants.NEVER;
+    }
+  }
+
+  long deadlineNanos() {
+    return Instants.earlier(renewNanos, sweepNanos);
+  }
+}

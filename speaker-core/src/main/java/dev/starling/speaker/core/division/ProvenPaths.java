@@ -1,0 +1,70 @@
+package dev.starling.speaker.core.division;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
+import dev.starling.speaker.core.kernel.PathProbe.Reach;
+import dev.starling.speaker.core.link.LinkAddress;
+import dev.starling.speaker.core.paths.PathTests;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The paths that may carry balanced flows: those whose last result is a pass. Unlike {@link
+ * PathTests}, it keeps a result while the peer's speaker restarts.
+ */
+final class ProvenPaths {
+  private record Path(String peer, String link, boolean ipv6) {}
+
+  /** A peer's address on a link, and what keeps flows from it. */
+  record Verdict(@Nullable ServiceIp address, @Nullable LeftOut obstacle) {}
+
+  private final PathTests tests;
+  private final PeerOffers offers;
+  private final Map<Path, ServiceIp> proven = new HashMap<>();
+  private final Map<Path, Verdict> verdicts = new HashMap<>();
+  private Map<String, List<LinkAddress>> cards = Map.of();
+  private boolean provesNone;
+
+  ProvenPaths(PathTests tests, PeerOffers offers) {
+    this.tests = tests;
+    this.offers = offers;
+  }
+
+  /**
+   * Has the next verdicts follow the latest results. No new path counts before the test of the data
+   * plane.
+   */
+  void refresh(Map<String, List<LinkAddress>> present, boolean awaitsDataPlane) {
+    cards = present;
+    provesNone = awaitsDataPlane;
+    verdicts.clear();
+    proven
+        .keySet()
+        .removeIf(it -> !offers.nodes().contains(it.peer) || !cards.containsKey(it.link));
+  }
+
+  /** The peer must have an offer. */
+  Verdict of(String peer, String link, boolean ipv6) {
+    return verdicts.computeIfAbsent(new Path(peer, link, ipv6), this::judge);
+  }
+
+  private Verdict judge(Path path) {
+    ServiceIp address =
+        offers.reportOf(path.peer).addressOn(cards.getOrDefault(path.link, List.of()), path.ipv6);
+    if (address == null) {
+      return new Verdict(null, LeftOut.NO_SEGMENT);
+    }
+    Reach reach = tests.resultOf(path.peer, path.link, path.ipv6);
+    if (reach == Reach.PASSED && !provesNone) {
+      proven.put(path, address);
+    } else if (reach != null && reach != Reach.UNSENT && reach != Reach.PASSED) {
+      proven.remove(path);
+      return new Verdict(null, LeftOut.PATH_FAILED);
+    }
+    return address.equals(proven.get(path))
+        ? new Verdict(address, null)
+        : new Verdict(address, LeftOut.PATH_UNTESTED);
+  }
+}

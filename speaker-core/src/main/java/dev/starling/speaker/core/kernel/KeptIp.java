@@ -1,0 +1,34 @@
+package dev.starling.speaker.core.kernel;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.balance.Balance;
+import java.util.Objects;
+
+/**
+ * An IP with the setting {@code connections}.
+ *
+ * @param key its name in a {@link HolderReport}
+ * @param managed whether the speaker puts the address on the host, so that it expires without one
+ */
+public record KeptIp(ServiceIp ip, int key, ConnectionRule rule, boolean managed) {
+  /** A speaker recognises its addresses by a lifetime of at most this. */
+  private static final long ADDRESS_NANOS_MAX = 300_000_000_000L;
+
+  public boolean isBalanced() {
+    return rule.balance() != null && rule.drains();
+  }
+
+  /** The IP must be balanced. */
+  public Balance balance() {
+    return Objects.requireNonNull(rule.balance());
+  }
+
+  public long drainNanos() {
+    return rule.drain().toNanos();
+  }
+
+  /** Returns how long a host serves its connections after its speaker has stopped. */
+  public long afterStopNanos() {
+    return managed ? Math.min(drainNanos(), ADDRESS_NANOS_MAX) : drainNanos();
+  }
+}

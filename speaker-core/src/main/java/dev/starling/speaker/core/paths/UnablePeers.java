@@ -1,0 +1,88 @@
+package dev.starling.speaker.core.paths;
+
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.kernel.HolderReport;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.wire.Capability;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Names the peers that cannot keep connections. */
+public final class UnablePeers {
+  /** A peer looks unable for a moment when it starts, merges or gets a plan late. */
+  private static final long LASTING_NANOS = 10_000_000_000L;
+
+  private final MemberTable members;
+  private final Map<Problem, Long> fromNanos = new HashMap<>();
+
+  UnablePeers(MemberTable members) {
+    this.members = members;
+  }
+
+  /** Adds the problems that have lasted to {@code out}, and returns when the next one will have. */
+  public long report(
+      Predicate<String> judged,
+      Map<String, HolderReport> reports,
+      long nowNanos,
+      List<Problem> out) {
+    Set<Problem> found = new LinkedHashSet<>();
+    for (MemberId member : members.others()) {
+      String peer = members.nameOf(member);
+      Problem problem = judged.test(peer) ? problemOf(member, reports.get(peer)) : null;
+      if (problem != null) {
+        found.add(problem);
+      }
+    }
+    fromNanos.keySet().retainAll(found);
+    long nextNanos = Instants.NEVER;
+    for (Problem problem : found) {
+      long from = fromNanos.computeIfAbsent(problem, _ -> nowNanos + LASTING_NANOS);
+      if (Instants.hasCome(from, nowNanos)) {
+        out.add(problem);
+      } else {
+        nextNanos = Instants.earlier(nextNanos, from);
+      }
+    }
+    return nextNanos;
+  }
+
+  /** Whether the peer's release may lack drains, which have no capability of their own. */
+  boolean mayBeOlder(String peer) {
+    return members.nodesKnownToLack(Capability.BALANCE).contains(peer);
+  }
+
+  private @Nullable Problem problemOf(MemberId member, @Nullable HolderReport report) {
+    String peer = members.nameOf(member);
+    String set = "set connections.drain on " + peer;
+    if (report != null) {
+      return report.forwards() || report.leaving()
+          ? null
+          : problem(peer, "does not forward packets", set + ", and run 'starling doctor' there");
+    }
+    if (mayBeOlder(peer)) {
+      return problem(
+          peer,
+          "runs an older release or lacks the setting",
+          set + ", after an upgrade if need be");
+    }
+    // An older member may keep the others from sending their reports.
+    return members.hasFields(member) && !members.hasOlderMember()
+        ? problem(peer, "has no service with connections.drain", set)
+        : null;
+  }
+
+  private static Problem problem(String peer, String why, String remedy) {
+    return new Problem(
+        "connections_peer_unable",
+        peer,
+        "connections break when an IP moves to or from " + peer + ", which " + why,
+        remedy);
+  }
+}

@@ -1,0 +1,425 @@
+package dev.starling.speaker.core.ring;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.cluster.PeerField;
+import dev.starling.speaker.core.kernel.HolderReport;
+import dev.starling.speaker.core.kernel.KeptIp;
+import dev.starling.speaker.core.kernel.RingMemory;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.wire.FieldCodec;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The members' reports, and the last report of each node whose speaker is gone. */
+public final class PeerHolders {
+  private static final int ABSENT_MAX = 16;
+
+  /** A host that is shut down this long after its speaker still has its clients woken. */
+  private static final long REMEMBERED_NANOS = 60_000_000_000L;
+
+  /** A dead host's IP may wait this long for its next owner, which then wakes the clients. */
+  private static final long DEAD_NANOS = 10_000_000_000L;
+
+  /** A node that is back stays a tail until every member has it in the ring. */
+  static final long RETURNED_NANOS = 1_000_000_000L;
+
+  /** A node that is gone stays in the ring until every member has it as a tail. */
+  private static final long SKEW_NANOS = 500_000_000L;
+
+  /** A node that was cut off has rejoined its peers within this time. */
+  static final long REJOIN_NANOS = 5_000_000_000L;
+
+  /** A node whose speaker has left the view. */
+  public static final class Absent {
+    public final String node;
+    public final HolderReport report;
+    final long sinceNanos;
+
+    /** The IPs whose connections it may still have, with the end of each drain. */
+    public final Map<Integer, Long> held = new HashMap<>();
+
+    /** What it held when it fell silent; the cause may be this node's own port. */
+    final Map<Integer, Long> suspended = new HashMap<>();
+
+    public final Set<ServiceIp> reset = new HashSet<>();
+    long forgetNanos;
+    public boolean dead;
+
+    /** Whether it left while this node had no speaker, so that it may have served any IP. */
+    boolean assumed;
+
+    /** This node's own report when the other left, for as long as that one stays in the ring. */
+    private @Nullable HolderReport beside;
+
+    private @Nullable MemberId speaker;
+
+    /** Whether the same speaker is in the view again, and its report is on the way. */
+    private boolean merging;
+
+    /** Whether its host has counted as dead, and so may have rebooted without its rules. */
+    private boolean wasDead;
+
+    private long rulesEndNanos = Instants.NEVER;
+    private boolean rulesExpired;
+
+    Absent(String node, HolderReport report, long nowNanos) {
+      this.node = node;
+      this.report = report;
+
+      sinceNanos = nowNanos;
+      forgetNanos = nowNanos + REMEMBERED_NANOS;
+    }
+
+    /**
+     * A host without rules passes nothing on, so it goes to the end of the chain. The hosts that
+     * may have lost theirs come just before it, and keep their order.
+     */
+    int rank(int key) {
+      int behind = Ranks.RANK_MAX + 1;
+      return rulesExpired ? -behind - 1 : report.rank(key) - (wasDead ? behind : 0);
+    }
+
+    boolean isInRing(int key) {
+      return merging || (beside != null && beside.holds(key));
+    }
+
+    /** Follows the age of its rules, and returns when that matters next. */
+    private long age(long skewEndNanos, long nowNanos) {
+      beside = Instants.hasCome(skewEndNanos, nowNanos) ? null : beside;
+      rulesExpired = Instants.hasCome(rulesEndNanos, nowNanos);
+      return beside != null ? skewEndNanos : rulesExpired ? Instants.NEVER : rulesEndNanos;
+    }
+  }
+
+  private final String self;
+  private final MemberTable members;
+
+  /** How long the rules of a speaker that did not stop surely last after it has left. */
+  private final LongSupplier rulesNanos;
+
+  private final PeerField<HolderReport> reports =
+      new PeerField<>(FieldCodec.CONNECTIONS, HolderReport::decode, null);
+  private final List<Absent> absent = new ArrayList<>();
+  private final Map<String, MemberId> speakers = new HashMap<>();
+  private @Nullable Absent predecessor;
+  private boolean informed;
+
+  public PeerHolders(String self, MemberTable members, LongSupplier rulesNanos) {
+    this.rulesNanos = rulesNanos;
+    this.self = self;
+    this.members = members;
+  }
+
+  public SortedMap<String, HolderReport> live() {
+    return reports.byNode();
+  }
+
+  /** Returns the last to leave first. */
+  public List<Absent> absent() {
+    return absent;
+  }
+
+  /**
+   * Follows the members' descriptions.
+   *
+   * @param own this node's last report
+   * @param addressNanos how long rules and managed addresses outlast a speaker that did not stop
+   */
+  public void read(
+      Collection<KeptIp> ips, @Nullable HolderReport own, long addressNanos, long nowNanos) {
+    boolean starting = own == null || !own.ready();
+    Map<String, HolderReport> before = live();
+    reports.update(members);
+    before.forEach(
+        (node, report) -> {
+          if (report.ready() && !isReady(node)) {
+            var gone = new Absent(node, report, nowNanos);
+            gone.speaker = speakers.get(node);
+            // The ring may end at a crashed host, whose rule has no tail that leads to this one.
+            boolean stays = !report.stopping() || absent.stream().anyMatch(it -> it.beside != null);
+            gone.beside = stays ? own : null;
+            remember(gone, ips, addressNanos);
+          }
+        });
+    // A member that saw this node leave knows better what has happened since.
+    boolean witnessed = starting && told().anyMatch(it -> it.node().equals(self));
+    informed |= witnessed || predecessor != null;
+    absent.removeIf(it -> it.assumed && witnessed);
+    for (HolderReport.Absence told : told().toList()) {
+      if (!told.node().equals(self)
+          && members.knownNodes().contains(told.node())
+          && (starting ? !sawLeave(told.node()) : missedMoves(told, ips))) {
+        remember(
+            new Absent(told.node(), told.last(), nowNanos - told.ageMillis() * 1_000_000L),
+            ips,
+            addressNanos);
+      }
+    }
+    speakers.clear();
+    members.others().forEach(member -> speakers.put(members.nameOf(member), member));
+    for (Absent each : absent) {
+      each.merging = !live().containsKey(each.node) && speakers.containsValue(each.speaker);
+      if (isReady(each.node)) {
+        each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + RETURNED_NANOS);
+      }
+    }
+  }
+
+  private boolean sawLeave(String node) {
+    return absent.stream().anyMatch(it -> it.node.equals(node) && !it.assumed);
+  }
+
+  /** Whether an absent node has taken IPs while this node was cut off from it. */
+  private boolean missedMoves(HolderReport.Absence told, Collection<KeptIp> ips) {
+    return !isReady(told.node())
+        && absent.stream()
+            .filter(it -> it.node.equals(told.node()))
+            .anyMatch(
+                it ->
+                    ips.stream()
+                        .anyMatch(ip -> told.last().holds(ip.key()) && !it.report.holds(ip.key())));
+  }
+
+  /** Takes over what this node's previous speaker knew. Call it before the first {@link #read}. */
+  public void recall(RingMemory memory, Collection<KeptIp> ips, long addressNanos, long nowNanos) {
+    for (RingMemory.Holder holder : memory.holders()) {
+      HolderReport report = HolderReport.decode(holder.report());
+      if (report == null || !members.knownNodes().contains(holder.node())) {
+        continue;
+      }
+      var gone =
+          new Absent(
+              holder.node(), report, Objects.requireNonNullElse(holder.leftNanos(), nowNanos));
+      if (holder.node().equals(self)) {
+        predecessor = gone;
+      } else {
+        gone.assumed = holder.leftNanos() == null;
+        remember(gone, ips, addressNanos);
+      }
+    }
+  }
+
+  /** Returns the other nodes that this node's next speaker should know, the holders first. */
+  Stream<RingMemory.Holder> toRemember() {
+    Stream<RingMemory.Holder> gone =
+        absent.stream()
+            .filter(it -> !isReady(it.node) && (it.assumed || !it.wasDead))
+            .map(
+                it ->
+                    new RingMemory.Holder(
+                        it.node, it.report.encodeAlone(), it.assumed ? null : it.sinceNanos));
+    Stream<RingMemory.Holder> present =
+        live().entrySet().stream()
+            .filter(it -> it.getValue().ready() && it.getValue().forwards())
+            .sorted(
+                Comparator.comparing(
+                    it -> it.getValue().serving().isEmpty() && it.getValue().draining().isEmpty()))
+            .map(it -> new RingMemory.Holder(it.getKey(), it.getValue().encodeAlone(), null));
+    return Stream.concat(gone, present.limit(ABSENT_MAX));
+  }
+
+  /** A member that has dropped the setting removes its addresses, so its clients would hang. */
+  public void forgetDisabled(Predicate<String> settled) {
+    absent.removeIf(
+        it -> settled.test(it.node) && !live().containsKey(it.node) && members.hasAllFields());
+  }
+
+  private Stream<HolderReport.Absence> told() {
+    return live().values().stream().flatMap(it -> it.absent().stream());
+  }
+
+  /**
+   * Whether a node behind a partition of the speakers still passes packets on to this one. It takes
+   * this node's speaker for crashed, and so expects a managed address to last {@code addressNanos}.
+   */
+  public boolean isTailOfAbsent(KeptIp ip, HostSilence silence, long addressNanos, long nowNanos) {
+    long heldNanos = Math.min(ip.afterStopNanos(), ip.managed() ? addressNanos : Long.MAX_VALUE);
+    return absent.stream()
+        .filter(it -> it.report.forwards() && !it.report.leaving())
+        .anyMatch(it -> nowNanos - it.sinceNanos < heldNanos && silence.answers(it.node));
+  }
+
+  /** Whether a holder's host has fallen silent a moment ago, and may yet return. */
+  boolean awaitsSilentHolder(KeptIp ip) {
+    return absent.stream().anyMatch(it -> it.dead && it.suspended.containsKey(ip.key()));
+  }
+
+  boolean hasJustReturned(String node) {
+    for (Absent each : absent) {
+      if (each.node.equals(node)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether neither a file nor a peer has told of this host's past, and some node is not ready. */
+  public boolean isAnyUnknown() {
+    return !informed
+        && members.knownNodes().stream().anyMatch(it -> !it.equals(self) && !isReady(it));
+  }
+
+  public boolean allForward() {
+    return live().values().stream().allMatch(it -> !it.ready() || it.forwards());
+  }
+
+  public boolean isReady(String node) {
+    HolderReport report = live().get(node);
+    return report != null && report.ready();
+  }
+
+  private void remember(Absent gone, Collection<KeptIp> ips, long addressNanos) {
+    boolean crashed = !gone.report.stopping() && !gone.assumed;
+    for (KeptIp ip : ips) {
+      long untilNanos =
+          gone.sinceNanos
+              + Math.min(
+                  ip.afterStopNanos(), ip.managed() && crashed ? addressNanos : Long.MAX_VALUE);
+      if (gone.report.holds(ip.key())) {
+        gone.held.put(ip.key(), untilNanos);
+      }
+      if (gone.report.holds(ip.key()) || gone.assumed) {
+        gone.forgetNanos = Instants.later(gone.forgetNanos, untilNanos);
+      }
+    }
+    // Rules with a tail last for the drain time.
+    if (crashed && absent.stream().allMatch(it -> it.held.isEmpty())) {
+      gone.rulesEndNanos = gone.sinceNanos + rulesNanos.getAsLong();
+    }
+    absent.removeIf(it -> it.node.equals(gone.node));
+    absent.addFirst(gone);
+    absent.sort(Comparator.comparingLong(it -> gone.sinceNanos - it.sinceNanos));
+    if (absent.size() > ABSENT_MAX) {
+      absent.removeLast();
+    }
+  }
+
+  /**
+   * Keeps the absent nodes, which may all be well, because this node is the one that is cut off.
+   */
+  void prolong(long nowNanos) {
+    long untilNanos = nowNanos + REJOIN_NANOS;
+    for (Absent each : absent) {
+      if (!each.report.stopping() && !isReady(each.node)) {
+        each.forgetNanos = Instants.later(each.forgetNanos, untilNanos);
+        each.held.replaceAll((_, until) -> Instants.later(until, untilNanos));
+        each.rulesEndNanos = Instants.NEVER;
+      }
+    }
+  }
+
+  /**
+   * Ends the drains of absent hosts that are dead or out of time, and returns the next such time.
+   */
+  public long expire(HostSilence silence, long nowNanos) {
+    absent.removeIf(each -> Instants.hasCome(each.forgetNanos, nowNanos));
+    long next = Instants.NEVER;
+    // They leave the ring together. The last one's rule may have no tail that leads to the others.
+    // For the same reason a host that has stopped leaves after them.
+    long skewEndNanos =
+        absent.stream()
+            .filter(it -> it.beside != null && !it.report.stopping())
+            .map(it -> it.sinceNanos + SKEW_NANOS)
+            .reduce(Instants::later)
+            .orElse(nowNanos);
+    for (Absent each : absent) {
+      boolean dead = silence.isDead(each.node);
+      if (dead && !each.dead) {
+        each.forgetNanos = nowNanos + DEAD_NANOS;
+        each.suspended.putAll(each.held);
+      } else if (!dead && each.dead && !isReady(each.node)) {
+        each.held.putAll(each.suspended);
+        each.forgetNanos = each.held.values().stream().reduce(each.forgetNanos, Instants::later);
+      }
+      each.dead = dead;
+      each.wasDead |= dead;
+      next =
+          Instants.earlier(
+              next,
+              each.age(
+                  each.report.stopping() ? each.sinceNanos + 2 * SKEW_NANOS : skewEndNanos,
+                  nowNanos));
+      each.held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
+      next =
+          each.held.values().stream()
+              .reduce(Instants.earlier(next, each.forgetNanos), Instants::earlier);
+    }
+    return next;
+  }
+
+  /** Returns the absent holders while a member starts or rejoins, and so cannot know of them. */
+  public List<HolderReport.Absence> absences(long viewNanos) {
+    if (speakers.keySet().stream().allMatch(node -> isReady(node) && !hasJustReturned(node))) {
+      return List.of();
+    }
+    // A member that is told of itself takes the list for complete, and drops what it has stored.
+    boolean complete = absent.stream().noneMatch(it -> it.assumed && !isReady(it.node));
+    return absent.stream()
+        .filter(it -> !it.held.isEmpty() && !it.assumed)
+        // A third node would take the rank in the report for valid.
+        .filter(it -> !it.wasDead || speakers.containsKey(it.node))
+        .filter(it -> complete || !speakers.containsKey(it.node))
+        .map(
+            it ->
+                new HolderReport.Absence(
+                    it.node,
+                    Math.clamp(
+                        Instants.millisBetween(it.sinceNanos, viewNanos), 0, Integer.MAX_VALUE),
+                    it.report))
+        .toList();
+  }
+
+  public boolean isHeldByAbsent(KeptIp ip) {
+    return absent.stream().anyMatch(it -> it.held.containsKey(ip.key()));
+  }
+
+  /** Whether a member holds the IP. */
+  public boolean isHeld(ServiceIp ip) {
+    int key = HolderReport.key(ip);
+    return live().values().stream().anyMatch(it -> it.holds(key));
+  }
+
+  /** Whether this node's previous speaker held the IP, by its own word or that of the members. */
+  public boolean wasHeldHere(KeptIp ip, long nowNanos) {
+    Absent stored = predecessor;
+    return (stored != null
+            && stored.report.holds(ip.key())
+            && nowNanos - stored.sinceNanos < ip.drainNanos())
+        || told().anyMatch(it -> it.node().equals(self) && it.last().holds(ip.key()));
+  }
+
+  /** Returns the last report of this node's previous speaker, or null. */
+  public @Nullable HolderReport predecessor() {
+    return told()
+        .filter(it -> it.node().equals(self))
+        .map(HolderReport.Absence::last)
+        .findFirst()
+        .orElse(predecessor == null ? null : predecessor.report);
+  }
+
+  /** Returns the last report of a ready speaker, because a starting one may know no card yet. */
+  HolderReport reportOf(String node) {
+    HolderReport report = live().get(node);
+    return report != null && report.ready()
+        ? report
+        : absent.stream()
+            .filter(it -> it.node.equals(node))
+            .findFirst()
+            .map(it -> it.report)
+            .orElseGet(() -> Objects.requireNonNull(report));
+  }
+}

@@ -1,0 +1,49 @@
+package dev.starling.speaker.core.ring;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.kernel.HolderReport;
+import dev.starling.speaker.core.kernel.KeptIp;
+import dev.starling.speaker.core.kernel.KernelReport;
+import dev.starling.speaker.core.ownership.Assignment;
+import java.util.SortedMap;
+
+/** Tells from one election whether the packets of a drained connection still reach this node. */
+public record Reachability(
+    String node,
+    MemberTable members,
+    PeerHolders peers,
+    KernelReport.Support support,
+    Assignment assignment,
+    SortedMap<String, NodeFacts> facts) {
+  /** Whether no node passes packets on, or this node's replies would not reach the clients. */
+  public boolean isUnreachable(KeptIp ip, boolean tailOfAbsent) {
+    NodeFacts self = facts.get(node);
+    if (self == null || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))) {
+      return true;
+    }
+    String owner = assignment.owners().get(ip.ip());
+    if (owner == null) {
+      // The other side of a partition has an owner, and onRelease must not wait for long. An IP
+      // without an election has neither.
+      return assignment.services().apply(ip.ip()) != null
+          && 2 * facts.size() <= members.knownNodes().size()
+          && !tailOfAbsent
+          && !peers.isHeld(ip.ip())
+          && !peers.isHeldByAbsent(ip)
+          && !peers.awaitsSilentHolder(ip);
+    }
+    HolderReport theirs = peers.live().get(owner);
+    NodeFacts member = owner.equals(node) ? null : facts.get(owner);
+    return member != null
+        && member.settled()
+        && (theirs == null || !theirs.holds(ip.key()) || !theirs.sharesSegment(support));
+  }
+
+  /** The next owner may be starved, or get the plan that elects it much later than this node. */
+  public boolean mayClaimLate(KeptIp ip) {
+    String owner = assignment.owners().get(ip.ip());
+    HolderReport theirs = owner == null ? null : peers.live().get(owner);
+    return theirs != null && theirs.forwards() && !theirs.holds(ip.key());
+  }
+}
