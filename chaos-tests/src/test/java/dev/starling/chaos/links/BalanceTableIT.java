@@ -10,6 +10,7 @@ import dev.starling.chaos.links.NamedServers.Served;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Plan;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BucketTable;
@@ -37,6 +38,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the kernel does with bucket tables. The test plays the core, and n1 is the owner. */
 @Tag("connections")
@@ -47,6 +50,8 @@ class BalanceTableIT extends KernelCase {
 
   private final NamedServers servers = new NamedServers();
   private List<KernelHost> hosts = List.of();
+  private boolean searches;
+  private boolean searchesAll = true;
   private int buckets = BucketTable.BUCKETS_MAX;
 
   @BeforeEach
@@ -71,7 +76,9 @@ class BalanceTableIT extends KernelCase {
                 host.node, weights[i], host.equals(self) ? null : host.address(ip.isIpv6())));
       }
     }
-    return new BucketTable(Network.CARD, byClient, buckets, all);
+    ServiceIp next = hosts.get((hosts.indexOf(self) + 1) % 3).address(ip.isIpv6());
+    var search = searches ? new BucketTable.Search(next, 3, searchesAll) : null;
+    return new BucketTable(Network.CARD, byClient, buckets, all, search);
   }
 
   private void divide(KernelHost host, boolean byClient, int... weights) {
@@ -144,7 +151,113 @@ class BalanceTableIT extends KernelCase {
   }
 
   @Test
-  void icmpErrorsAndRepliesToOutgoingConnectionsReachTheirHost() throws IOException {
+  void udpFlowsStayWithANodeForAsLongAsItServes() throws IOException {
+    buckets = 16;
+    hosts.forEach(host -> divide(host, false, 0, 1, 0));
+    List<DatagramSocket> old = flows();
+    assertThat(serversOf(old)).containsOnly("n2");
+
+    searches = true;
+    hosts.reversed().forEach(host -> divide(host, false, 1, 1, 1));
+    assertThat(serversOf(old)).containsOnly("n2");
+    assertThat(serversOf(flows())).contains("n1", "n3");
+    assertLoadsAtBoot(hosts.get(1));
+
+    searchesAll = false;
+    // The second write shows that the first has made its copy.
+    for (KernelHost host : hosts) {
+      divide(host, false, 1, 1, 1);
+      divide(host, false, 1, 1, 1);
+      host.run("nft", "flush ruleset");
+      soon().until(() -> hookSets(host).size() == 2);
+    }
+    routeTo(hosts.get(2));
+    assertThat(serversOf(old)).containsOnly("n2");
+
+    searches = false;
+    hosts.forEach(host -> divide(host, false, 1, 0, 0));
+    assertThat(serversOf(old)).containsOnly("n1");
+    searches = true;
+    searchesAll = true;
+    hosts.forEach(host -> divide(host, false, 1, 1, 1));
+    assertThat(serversOf(old)).containsOnly("n1");
+  }
+
+  private List<DatagramSocket> flows() throws IOException {
+    List<DatagramSocket> flows = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      flows.add(servers.flow(client, TEXTS.get(i % 2)));
+    }
+    return flows;
+  }
+
+  private static List<String> serversOf(List<DatagramSocket> flows) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (DatagramSocket flow : flows) {
+      names.add(NamedServers.ask(flow, 64));
+    }
+    return names;
+  }
+
+  @Test
+  void aClientStaysWithItsNodeAndIsForgottenForOneIpAlone() {
+    buckets = 16;
+    hosts.forEach(host -> divide(host, true, 0, 1, 0));
+    assertThat(NamedServers.count(connect(2))).containsOnlyKeys("n2");
+    searches = true;
+    hosts.reversed().forEach(host -> divide(host, true, 1, 1, 1_000));
+    assertThat(NamedServers.count(connect(10))).containsOnlyKeys("n2");
+    KernelHost holder = hosts.get(1);
+    assertLoadsAtBoot(holder);
+    write(
+        holder,
+        Map.of(
+            table(holder, IPV4, true, 1, 1, 1),
+            Set.of(new Target(ServiceIp.of("192.0.2.99"), null))));
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(holder.run("nft", "list table ip starling_balance-lab"))
+                    .doesNotContain(IPV4.text()));
+  }
+
+  @Test
+  void theOwnerGetsTheRepliesToItsOwnUdpRequests() throws IOException {
+    KernelHost owner = hosts.getFirst();
+    divide(owner, false, 0, 1, 0);
+    servers.start("far", client, NamedServers.PORT, List.of(Plan.CLIENT_IPV4));
+    try (var socket = owner.namespace.call(() -> new DatagramSocket(0, IPV4.address()))) {
+      socket.connect(new InetSocketAddress(Plan.CLIENT_IPV4, NamedServers.PORT));
+      socket.setSoTimeout(LIMIT_MILLIS);
+      assertThat(NamedServers.ask(socket, 64)).isEqualTo("far");
+    }
+  }
+
+  @Test
+  void busyConnectionsSurviveAFlushOnEachHost() throws InterruptedException {
+    KernelHost owner = hosts.getFirst();
+    divide(owner, false, 1, 1, 1);
+    List<Served> open = connect(20);
+    for (KernelHost host : hosts) {
+      Thread reloads =
+          Thread.ofPlatform()
+              .start(() -> IntStream.range(0, 10).forEach(_ -> host.run("nft", "flush ruleset")));
+      do {
+        assertThat(open).allMatch(it -> it.echoes(1));
+      } while (reloads.isAlive());
+    }
+    assertThat(owner.run("tc", "filter", "show", "dev", Network.CARD, "egress")).contains("bpf");
+    owner.worker.close();
+    soon().until(() -> owner.run("tc", "filter", "show", "dev", Network.CARD, "egress").isBlank());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void icmpErrorsAndRepliesToOutgoingConnectionsReachTheirHost(boolean notrack) throws IOException {
+    String raw =
+        "table inet raw {"
+            + " chain o { type filter hook output priority raw; udp dport 7100 notrack; }; }";
+    hosts.stream().filter(_ -> notrack).forEach(host -> host.run("nft", raw));
     divide(hosts.getFirst(), false, 0, 1, 0);
     KernelHost far = hosts.get(2);
     for (ServiceIp ip : IPS) {

@@ -249,7 +249,7 @@ class ManagedAddressIT extends ServedCase {
         Patience.await("the reload", SOON, () -> status.get().contains("serviceRoutes"), status);
       }
       Steadiness.await(lab);
-      awaitRoutes(owner, 3, SOON);
+      awaitRoutes(owner, 4, SOON);
       others(owner).forEach(node -> awaitRoutes(node, 0, SOON));
       assertSources(owner, lab.plan().serviceIps());
       assertSources(heir, List.of(Plan.ipv4Of(heir), Plan.ipv6Of(heir)));
@@ -259,16 +259,16 @@ class ManagedAddressIT extends ServedCase {
       Patience.pause(1_200);
       drain(owner, true);
       awaitRoutes(owner, 0, SOON);
-      awaitRoutes(heir, 3, SOON);
+      awaitRoutes(heir, 4, SOON);
       Patience.pause(1_500);
       drain(owner, false);
-      awaitRoutes(owner, 3, SOON);
+      awaitRoutes(owner, 4, SOON);
       awaitRoutes(heir, 0, SOON);
       Steadiness.await(lab);
 
       kill(owner);
       awaitServedBy(heir);
-      awaitRoutes(heir, 3, SOON);
+      awaitRoutes(heir, 4, SOON);
       assertSources(heir, lab.plan().serviceIps());
       awaitRoutes(owner, 0, EXPIRY.plusSeconds(3));
       assertSources(owner, List.of(Plan.ipv4Of(owner), Plan.ipv6Of(owner)));

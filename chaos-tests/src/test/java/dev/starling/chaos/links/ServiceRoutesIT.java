@@ -18,6 +18,7 @@ import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.Effect.SetAddresses;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.address.RouteWish;
+import dev.starling.speaker.plan.FilePlan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,7 +73,8 @@ class ServiceRoutesIT {
   @Test
   void theRoutesPrecedeTheHostsOwnAndLeaveThemInPlace() throws InterruptedException {
     request(true, LONG_SECONDS);
-    assertThat(routes()).hasSize(4);
+    assertThat(routes()).hasSize(5);
+    host.ip("route del default\nroute add default via 10.7.0.254\n");
     assertThat(ip("route get 203.0.113.1")).contains("src 10.7.0.80");
     assertThat(ip("route get 2001:db8:9::1")).contains("src fd07::80");
     request(false, LONG_SECONDS);
@@ -93,7 +95,7 @@ class ServiceRoutesIT {
     assertThat(problems()).contains("table 1000", "the interface is down");
     host.ip("link set r0 up\naddress replace fd07::1/64 dev r0 nodad\n");
     request(true, LONG_SECONDS);
-    assertThat(routes()).hasSize(4);
+    assertThat(routes()).hasSize(5);
     assertThat(problems()).isEmpty();
 
     // IPv6 keeps the route of a deleted address, without its source.
@@ -126,13 +128,13 @@ class ServiceRoutesIT {
     worker.awaitRoutes();
     assertThat(System.nanoTime() - began).as("the whole limit").isGreaterThan(1_000_000_000L);
     request(true, LONG_SECONDS);
-    assertThat(routes()).hasSize(4);
+    assertThat(routes()).hasSize(5);
   }
 
   @Test
   void theRoutesOfASilentCoreExpire() {
     request(true, 2);
-    assertThat(routes()).hasSize(4);
+    assertThat(routes()).hasSize(5);
     soon().until(this::routes, List::isEmpty);
     assertThat(defaults()).isEqualTo(ownRoutes);
   }
@@ -142,14 +144,14 @@ class ServiceRoutesIT {
     request(true, 8);
     worker.expectRestart();
     worker.close();
-    assertThat(routes()).hasSize(4);
+    assertThat(routes()).hasSize(5);
 
     config = settings("{to: default, via: 10.7.0.253, source: 10.7.0.80}");
     startWorker();
     request(true, LONG_SECONDS);
     assertThat(ip("route get 203.0.113.1")).contains("via 10.7.0.253");
-    assertThat(soon().until(this::routes, all -> all.size() == 1).getFirst())
-        .contains("default via 10.7.0.253");
+    assertThat(soon().until(this::routes, all -> all.size() == 2).getFirst())
+        .contains("0.0.0.0/1 via 10.7.0.253");
   }
 
   private void startWorker() {
@@ -182,7 +184,8 @@ class ServiceRoutesIT {
     ServiceSettings web = config.services().getFirst();
     var services = new TreeMap<ServiceIp, String>();
     web.ips().forEach(ip -> services.put(ip, web.name()));
-    var wish = new RouteWish(web.routes(), owner ? web.routes() : List.of(), List.of());
+    var routes = FilePlan.of(config).serviceRoutes();
+    var wish = new RouteWish(routes, owner ? routes : List.of(), List.of());
     long number = ++requests;
     worker.apply(
         new SetAddresses(

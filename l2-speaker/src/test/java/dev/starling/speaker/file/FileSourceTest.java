@@ -62,6 +62,16 @@ class FileSourceTest {
   }
 
   @Test
+  void aReloadThatWouldTakeTheImpliedAddressIsRefused() throws IOException {
+    write(file, GOOD.replace("[eth0]", "[eth0], balance: true"));
+    assertThat(source.poll(true)).isInstanceOf(Outcome.Applied.class);
+    write(file, GOOD);
+    assertThat(source.poll(true)).asString().contains("Refused", "web", "address: owner");
+    write(file, GOOD.replace("[eth0]", "[eth0], address: owner"));
+    assertThat(source.poll(true)).isInstanceOf(Outcome.Applied.class);
+  }
+
+  @Test
   void aProgramIsRefusedUntilTheModeOfTheFileIsMended() throws IOException {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
     assertThat(source.poll(true)).isInstanceOf(Outcome.Applied.class);

@@ -226,7 +226,7 @@ class BalanceSimTest {
   }
 
   @Test
-  void onlyANodeWhoseShareGrowsDeletesItsClosedConntrackEntries() {
+  void aChangeOfTheSharesSweepsConntrackAndOpensASearchOfAllNodesForTheIdleTime() {
     simulate(
         200,
         2,
@@ -237,7 +237,17 @@ class BalanceSimTest {
           int heavier = run.any(run.alive());
           run.reload(weighted(Map.of(SimNode.nameOf(heavier), 3)));
           run.talk(11_000);
-          assertThat(run.tcp.buckets.deletedClosed).isEqualTo(Map.of(heavier, Set.copyOf(run.ips)));
+          ServiceIp ip = run.ips.getFirst();
+          for (int host : run.alive()) {
+            assertThat(run.tcp.buckets.deletedClosed.get(host)).hasSameElementsAs(run.ips);
+            assertThat(run.tcp.buckets.searchedFrom(host, ip))
+                .containsExactlyInAnyOrderElementsOf(run.alive())
+                .endsWith(host);
+          }
+          if (run.alive().size() == 2) {
+            run.talk(125_000);
+            assertThat(run.tcp.buckets.searchedFrom(heavier, ip)).isEmpty();
+          }
         });
   }
 
@@ -271,7 +281,7 @@ class BalanceSimTest {
   }
 
   @Test
-  void aCheckThatFailsEverywhereBreaksNothingButOneSickNodeLosesItsClients() {
+  void aCheckThatFailsEverywhereOrOnOneNodeBreaksNothing() {
     simulate(
         200,
         2,
@@ -296,9 +306,7 @@ class BalanceSimTest {
           run.placed.setHealth(sick, ServiceHealth.DEMOTED);
           run.talk(40);
           run.expectServers(run.alive().stream().filter(it -> it != sick).toList());
-          run.flows.removeIf(it -> it.connection().host() == sick);
           run.talk(13_000);
-          assertThat(run.cluster.addresses.has(sick, run.ips.getFirst())).isFalse();
           run.expectDelivered();
         });
   }

@@ -8,6 +8,7 @@ import dev.starling.speaker.core.balance.BucketTable.Server;
 import dev.starling.speaker.core.balance.BucketTable.Target;
 import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.kernel.KernelRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ final class SimBuckets {
   /** The last request of each host whose kernel refuses tables. */
   private final Map<Integer, KernelRequest.Divide> refused = new HashMap<>();
 
+  private final Map<Integer, KernelRequest.Divide> applied = new HashMap<>();
   private final Set<Integer> refusing = new HashSet<>();
 
   /** The IPs whose closed conntrack entries each host has deleted. */
@@ -84,6 +86,7 @@ final class SimBuckets {
       }
       return;
     }
+    applied.put(node.index, request);
     Map<Target, List<Server>> servers = new HashMap<>();
     request
         .tables()
@@ -101,6 +104,25 @@ final class SimBuckets {
               .map(it -> it.servers().stream().map(Server::node).toList());
       cluster.say(node.name + " divides among " + names.toList());
     }
+  }
+
+  /** Returns the hosts that the first packet of an unknown session visits after its bucket's. */
+  List<Integer> searchedFrom(int first, ServiceIp ip) {
+    List<Integer> visited = new ArrayList<>();
+    BucketTable.Search search = searchOf(first, ip);
+    for (int host = first; search.open() && visited.size() < search.hops(); visited.add(host)) {
+      host = SimConnections.hostOf(searchOf(host, ip).next());
+    }
+    return visited;
+  }
+
+  private BucketTable.Search searchOf(int host, ServiceIp ip) {
+    return applied.get(host).tables().entrySet().stream()
+        .filter(it -> it.getValue().contains(new Target(ip, null)))
+        .findAny()
+        .orElseThrow()
+        .getKey()
+        .search();
   }
 
   /** Returns the IPs that a host has tables for. */

@@ -1,0 +1,44 @@
+package dev.starling.speaker.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.division.FinalDrains;
+import dev.starling.speaker.core.kernel.ConnectionRule;
+import dev.starling.speaker.core.time.Instants;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class FinalDrainsTest {
+  private static final ServiceIp IP = ServiceIp.of("10.0.0.80");
+  private final FinalDrains drains = new FinalDrains();
+
+  private ConnectionRule ruleAt(int minute, String service) {
+    String file =
+        "{node: n1, bind: 10.0.0.1, keyFile: key, oneNodeCluster: true,"
+            + " services: [{name: web, address: owner, "
+            + service
+            + "}]}";
+    var plan = FilePlan.of(ConfigFile.read(file, Surroundings.named("n1")).config());
+    return drains.apply(plan, Duration.ofMinutes(minute).toNanos()).connections().get(IP);
+  }
+
+  @Test
+  void theImpliedDrainOutlastsBalanceByItsOwnTime() {
+    assertThat(ruleAt(0, "ips: [10.0.0.80], balance: true").balance()).isNotNull();
+    var drain = new ConnectionRule("web", Duration.ofMinutes(5), false, true);
+    assertThat(ruleAt(10, "ips: [10.0.0.80]")).isEqualTo(drain);
+    assertThat(ruleAt(14, "ips: [10.0.0.80]")).isEqualTo(drain);
+    assertThat(drains.deadlineNanos()).isEqualTo(Duration.ofMinutes(15).toNanos());
+    assertThat(ruleAt(15, "ips: [10.0.0.80]")).isNull();
+    assertThat(drains.deadlineNanos()).isEqualTo(Instants.NEVER);
+  }
+
+  @Test
+  void aRemovedIpHasNoDrain() {
+    assertThat(ruleAt(0, "ips: [10.0.0.80], balance: true")).isNotNull();
+    assertThat(ruleAt(1, "ips: [10.0.0.81]")).isNull();
+  }
+}
