@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +96,13 @@ public final class BalanceTable implements AutoCloseable {
       throws IOException {
     for (Family family : Family.values()) {
       Map<Buckets, Set<Flows>> own = new HashMap<>(all);
-      own.values().removeIf(flows -> Family.of(flows.iterator().next().ip()) != family);
+      // Buckets without a neighbour may have flows of both families.
+      own.replaceAll(
+          (_, flows) ->
+              flows.stream()
+                  .filter(it -> Family.of(it.ip()) == family)
+                  .collect(Collectors.toSet()));
+      own.values().removeIf(Set::isEmpty);
       if (own.isEmpty() || lifetime.toMillis() <= 0) {
         written.remove(family);
         sessions.remove(family);

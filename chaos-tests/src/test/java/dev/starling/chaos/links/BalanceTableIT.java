@@ -28,6 +28,7 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,7 +84,11 @@ class BalanceTableIT extends KernelCase {
 
   private void divide(KernelHost host, boolean byClient, int... weights) {
     Map<BucketTable, Set<Target>> tables = new HashMap<>();
-    IPS.forEach(ip -> tables.put(table(host, ip, byClient, weights), Set.of(new Target(ip, null))));
+    IPS.forEach(
+        ip ->
+            tables
+                .computeIfAbsent(table(host, ip, byClient, weights), _ -> new HashSet<>())
+                .add(new Target(ip, null)));
     write(host, tables);
   }
 
@@ -91,7 +96,11 @@ class BalanceTableIT extends KernelCase {
     List<String> before = hookSets(host);
     host.worker.ask(new KernelRequest.Divide(tables, TTL_MAX, 600));
     long families =
-        tables.values().stream().map(it -> it.iterator().next().ip().isIpv6()).distinct().count();
+        tables.values().stream()
+            .flatMap(Set::stream)
+            .map(it -> it.ip().isIpv6())
+            .distinct()
+            .count();
     soon()
         .untilAsserted(
             () ->

@@ -82,6 +82,7 @@ public final class Connections implements Part, FieldSource {
   private final ResetRequests resets;
   private final HostWatch hosts;
   private final Ranks ranks;
+  private final RingBuilder builder;
   private final CutOff cutOff;
   private final MemoryRequests memory;
   private final PathTests paths;
@@ -97,7 +98,6 @@ public final class Connections implements Part, FieldSource {
   private KernelReport.Support support = KernelReport.Support.NONE;
   private Assignment assignment = Assignment.NONE;
   private SortedMap<String, NodeFacts> facts = Collections.emptySortedMap();
-  private SortedMap<String, NodeFacts> lastMajority = Collections.emptySortedMap();
   private List<BgpStatus.Route> routes = List.of();
   private Set<ServiceIp> drained = Set.of();
   private Set<ServiceIp> serving = Set.of();
@@ -134,6 +134,11 @@ public final class Connections implements Part, FieldSource {
     hosts = new HostWatch(peers, silence);
     cutOff = new CutOff(peers, silence);
     ranks = new Ranks(node);
+    builder =
+        new RingBuilder(
+            new RingBuilder.Inputs(node, members, peers, silence, cutOff, replicas, forwarding),
+            ranks,
+            drains);
     memory = new MemoryRequests(node, peers, drains);
     paths = new PathTests(node, members);
     balancing = new Balancing(node, members, table, admission, peers, paths, graces);
@@ -442,40 +447,18 @@ public final class Connections implements Part, FieldSource {
   }
 
   private void forward(Set<ServiceIp> joining, long nowNanos) {
-    var next = new Rings(node, support.cards(), peers, silence, ranks, members.knownNodes().size());
-    boolean doubts = mayBeCutOff(nowNanos);
-    updateNanos = Instants.earlier(updateNanos, ranks.expire(nowNanos));
-    for (KeptIp ip : ips.values()) {
-      boolean own = serving.contains(ip.ip()) || drains.all().containsKey(ip.ip());
-      if (isForwarded(ip) && (own || drains.passesOn(ip.ip()) || isHopOfAbsent(ip))) {
-        next.add(ip, own, doubts ? replicas.successor(ip, lastMajority) : null);
-      }
-    }
-    rings = next;
-
+    rings =
+        builder.build(
+            ips.values().stream().filter(this::isForwarded).toList(),
+            serving,
+            support,
+            facts,
+            nowNanos);
     if (!inherited.stays(joining, peers.isAnyUnknown(), nowNanos)) {
-      forwarding.set(next.rules, joining, peers::isHeld, nowNanos);
+      forwarding.set(rings.rules, joining, peers::isHeld, nowNanos);
     }
+    updateNanos = Instants.earlier(updateNanos, builder.deadlineNanos());
     updateNanos = Instants.earlier(updateNanos, inherited.deadlineNanos());
-  }
-
-  /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
-  private boolean mayBeCutOff(long nowNanos) {
-    if (2 * (peers.live().size() + 1) > members.knownNodes().size()) {
-      lastMajority = new TreeMap<>(facts);
-      lastMajority.remove(node);
-    }
-    if (peers.live().keySet().containsAll(lastMajority.keySet())
-        || Instants.hasCome(cutOff.rejoinedNanos(), nowNanos)) {
-      return false;
-    }
-    updateNanos = Instants.earlier(updateNanos, cutOff.rejoinedNanos());
-    return true;
-  }
-
-  /** The rule of a host without a speaker cannot change, and may still lead here. */
-  private boolean isHopOfAbsent(KeptIp ip) {
-    return forwarding.covers(ip.ip()) && peers.isHeldByAbsent(ip);
   }
 
   private void prepareResets(long nowNanos, StepEffects out) {

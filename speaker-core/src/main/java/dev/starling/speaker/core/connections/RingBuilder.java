@@ -1,0 +1,92 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.kernel.KeptIp;
+import dev.starling.speaker.core.kernel.KernelReport;
+import dev.starling.speaker.core.ring.CutOff;
+import dev.starling.speaker.core.ring.Forwarding;
+import dev.starling.speaker.core.ring.HostSilence;
+import dev.starling.speaker.core.ring.LocalDrains;
+import dev.starling.speaker.core.ring.PeerHolders;
+import dev.starling.speaker.core.ring.Ranks;
+import dev.starling.speaker.core.ring.Rings;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Decides for which IPs this node passes packets on, and builds their {@link Rings}. */
+final class RingBuilder {
+  /** What it only reads. */
+  record Inputs(
+      String node,
+      MemberTable members,
+      PeerHolders peers,
+      HostSilence silence,
+      CutOff cutOff,
+      Replicas replicas,
+      Forwarding forwarding) {}
+
+  private final Inputs in;
+  private final Ranks ranks;
+  private final LocalDrains drains;
+  private SortedMap<String, NodeFacts> lastMajority = Collections.emptySortedMap();
+  private long deadlineNanos = Instants.NEVER;
+
+  RingBuilder(Inputs in, Ranks ranks, LocalDrains drains) {
+    this.in = in;
+    this.ranks = ranks;
+    this.drains = drains;
+  }
+
+  Rings build(
+      List<KeptIp> ips,
+      Set<ServiceIp> serving,
+      KernelReport.Support support,
+      SortedMap<String, NodeFacts> facts,
+      long nowNanos) {
+    Set<Integer> declared = ranks.declared();
+    var next =
+        new Rings(
+            in.node, support.cards(), in.peers, in.silence, ranks, in.members.knownNodes().size());
+    boolean doubts = mayBeCutOff(facts, nowNanos);
+    deadlineNanos =
+        Instants.earlier(
+            ranks.expire(nowNanos), doubts ? in.cutOff.rejoinedNanos() : Instants.NEVER);
+    for (KeptIp ip : ips) {
+      boolean own = serving.contains(ip.ip()) || drains.all().containsKey(ip.ip());
+      // The rule of a host without a speaker cannot change, and may still lead here.
+      boolean needed = own || (in.forwarding.covers(ip.ip()) && in.peers.isHeldByAbsent(ip));
+      if (!needed
+          && !drains.passesOn(ip.ip())
+          && declared.contains(ip.key())
+          && in.forwarding.covers(ip.ip())) {
+        // The peers have this node in their rings until they get its next report.
+        drains.linger(ip.ip(), nowNanos);
+      }
+      if (needed || drains.passesOn(ip.ip())) {
+        next.add(ip, own, doubts ? in.replicas.successor(ip, lastMajority) : null);
+      }
+    }
+    return next;
+  }
+
+  /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
+  private boolean mayBeCutOff(SortedMap<String, NodeFacts> facts, long nowNanos) {
+    if (2 * (in.peers.live().size() + 1) > in.members.knownNodes().size()) {
+      lastMajority = new TreeMap<>(facts);
+      lastMajority.remove(in.node);
+    }
+    return !in.peers.live().keySet().containsAll(lastMajority.keySet())
+        && !Instants.hasCome(in.cutOff.rejoinedNanos(), nowNanos);
+  }
+
+  /** Returns when {@link #build} must run again. */
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+}
