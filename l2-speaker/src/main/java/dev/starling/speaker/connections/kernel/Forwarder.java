@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -199,8 +198,12 @@ final class Forwarder {
     if (setup != null && setup.probeToken != 0) {
       setup.cards.values().forEach(card -> links.add(card.index()));
     }
+    Set<ServiceIp> ips = new HashSet<>();
+    if (lifetime().isPositive()) {
+      rules().values().forEach(ips::addAll);
+    }
     try {
-      guard.set(links, rules().values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+      guard.set(links, ips);
     } catch (IOException e) {
       LOG.warn(
           "a 'flush ruleset' can reset connections: the kernel refuses a tc filter, which needs"
