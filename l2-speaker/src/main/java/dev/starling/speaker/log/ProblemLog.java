@@ -79,7 +79,10 @@ public final class ProblemLog {
             .addKeyValue("cause", problem.cause())
             .addKeyValue("peer", problem.peer())
             .addKeyValue("remedy", problem.remedy())
-            .log("{} Remedy: {}", problem.message(), problem.remedy());
+            .log(
+                "{} Remedy: {}",
+                problem.message().replaceFirst("(?<![.?!])$", "."),
+                problem.remedy());
       }
     }
   }
