@@ -25,18 +25,24 @@ public record ScriptFile(Path path, Script script) {
    * @throws ScriptException if there is no such script, or it has a mistake
    */
   public static List<ScriptFile> select(Path home, String choice) {
-    Path folder = home.resolve(FOLDER).normalize();
+    return paths(home.resolve(FOLDER), choice).stream()
+        .map(file -> new ScriptFile(file, Script.parse(file.toString(), text(file))))
+        .toList();
+  }
+
+  static List<Path> paths(Path store, String choice) {
+    Path folder = store.normalize();
     List<Path> stored =
         list(folder).stream()
             .filter(file -> choice.equals(ALL) || nameOf(file).equals(choice))
             .toList();
     if (!stored.isEmpty()) {
-      return stored.stream().map(ScriptFile::read).toList();
+      return stored;
     }
     if (!Files.exists(Path.of(choice))) {
       throw new ScriptException(choice + " is neither a file nor a script in " + folder);
     }
-    return List.of(read(Path.of(choice)));
+    return List.of(Path.of(choice));
   }
 
   /** The name of the file without its suffix. */
@@ -54,7 +60,7 @@ public record ScriptFile(Path path, Script script) {
     return name();
   }
 
-  private static String nameOf(Path file) {
+  static String nameOf(Path file) {
     return String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
   }
 
@@ -66,7 +72,7 @@ public record ScriptFile(Path path, Script script) {
     }
   }
 
-  private static ScriptFile read(Path file) {
+  static String text(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       String text = new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
       if (in.read() >= 0) {
@@ -75,7 +81,7 @@ public record ScriptFile(Path path, Script script) {
       if (text.contains("\0")) {
         throw new ScriptException(file + ":1: the file is binary or UTF-16; save it as UTF-8");
       }
-      return new ScriptFile(file, Script.parse(file.toString(), text));
+      return text;
     } catch (IOException e) {
       throw new ScriptException(file + ": cannot read it: " + e);
     }
