@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.script.History;
+import dev.starling.chaos.history.script.PairScript;
 import dev.starling.chaos.history.script.RandomHistory;
 import dev.starling.chaos.history.script.ScriptException;
 import dev.starling.chaos.history.script.ScriptFile;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code bin/soak}: a soak, or histories; the script's help describes the options. */
+/** {@code bin/soak}: a soak, histories or pairs; the script's help describes the options. */
 @Command(
     name = "bin/soak",
     sortOptions = false,
@@ -47,6 +48,9 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Option(names = "--histories", paramLabel = "N")
   private int count;
+
+  @Option(names = "--pairs", paramLabel = "N")
+  private int pairCount;
 
   @Option(names = "--script", paramLabel = "NAME|FILE")
   private List<String> scripts = new ArrayList<>();
@@ -84,14 +88,18 @@ public final class HistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Path launcher = speaker == null ? home.resolve("bin/starling") : speaker.toAbsolutePath();
-    boolean soaks = !hasAny("--histories", "--script");
+    boolean soaks = !hasAny("--histories", "--pairs", "--script");
     String mistake = soaks ? soakMistake() : mistake(launcher);
     if (mistake != null) {
       System.err.println(mistake + "; see bin/soak --help");
       return 2;
     }
+    Path folder = evidence == null ? home.resolve("target/soak") : evidence;
     List<History> histories;
     try {
+      if (pairCount > 0) {
+        return pairs(pairScripts(), launcher, folder);
+      }
       histories = histories();
     } catch (ScriptException e) {
       System.err.println("bin/soak: " + e.getMessage());
@@ -101,7 +109,6 @@ public final class HistoryCommand implements Callable<Integer> {
       System.out.println(
           "bin/soak --histories " + count + " --seed " + seed + " --seconds " + seconds);
     }
-    Path folder = evidence == null ? home.resolve("target/soak") : evidence;
     if (soaks) {
       return soak(folder);
     }
@@ -130,6 +137,29 @@ public final class HistoryCommand implements Callable<Integer> {
       histories.add(RandomHistory.of(seed + i, seconds));
     }
     return histories;
+  }
+
+  /** Random pairs, or else that many runs of each script that was named. */
+  List<PairScript> pairScripts() {
+    List<PairScript> all = new ArrayList<>();
+    for (int i = 0; i < pairCount; i++) {
+      if (scripts.isEmpty()) {
+        all.add(PairScript.random(seed + i, hasAny("--seconds") ? seconds : PairScript.SECONDS));
+      }
+      scripts.forEach(choice -> all.addAll(PairScript.select(home, choice)));
+    }
+    return all;
+  }
+
+  private int pairs(List<PairScript> all, Path launcher, Path folder) {
+    try (Pairs pairs = new Pairs(home, launcher, folder, HistoryCommand::say)) {
+      long passed = all.stream().map(pairs::run).filter(PairOutcome::passed).count();
+      say(passed + " of " + all.size() + " pairs passed.");
+      return passed == all.size() ? 0 : 1;
+    } catch (LabException e) {
+      System.err.println("bin/soak: " + e.getMessage());
+      return 1;
+    }
   }
 
   private int soak(Path folder) {
@@ -163,9 +193,16 @@ public final class HistoryCommand implements Callable<Integer> {
 
   private @Nullable String mistake(Path launcher) {
     if (hasAny("--minutes", "--nodes")) {
-      return "--minutes and --nodes do not go with --histories or --script";
+      return "--minutes and --nodes do not go with --histories, --pairs or --script";
     }
-    if (count < (scripts.isEmpty() ? 1 : 0) || count > HISTORIES_LIMIT) {
+    if (hasAny("--pairs")) {
+      if (hasAny("--histories", "--jobs", "--json")) {
+        return "--histories, --jobs and --json do not go with --pairs";
+      }
+      if (pairCount < 1 || pairCount > HISTORIES_LIMIT) {
+        return "--pairs is from 1 to " + HISTORIES_LIMIT;
+      }
+    } else if (count < (scripts.isEmpty() ? 1 : 0) || count > HISTORIES_LIMIT) {
       return "--histories is from 1 to " + HISTORIES_LIMIT;
     }
     if (jobs < 1 || jobs > JOBS_LIMIT || seconds < 1 || seconds > SECONDS_LIMIT) {

@@ -72,14 +72,19 @@ public final class TcpServer implements AutoCloseable {
     }
   }
 
-  /** Closes the port and resets its connections, as the end of a process does. Idempotent. */
-  @Override
-  public synchronized void close() {
+  /** Closes the port, while its connections go on. */
+  public synchronized void stopListening() {
     try {
       listener.close();
     } catch (IOException e) {
       throw new LabException("cannot close a port of " + node, e);
     }
+  }
+
+  /** Closes the port and resets its connections, as the end of a process does. Idempotent. */
+  @Override
+  public synchronized void close() {
+    stopListening();
     for (Socket client : clients) {
       try (client) {
         client.setSoLinger(true, 0);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.script.Expected;
 import dev.starling.chaos.history.script.History;
+import dev.starling.chaos.history.script.PairScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,15 @@ class HistoryCommandTest {
     assertThat(command.histories())
         .extracting(History::name)
         .containsExactly("switch-pause", "seed-41", "seed-42");
+  }
+
+  @Test
+  void pairsRepeatAScript() {
+    line.parseArgs("--pairs", "2", "--script", "everyday");
+
+    assertThat(command.pairScripts())
+        .extracting(PairScript::name)
+        .containsExactly("everyday", "everyday");
   }
 
   @Test
@@ -80,6 +90,9 @@ class HistoryCommandTest {
         "--nodes 2",
         "--minutes 0",
         "--jobs 2",
+        "--pairs 0",
+        "--pairs 1 --histories 1",
+        "--pairs 1 --script switch-pause",
         "--histories 0",
         "--script none",
         "--script pom.xml",

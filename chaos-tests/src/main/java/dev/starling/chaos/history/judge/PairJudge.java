@@ -1,0 +1,111 @@
+package dev.starling.chaos.history.judge;
+
+import dev.starling.chaos.history.judge.Loss.Harm;
+import dev.starling.chaos.history.script.PairStep;
+import dev.starling.chaos.history.script.PairStep.Verb;
+import java.util.List;
+
+/**
+ * Whatever a client keeps with the options off, it must keep with them on.
+ *
+ * @param off the losses without the options
+ * @param on the losses with them
+ */
+public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
+  /** By how much the two runs may differ in the time of the same loss. */
+  private static final double SKEW_SECONDS = 1.5;
+
+  /** How long the speakers may take to notice a change. */
+  private static final double NOTICE_SECONDS = 3;
+
+  private static final double DETOUR_SECONDS = 0.25;
+
+  /** An operation, and when it ran. */
+  public record Played(PairStep step, double from, double to) {}
+
+  /** What a loss with the options on counts as. Only the first fails a pair. */
+  public enum Ruling {
+    FINDING,
+    /** A UDP flow briefly reached a host whose rules were flushed, and returned. */
+    FLUSH_DETOUR,
+    /** It belongs to the share of a host that has failed. */
+    OWN_SHARE,
+    /** A flow or a client left a host that takes no flows any more. */
+    HOST_WITHDRAWN,
+    /** Such clients had a loss with the options off too. */
+    ALSO_OFF
+  }
+
+  /** Copies the lists. */
+  public PairJudge {
+    played = List.copyOf(played);
+    off = List.copyOf(off);
+    on = List.copyOf(on);
+  }
+
+  /** Judges one of the losses with the options on. */
+  public Ruling rule(Loss loss) {
+    if (played.stream().anyMatch(each -> isOwnShare(loss, each))) {
+      return Ruling.OWN_SHARE;
+    }
+    if (loss.harm() == Harm.MOVED) {
+      if (on.stream().anyMatch(other -> isDetour(loss, other) || isDetour(other, loss))) {
+        return Ruling.FLUSH_DETOUR;
+      }
+      if (played.stream().anyMatch(each -> isWithdrawn(loss, each))) {
+        return Ruling.HOST_WITHDRAWN;
+      }
+    }
+    // With one owner all clients of a kind have the same fate, so their numbers do not matter.
+    return off.stream()
+            .anyMatch(
+                other ->
+                    other.client() == loss.client()
+                        && Math.abs(other.from() - loss.from()) <= SKEW_SECONDS)
+        ? Ruling.ALSO_OFF
+        : Ruling.FINDING;
+  }
+
+  private static boolean isOwnShare(Loss loss, Played cause) {
+    Verb verb = cause.step().verb();
+    if (loss.host().isEmpty()) {
+      // A client cannot tell which host has failed to accept its connection.
+      return (verb == Verb.POWER || verb == Verb.GRACEFUL_STOP)
+          && overlaps(loss, cause.from(), cause.from() + NOTICE_SECONDS);
+    }
+    return verb == Verb.POWER
+        && cause.step().strikes(loss.host())
+        && overlaps(loss, cause.from(), cause.from() + NOTICE_SECONDS);
+  }
+
+  private static boolean isWithdrawn(Loss loss, Played cause) {
+    Verb verb = cause.step().verb();
+    double end =
+        verb == Verb.BALANCE_OFF
+            ? Double.POSITIVE_INFINITY
+            : Math.max(cause.to(), cause.from() + NOTICE_SECONDS);
+    return (verb.withdraws() || verb == Verb.BALANCE_OFF)
+        && cause.step().strikes(loss.host())
+        && overlaps(loss, cause.from(), end);
+  }
+
+  private boolean isDetour(Loss away, Loss back) {
+    return away.client() == Loss.Client.UDP_FLOW
+        && back.client() == away.client()
+        && back.number() == away.number()
+        && away.detail().equals(back.host())
+        && back.detail().equals(away.host())
+        && back.to() > away.to()
+        && back.to() - away.to() <= DETOUR_SECONDS
+        && played.stream()
+            .anyMatch(
+                each ->
+                    each.step().verb() == Verb.FLUSH
+                        && each.step().strikes(back.host())
+                        && overlaps(away, each.from(), each.to() + DETOUR_SECONDS));
+  }
+
+  private static boolean overlaps(Loss loss, double from, double to) {
+    return loss.to() >= from && loss.from() <= to;
+  }
+}
