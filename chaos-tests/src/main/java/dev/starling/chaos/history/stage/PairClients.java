@@ -11,6 +11,7 @@ import dev.starling.chaos.observe.EchoServer;
 import dev.starling.chaos.observe.TcpServer;
 import dev.starling.chaos.observe.Ticker;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -144,6 +145,9 @@ final class PairClients implements AutoCloseable {
         if (client == Client.STICKY_CLIENT) {
           hangUp();
         }
+      } catch (BindException _) {
+        // A program that the lab is starting briefly holds a copy of the port's last socket.
+        hangUp();
       } catch (IOException e) {
         lose(Harm.UNSERVED, "", String.valueOf(e.getMessage()));
         hangUp();
