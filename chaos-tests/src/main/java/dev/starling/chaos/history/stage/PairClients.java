@@ -55,9 +55,9 @@ final class PairClients implements AutoCloseable {
       Duration pause =
           Duration.ofMillis(
               switch (client) {
-                case BUSY_CONNECTION, UDP_FLOW -> 10;
-                case REUSED_PORT -> 50;
-                case STICKY_CLIENT -> 200;
+                case BUSY_CONNECTION, UDP_FLOW -> 25;
+                case REUSED_PORT -> 100;
+                case STICKY_CLIENT -> 400;
               });
       for (int number = 0; number < COUNT; number++) {
         Caller caller = new Caller(client, number);
