@@ -151,6 +151,16 @@ public final class BalanceTable implements AutoCloseable {
     written.put(family, next);
   }
 
+  /**
+   * Renews the copy of the sessions from which a flushed table is restored. Each write does that
+   * too.
+   */
+  public void copySessions() throws IOException {
+    for (var each : written.entrySet()) {
+      sessionsOf(each.getKey()).retain(each.getValue().served);
+    }
+  }
+
   private Sessions sessionsOf(Family family) {
     return sessions.computeIfAbsent(family, _ -> new Sessions(listing, family, idleTimes));
   }

@@ -16,27 +16,27 @@ public final class StuckSockets implements AutoCloseable {
   private static final long STUCK_NANOS = 10_000_000_000L;
   private static final int SOCKETS_MAX = 65_536;
 
-  private record Unread(int bytes, long sinceNanos) {}
+  private record Progress(long bytes, long sinceNanos) {}
 
   private final TcpSockets sockets = TcpSockets.shortLived();
-  private Map<TcpSockets.Socket, Unread> seen = Map.of();
+  private Map<TcpSockets.Socket, Progress> seen = Map.of();
 
   /** Looks at the sockets of these IPs. Call it about once a second. */
   public void abort(Set<ServiceIp> ips, long nowNanos) throws IOException {
-    Map<TcpSockets.Socket, Unread> before = seen;
+    Map<TcpSockets.Socket, Progress> before = seen;
     seen = new HashMap<>();
     if (ips.isEmpty()) {
       return;
     }
     List<TcpSockets.Key> stuck = new ArrayList<>();
-    sockets.forEachWaiting(
+    sockets.forEachUnread(
         ips,
         (socket, entry) -> {
-          int bytes = TcpSockets.unread(entry);
-          if (bytes > 0 && ips.contains(socket.local()) && seen.size() < SOCKETS_MAX) {
-            Unread last = before.get(socket);
-            long since = last == null || bytes < last.bytes ? nowNanos : last.sinceNanos;
-            seen.put(socket, new Unread(bytes, since));
+          long bytes = TcpSockets.bytesRead(entry);
+          if (ips.contains(socket.local()) && seen.size() < SOCKETS_MAX) {
+            Progress last = before.get(socket);
+            long since = last == null || bytes != last.bytes ? nowNanos : last.sinceNanos;
+            seen.put(socket, new Progress(bytes, since));
             if (nowNanos - since >= STUCK_NANOS) {
               stuck.add(TcpSockets.Key.of(entry));
             }

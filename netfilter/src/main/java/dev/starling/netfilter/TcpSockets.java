@@ -23,6 +23,10 @@ public final class TcpSockets implements AutoCloseable {
   private static final int SOCK_DESTROY = 21;
   private static final int ID_BYTES = 48;
   private static final int REQUEST_BYTES = 56;
+  private static final int MESSAGE_BYTES = 72;
+  private static final int EXTENSIONS = 2;
+  private static final int TCP_INFO = 2;
+  private static final int BYTES_RECEIVED = 128;
   private static final byte TCP = 6;
   private static final int ESTABLISHED = 1;
   private static final int FIN_WAIT1 = 4;
@@ -114,9 +118,26 @@ public final class TcpSockets implements AutoCloseable {
     }
   }
 
-  /** Returns the bytes that a socket's program has not read; 0 while it is sending. */
-  static int unread(Reply entry) throws IOException {
-    return entry.hostInt(BODY, SEND_QUEUE) > 0 ? 0 : entry.hostInt(BODY, RECEIVE_QUEUE);
+  /** Passes on the sockets of these IPs that have unread data and none to send. */
+  void forEachUnread(Set<ServiceIp> ips, Visitor visitor) throws IOException {
+    Reply.Reader matching = reader(ips, visitor);
+    for (Family family : Family.values()) {
+      ByteBuffer query =
+          query(family.number, SENDING).put(EXTENSIONS, (byte) (1 << (TCP_INFO - 1)));
+      netlink.exchange(
+          new Request().message(SOCK_DIAG_BY_FAMILY, Request.DUMP, query),
+          entry ->
+              entry.hostInt(BODY, SEND_QUEUE) > 0
+                  || entry.hostInt(BODY, RECEIVE_QUEUE) == 0
+                  || matching.read(entry));
+    }
+  }
+
+  /** Returns how many bytes the program has read from such a socket. */
+  static long bytesRead(Reply entry) throws IOException {
+    byte[] received =
+        entry.bytes(entry.findAfter(MESSAGE_BYTES, TCP_INFO), BYTES_RECEIVED, Long.BYTES);
+    return Request.struct(Long.BYTES).put(received).getLong(0) - entry.hostInt(BODY, RECEIVE_QUEUE);
   }
 
   /** A listening socket. With a {@code full} accept queue, the kernel drops its SYNs. */

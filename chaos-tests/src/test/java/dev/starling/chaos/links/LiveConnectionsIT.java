@@ -88,6 +88,8 @@ class LiveConnectionsIT extends KernelCase {
             stuck.abort(KernelHost.IPS, 0);
             for (Stream each : slow) {
               assertThat(each.server().getInputStream().read()).isEqualTo(7);
+              // A busy connection has the same queue at each look.
+              each.client().getOutputStream().write(7);
             }
             stuck.abort(KernelHost.IPS, Duration.ofSeconds(10).toNanos());
           }

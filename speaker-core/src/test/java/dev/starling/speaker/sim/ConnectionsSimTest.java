@@ -186,15 +186,14 @@ class ConnectionsSimTest {
   }
 
   @Test
-  void aNodeWhoseCheckFailsIsNotDrainedTo() {
+  void aServerMayStopGracefullyDuringADrain() {
     simulate(
         DRAIN,
         run -> {
           run.drainOwner();
           run.placed.setHealth(run.owner, ServiceHealth.DEMOTED);
-          run.cluster.runMillis(50);
-          assertThat(run.send(run.first))
-              .isEqualTo(run.cluster.fromFiles ? Fate.RESET : Fate.DELIVERED);
+          run.talk(12_000);
+          run.expectDelivered();
         });
   }
 

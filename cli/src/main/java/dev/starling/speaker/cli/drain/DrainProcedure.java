@@ -72,6 +72,7 @@ public final class DrainProcedure {
   private DrainResult result(
       Runnable change, ClusterStatus cluster, ConnectionWait connections, ConnectionAudit audit) {
     long losses = 0;
+    boolean unserved = false;
     if (request.drain()) {
       if (!request.force()) {
         DrainChecks.probeServices(client);
@@ -79,6 +80,7 @@ public final class DrainProcedure {
       String node = SpeakerClient.encoded(request.node());
       Forecast forecast = client.get("/api/simulate?down=" + node + "&drain=true", Forecast.class);
       losses = forecast.lostCount();
+      unserved = cannotServe(forecast);
       if (losses > 0 && !request.force()) {
         return refusal(forecast);
       }
@@ -93,7 +95,10 @@ public final class DrainProcedure {
     }
     var progress = new DrainProgress(request, observe(), losses, !cluster.majority());
     change.run();
-    return await(progress);
+    DrainResult result = await(progress);
+    return unserved
+        ? result.with(result.outcome(), "Warning: the next owner of an IP cannot serve it.")
+        : result;
   }
 
   private static DrainResult refusal(String notKept) {
@@ -125,13 +130,20 @@ public final class DrainProcedure {
             + request.node()
             + " would leave "
             + DrainResult.count(count, "IP")
-            + (forecast.lost().stream().anyMatch(it -> it.reason().equals(Simulation.CANNOT_SERVE))
+            + (cannotServe(forecast)
                 ? " without a node that can serve."
                 : " without an owner or a route."),
         List.of(),
         forecast.lost().stream().map(ip -> new Lost(ip.ip(), ip.service(), ip.reason())).toList(),
         count,
-        List.of("Nothing has changed. Bring another node into service, or give --force."));
+        List.of(
+            cannotServe(forecast)
+                ? "Nothing has changed. Follow the remedy in 'starling status', or give --force."
+                : "Nothing has changed. Bring another node into service, or give --force."));
+  }
+
+  private static boolean cannotServe(Forecast forecast) {
+    return forecast.lost().stream().anyMatch(it -> it.reason().equals(Simulation.CANNOT_SERVE));
   }
 
   /*

@@ -28,11 +28,18 @@ import org.slf4j.LoggerFactory;
 final class Divider {
   private static final Logger LOG = LoggerFactory.getLogger(Divider.class);
   private static final long RETRY_NANOS = 1_000_000_000L;
+  private static final long COPY_NANOS = 1_000_000_000L;
 
   /** Another program's change of the table can fail one write. */
   private static final int FAILURES_MAX = 2;
 
-  private record Wish(KernelRequest.Divide request, long madeNanos) {}
+  private record Wish(KernelRequest.Divide request, long madeNanos) {
+    /** Whether sessions are still being found away from their buckets. */
+    boolean searches() {
+      return request.tables().keySet().stream()
+          .anyMatch(it -> it.search() != null && it.search().open());
+    }
+  }
 
   private record Hashed(BucketTable table, BucketHashing hashing) implements Buckets {
     @Override
@@ -117,6 +124,8 @@ final class Divider {
         written = null;
         write(next);
         written = next;
+      } else if (next.searches()) {
+        table.copySessions();
       }
     } catch (IOException e) {
       LOG.debug("cannot write the table {}: {}", table.name(), e.getMessage());
@@ -130,7 +139,7 @@ final class Divider {
       problems = List.of();
       reports.accept(new KernelReport.Divided(true));
     }
-    return Routine.UNTIL_WOKEN;
+    return next.searches() ? COPY_NANOS : Routine.UNTIL_WOKEN;
   }
 
   private void write(Wish next) throws IOException {

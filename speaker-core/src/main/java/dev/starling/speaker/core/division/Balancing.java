@@ -161,7 +161,8 @@ public final class Balancing {
             .toList(),
         now,
         holds,
-        ip -> first && held.test(ip),
+        // A host that has booted needs its tables before it gets flows.
+        ip -> first && inherits && held.test(ip),
         nowNanos);
     divideSoon(nowNanos);
     return own.served();
@@ -207,6 +208,7 @@ public final class Balancing {
   public void advance(boolean claiming, long lifetimeNanos, long nowNanos, StepEffects out) {
     Fitness known = fitness;
     if (known == null) {
+      requests.sendIfDue(lifetimeNanos, nowNanos, out);
       return;
     }
     if (!tested.equals(tests.status().paths())) {
