@@ -167,6 +167,8 @@ class ParsersTest {
           Map.entry(ARP_NDP + "link.InterfaceFiles", "one number of the kernel's in each file"),
           Map.entry(ARP_NDP + "link.Netlink", "one number of the kernel's in each sysctl"),
           Map.entry("dev.starling.netfilter.ConntrackSettings", "one number in each sysctl"),
+          Map.entry("dev.starling.netfilter.ResetFilter", "reads configured addresses"),
+          Map.entry("dev.starling.netfilter.ResetGuard", "only writes requests"),
           Map.entry(ARP_NDP + "link.OpenFiles", "hands over to InterfaceFiles"),
           Map.entry(ARP_NDP + "link.SolicitedNodeGroups", "reads configured addresses"),
           Map.entry(ARP_NDP + "pcap.CaptureFilter", "reads configured addresses"),

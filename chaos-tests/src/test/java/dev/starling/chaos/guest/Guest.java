@@ -41,8 +41,8 @@ final class Guest {
       """
       share=security_model=none,multidevs=remap
       tap=tap,model=virtio-net-pci,script=no,downscript=no
-      qemu-system-x86_64 -accel tcg -cpu Westmere -m 768 -nodefaults -display none -no-reboot \\
-        -serial stdio -kernel tools/vmlinuz -initrd tools/initrd \\
+      qemu-system-x86_64 -accel tcg -cpu Westmere -smp 2 -m 768 -nodefaults -display none \\
+        -no-reboot -serial stdio -kernel tools/vmlinuz -initrd tools/initrd \\
         -append "console=ttyS0 quiet panic=-1 mitigations=off -- $PWD/init" \\
         -virtfs local,path=/,mount_tag=host,readonly=on,$share \\
         -virtfs local,path=$PWD,mount_tag=lab,$share \\

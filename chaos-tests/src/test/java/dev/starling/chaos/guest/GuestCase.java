@@ -51,7 +51,7 @@ abstract class GuestCase {
   private Speaker peer;
   private String speakerId = "";
 
-  /** The guest has one slow CPU, and stands still whenever the host does not schedule it. */
+  /** The guest is slow, and stands still whenever the host does not schedule it. */
   String detection() {
     return "{timeout: 1s, interval: 250ms, stallGrace: 8s}";
   }
@@ -126,6 +126,8 @@ abstract class GuestCase {
         guest.sh(
             """
         export JAVA_HOME='%s' STARLING_JAVA_OPTS='-Djava.io.tmpdir=/run -Djna.tmpdir=/run'
+        # Emulated, the class loading of the first election can trip the watchdog.
+        STARLING_JAVA_OPTS="$STARLING_JAVA_OPTS -XX:-BytecodeVerificationRemote"
         export STARLING_STATE_DIR=/run
         : >n1/log
         %s '%s/bin/starling' speaker --config n1/starling.yaml --log-format json >>n1/log 2>&1 &

@@ -34,7 +34,7 @@ final class ProbeProblems {
                             .formatted(rounds.target(it.getKey()).service(), it.getKey().text()),
                         fromFile
                             ? remedy(it.getKey(), it.getValue())
-                            : "check the network plugin, the service proxy and the firewall on this node")));
+                            : "check this node's network plugin, service proxy and firewall")));
     return problems;
   }
 
