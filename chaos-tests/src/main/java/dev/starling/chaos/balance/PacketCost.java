@@ -64,7 +64,8 @@ final class PacketCost {
           counter arrived {}
           chain in {
             type filter hook ingress device %s priority 0;
-            udp dport %s counter name arrived drop
+            # A search for the flow of another node has a lower TTL.
+            ip ttl > 16 udp dport %s counter name arrived drop
           }
         }
         """

@@ -54,6 +54,7 @@ class DrainProcedureTest {
   private volatile long uptimeMillis = 60_000;
   private volatile @Nullable DrainCheck check = check(0, List.of(), List.of());
   private boolean strict;
+  private boolean force;
 
   /** The field balance of every IP; null if they are not balanced. */
   private volatile @Nullable Object balance;
@@ -199,6 +200,18 @@ class DrainProcedureTest {
     assertThat(run(true, false, this::move)).isEqualTo(3);
     assertThat(cluster.owner).isEqualTo("n1");
     assertThat(out.toString()).contains("n1 reports no service with connections.drain");
+  }
+
+  @Test
+  void aDrainOntoANodeThatCannotServeIsRefusedOrWithForceAWarning() {
+    lost = List.of(Map.of("ip", "fd00::0", "service", "web", "reason", "CANNOT_SERVE"));
+    assertThat(run(true, false, this::move)).isEqualTo(3);
+    assertThat(cluster.owner).isEqualTo("n1");
+    assertThat(out.toString()).contains("without a node that can serve", "starling status");
+
+    force = true;
+    assertThat(run(true, false, this::move)).isZero();
+    assertThat(out.toString()).contains("Warning: the next owner");
   }
 
   @Test
@@ -424,7 +437,7 @@ class DrainProcedureTest {
     var client = new SpeakerClient(List.of("127.0.0.1:" + server.getAddress().getPort()), _ -> {});
     var request =
         new DrainRequest(
-            "n1", "starling drain", drain, false, Duration.ZERO, json, connectionWait, strict);
+            "n1", "starling drain", drain, force, Duration.ZERO, json, connectionWait, strict);
     var console = new Console(new PrintWriter(out), new PrintWriter(new StringWriter()));
     return new DrainProcedure(client, request, Duration.ZERO).run(change, console);
   }
@@ -435,6 +448,7 @@ class DrainProcedureTest {
           case "/api/cluster" ->
               Map.of("node", "n1", "majority", majority, "nodes", List.of(node(), heir()));
           case "/api/drain-check" -> check == null ? Map.of() : check;
+          case "/api/probe-check" -> Map.of("ageMillis", 0);
           case "/api/ips" -> ips(exchange.getRequestURI().getQuery());
           default ->
               Map.of(
