@@ -52,7 +52,8 @@ class ServingNodesIT {
       nodes.deploy();
       nodes.awaitServed();
       owner = lab.plan().firstOwner();
-      assertThat(nodes.log(lab.plan().nodes(), Instant.EPOCH))
+      assertThat(lab.plan().nodes())
+          .flatExtracting(node -> lab.installation().log(node, Instant.EPOCH))
           .noneMatch(it -> it.contains("ranks last") || it.contains("before netfilter"));
       bootWithALatePodNetwork();
       rollOutBesideAHungProxy();
@@ -71,7 +72,7 @@ class ServingNodesIT {
     long since = System.nanoTime();
     lab.cluster().boot(owner);
     awaitLog(booted, "ranks last for default/" + Workload.BALANCED);
-    assertThat(nodes.log(List.of(owner), booted))
+    assertThat(lab.installation().log(owner, booted))
         .noneMatch(it -> it.contains("claimed " + lab.balancedIp()));
     Command.run(lab.cluster().network().node(owner).command(List.of("sh", "-ec", script)));
     awaitLog(booted, "claimed " + lab.balancedIp());
@@ -109,7 +110,7 @@ class ServingNodesIT {
     Posix.signal(proxy, Posix.SIGCONT);
     awaitLog(hung, "claimed " + lab.balancedIp());
     awaitRequests();
-    nodes.log(List.of(owner), hung).forEach(System.out::println);
+    lab.installation().log(owner, hung).forEach(System.out::println);
   }
 
   private void awaitRequests() {
@@ -131,6 +132,7 @@ class ServingNodesIT {
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptions()
         .untilAsserted(
-            () -> assertThat(nodes.log(List.of(owner), since)).anyMatch(it -> it.contains(text)));
+            () ->
+                assertThat(lab.installation().log(owner, since)).anyMatch(it -> it.contains(text)));
   }
 }
