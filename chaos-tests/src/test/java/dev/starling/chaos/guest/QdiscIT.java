@@ -1,6 +1,5 @@
 package dev.starling.chaos.guest;
 
-
 import dev.starling.chaos.nodes.SpeakerSettings;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

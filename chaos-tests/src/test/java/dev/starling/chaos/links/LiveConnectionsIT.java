@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 @Tag("light")
 class LiveConnectionsIT extends KernelCase {
   @Test
-  void aSweepOfClosedEntriesSparesAConnectionThatReusesTheirPorts() throws Exception {
+  void aSweepOfClosedEntriesSparesAConnectionThatReusesTheirPorts()
+      throws ExecutionException, IOException, InterruptedException {
     KernelHost host = start("n1");
     routeTo(host);
     host.run(
@@ -114,10 +116,14 @@ class LiveConnectionsIT extends KernelCase {
     next.namespace.ip("addr flush dev lo scope global");
     KernelHost.IPS.forEach(
         ip -> next.namespace.ip("route add " + ip + " via " + old.address(ip.isIpv6())));
-    String back = "route add %s via %s proto 99%nroute add %s via %s proto 99";
+
     old.namespace.ip(
-        back.formatted(
-            Plan.CLIENT_IPV4, next.address(false), Plan.ipv6Of(Plan.CLIENT), next.address(true)));
+        "route add %s via %s proto 99%nroute add %s via %s proto 99"
+            .formatted(
+                Plan.CLIENT_IPV4,
+                next.address(false),
+                Plan.ipv6Of(Plan.CLIENT),
+                next.address(true)));
     routeTo(next);
     List<Stream> streams = connect(old, client);
     assertAlive(streams);

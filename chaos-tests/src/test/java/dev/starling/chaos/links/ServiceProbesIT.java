@@ -38,15 +38,17 @@ class ServiceProbesIT extends ConnectionsCase {
   private static final int VERDICT_MILLIS = 10_000;
 
   /** A stand-in for an eBPF proxy: it translates the port's packets before netfilter's IP hooks. */
-  private static final String PROXY =
-      """
+  private String proxy() {
+    return """
       table netdev proxy {
         chain in { type filter hook ingress device eth0 priority 0;
           ip daddr %1$s tcp dport %2$s ip daddr set 10.99.0.1; };
         chain out { type filter hook egress device eth0 priority 0;
           ip saddr 10.99.0.1 ip saddr set %1$s; };
       }
-      """;
+      """
+        .formatted(lab.plan().ipv4(), PORT);
+  }
 
   private final Map<String, ServerSocket> servers = new HashMap<>();
   private StrictDrain strict;
@@ -181,7 +183,7 @@ class ServiceProbesIT extends ConnectionsCase {
   @Test
   void aProxyBeforeNetfilterEndsTheSharesAndThePromiseOfADrain() {
     lab.network().node(owner).ip("address add 10.99.0.1/32 dev lo\n");
-    nft(owner, PROXY.formatted(lab.plan().ipv4(), PORT));
+    nft(owner, proxy());
     try {
       awaitShares(List.of(owner));
       awaitProblem(owner, "connections_ebpf");

@@ -22,6 +22,7 @@ public final class MutedPorts implements AutoCloseable {
   private final Map<TcpFrame.End, RawSocket> sockets = new HashMap<>();
 
   /** Mutes a port of an own address, and fails if another program uses it. */
+  @SuppressWarnings("ByteBufferBackingArray") // struct() allocates it.
   public void add(TcpFrame.End own) throws IOException {
     if (sockets.containsKey(own)) {
       return;

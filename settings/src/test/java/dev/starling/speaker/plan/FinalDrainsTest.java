@@ -9,25 +9,29 @@ import dev.starling.speaker.core.division.FinalDrains;
 import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class FinalDrainsTest {
   private static final ServiceIp IP = ServiceIp.of("10.0.0.80");
   private final FinalDrains drains = new FinalDrains();
 
-  private ConnectionRule ruleAt(int minute, String service) {
+  private @Nullable ConnectionRule ruleAt(int minute, String service) {
     String file =
         "{node: n1, bind: 10.0.0.1, keyFile: key, oneNodeCluster: true,"
             + " services: [{name: web, address: owner, "
             + service
             + "}]}";
-    var plan = FilePlan.of(ConfigFile.read(file, Surroundings.named("n1")).config());
+    var plan =
+        FilePlan.of(
+            Objects.requireNonNull(ConfigFile.read(file, Surroundings.named("n1")).config()));
     return drains.apply(plan, Duration.ofMinutes(minute).toNanos()).connections().get(IP);
   }
 
   @Test
   void theImpliedDrainOutlastsBalanceByItsOwnTime() {
-    assertThat(ruleAt(0, "ips: [10.0.0.80], balance: true").balance()).isNotNull();
+    assertThat(ruleAt(0, "ips: [10.0.0.80], balance: true")).extracting("balance").isNotNull();
     var drain = new ConnectionRule("web", Duration.ofMinutes(5), false, true);
     assertThat(ruleAt(10, "ips: [10.0.0.80]")).isEqualTo(drain);
     assertThat(ruleAt(14, "ips: [10.0.0.80]")).isEqualTo(drain);

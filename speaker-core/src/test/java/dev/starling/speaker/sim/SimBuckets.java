@@ -117,12 +117,11 @@ final class SimBuckets {
   }
 
   private BucketTable.Search searchOf(int host, ServiceIp ip) {
-    return applied.get(host).tables().entrySet().stream()
+    return Objects.requireNonNull(applied.get(host)).tables().entrySet().stream()
         .filter(it -> it.getValue().contains(new Target(ip, null)))
         .findAny()
-        .orElseThrow()
-        .getKey()
-        .search();
+        .map(it -> it.getKey().search())
+        .orElseThrow();
   }
 
   /** Returns the IPs that a host has tables for. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("kubernetes")
 @Tag("long")
 @Tag("alone")
+@SuppressWarnings("NullAway.Init")
 class ServingNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -18,7 +18,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Has a partner probe this node, and then probes the partner where this node has failed. */
@@ -57,7 +56,7 @@ final class OwnRound {
             proxy,
             token,
             describe(round.ports()),
-            describe(Stream.ofNullable(forwarded).toList()));
+            describe(forwarded == null ? List.of() : List.of(forwarded)));
     if (request.entries().isEmpty()
         && request.forwarded().isEmpty()
         && proxy != ProxyHealth.UNHEALTHY) {
