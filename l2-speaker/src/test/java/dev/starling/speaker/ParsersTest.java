@@ -74,6 +74,7 @@ class ParsersTest {
           Map.entry(ARP_NDP + "responder.Solicited", "ResponderFuzzTest"),
           Map.entry("dev.starling.election.ServiceIp", "LiteralsFuzzTest"),
           Map.entry("dev.starling.netfilter.Conntrack", "ReplyFuzzTest"),
+          Map.entry("dev.starling.netfilter.TcpSockets", "ReplyFuzzTest"),
           Map.entry("dev.starling.frr.vty.Replies", "RepliesFuzzTest"),
           Map.entry("dev.starling.ipam.rules.RequestedIps", "AssignFuzzTest"),
           Map.entry("dev.starling.ipam.rules.Sharing", "AssignFuzzTest"),

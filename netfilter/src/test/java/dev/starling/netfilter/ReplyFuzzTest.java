@@ -53,6 +53,12 @@ class ReplyFuzzTest {
           assertThat(!name.matches("\\p{ASCII}*") || text.contains(name)).isTrue();
           return true;
         });
+    read(
+        bytes,
+        entry -> {
+          var _ = TcpSockets.bytesRead(entry);
+          return true;
+        });
     read(bytes, NextHopsCheck.route(text));
     read(bytes, NextHopsCheck.neighbour(text));
   }

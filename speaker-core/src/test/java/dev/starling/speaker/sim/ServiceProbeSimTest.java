@@ -197,7 +197,7 @@ class ServiceProbeSimTest {
           placed.cluster.runMillis(3_000);
           placed.cluster.probes.syns = 0;
           placed.cluster.runMillis(10_000);
-          assertThat(placed.cluster.probes.syns).isEqualTo(20L * placed.size);
+          assertThat(placed.cluster.probes.syns).isEqualTo(16L * placed.size);
         });
   }
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one round at a time, and hands each result to what has waited for it. */
 final class Rounds {
-  private static final long REST_MILLIS = 2_000;
-  private static final int PORTS_AT_REST = 4;
+  private static final long REST_MILLIS = 5_000;
+  private static final int PORTS_AT_REST = 8;
   private static final long PROXY_MILLIS = 10_000;
 
   /** The edge gives up long before this. */
