@@ -144,7 +144,7 @@ public final class Detector {
     subjects.outage.heard(nowNanos);
     switch (signal) {
       case Signal.Probe probe -> {
-        lease.confirmed(from, probe);
+        lease.confirmed(from, probe, nowNanos);
         subjects.heardOfStarvation(from, probe.strained(), nowNanos);
         ackReceived(from, probe.answered(), nowNanos, effects);
         heartbeats.acknowledge(from, probe, nowNanos, effects);

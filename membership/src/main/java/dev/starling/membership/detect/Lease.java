@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This member's lease: the time until which its observers cannot have had it evicted for silence.
@@ -27,6 +28,10 @@ import java.util.TreeMap;
  * not authenticated, and a firewall may pass them in one direction only, so a unique IP does not
  * rely on them ({@link StallPolicy#sealedLease}).
  *
+ * <p><b>After an eviction.</b> An observer may install the merged view before this member, which
+ * still has its old view and its old IPs. That observer starts again without an acknowledgement. It
+ * then confirms nothing until this member has a new view too.
+ *
  * <p><b>Not covered.</b> In a partition, a member that reaches neither us nor our observers counts
  * them as alerting ({@link Alerts#count}), while they still renew our lease. Each side then serves
  * its own clients; {@link QuorumLease} prevents that for a unique IP. A crash hint and the host
@@ -35,6 +40,9 @@ import java.util.TreeMap;
 final class Lease {
   /** Acknowledgements remembered for each observer: far more than can be in transit. */
   private static final int REMEMBERED = 16;
+
+  /** How long this member awaits a view that an observer seems to have. */
+  private static final int VIEW_TIMEOUTS = 10;
 
   private final DetectorSettings settings;
   private final SortedMap<MemberId, Observer> observers = new TreeMap<>();
@@ -81,6 +89,7 @@ final class Lease {
     long until = untilNanos(nowNanos);
     boolean valid = until == Long.MAX_VALUE || until - nowNanos > 0;
     observers.keySet().retainAll(next);
+    observers.values().forEach(Observer::viewInstalled);
     long startNanos = nowNanos - validNanos() + (valid ? 2 * settings.intervalNanos() : 0);
     next.forEach(id -> observers.computeIfAbsent(id, _ -> new Observer(startNanos)));
   }
@@ -94,10 +103,13 @@ final class Lease {
   }
 
   /** Handles a heartbeat of {@code observer}, which confirms one of our acknowledgements. */
-  void confirmed(MemberId observer, Signal.Probe probe) {
+  void confirmed(MemberId observer, Signal.Probe probe, long nowNanos) {
     Observer known = observers.get(observer);
     if (known != null) {
-      known.heartbeatReceived(probe);
+      if (known.startsAnew(probe) && nowNanos - known.confirmedNanos > validNanos()) {
+        known.viewDueNanos = nowNanos + VIEW_TIMEOUTS * settings.timeoutNanos();
+      }
+      known.heartbeatReceived(probe, nowNanos);
     }
   }
 
@@ -134,10 +146,21 @@ final class Lease {
     private long kernelNanos;
     private boolean accusing;
     private long lastProbe;
+    private boolean hadAck;
+    private @Nullable Long viewDueNanos;
 
     Observer(long confirmedNanos) {
       this.confirmedNanos = confirmedNanos;
       kernelNanos = confirmedNanos;
+    }
+
+    void viewInstalled() {
+      hadAck = false;
+      viewDueNanos = null;
+    }
+
+    boolean startsAnew(Signal.Probe probe) {
+      return hadAck && probe.lastAck() == 0 && probe.number() > lastProbe;
     }
 
     void remember(long number, long nowNanos) {
@@ -150,11 +173,14 @@ final class Lease {
     }
 
     /* Records what a heartbeat confirms. Ignores one that a later heartbeat has overtaken. */
-    void heartbeatReceived(Signal.Probe probe) {
+    void heartbeatReceived(Signal.Probe probe, long nowNanos) {
       if (probe.number() > lastProbe) {
         lastProbe = probe.number();
         accusing = probe.accusing();
-        confirm(probe.lastAck());
+        hadAck = probe.lastAck() != 0;
+        if (viewDueNanos == null || nowNanos - viewDueNanos >= 0) {
+          confirm(probe.lastAck());
+        }
       }
     }
 
