@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of one run of a pair. Half of them use IPv6, and each starts anew after a loss. */
+/** The clients of one run of a pair. Half use IPv6, and each client reconnects after a failure. */
 final class PairClients implements AutoCloseable {
   /** Of each kind. */
   static final int COUNT = 12;
