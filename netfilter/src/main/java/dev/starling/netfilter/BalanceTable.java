@@ -151,13 +151,16 @@ public final class BalanceTable implements AutoCloseable {
     written.put(family, next);
   }
 
-  /**
-   * Renews the copy of the sessions from which a flushed table is restored. Each write does that
-   * too.
-   */
+  /** Renews the copy of the sessions from which a flushed table is restored. */
   public void copySessions() throws IOException {
-    for (var each : written.entrySet()) {
-      sessionsOf(each.getKey()).retain(each.getValue().served);
+    for (Family family : written.keySet()) {
+      try {
+        sessionsOf(family).copy();
+      } catch (IOException e) {
+        if (isIntact(family)) {
+          throw e;
+        }
+      }
     }
   }
 

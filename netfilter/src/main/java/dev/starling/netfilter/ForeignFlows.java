@@ -3,6 +3,7 @@ package dev.starling.netfilter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The rules for connections of which conntrack cannot tell the server's host: those under a {@code
@@ -22,7 +23,10 @@ final class ForeignFlows {
   /** The flows of which a packet has just found no further detour. */
   private static final String SEARCHED = "searched";
 
-  static final Set<String> SETS = Set.of(FOREIGN, UNCLAIMED, SEARCHED);
+  /** The untracked flows that this host serves. Conntrack lacks them when the notrack rule ends. */
+  private static final String OWN = "own";
+
+  static final Set<String> SETS = Set.of(FOREIGN, UNCLAIMED, SEARCHED, OWN);
   private static final Duration MOMENT = Duration.ofMillis(100);
 
   /** After the operator's notrack rules, and before conntrack, which a RST would mislead. */
@@ -56,7 +60,7 @@ final class ForeignFlows {
    */
   void endSearch(String detours) {
     new Rule(batch, family, detours)
-        .transport(false)
+        .tcpWithRst(false)
         .destinationIn(ips)
         .flow()
         .update(SEARCHED)
@@ -66,6 +70,13 @@ final class ForeignFlows {
   /** Replaces the rules that learn from this host's RSTs. */
   void learn() {
     batch.emptyHook(family, CHAIN, Batch.OUTPUT, PRIORITY);
+    new Rule(batch, family, CHAIN)
+        .state(Rule.CT_UNTRACKED)
+        .tcpWithRst(false)
+        .sourceIn(ips)
+        .replyFlow()
+        .update(OWN)
+        .proceed();
     hold(reset().state(Rule.CT_UNTRACKED));
     hold(reset().leavesHost().replyFlow().notIn(SEARCHED));
     // A client that has the service IP as its source has never had another server.
@@ -91,6 +102,25 @@ final class ForeignFlows {
     // The kernel refuses a packet from outside whose source is one of its own addresses.
     reply(hook).state(Rule.CT_ESTABLISHED).withoutNat().dupToLoopback().drop();
     reply(hook).state(Rule.CT_UNTRACKED).replyFlow().in(FOREIGN).dupToLoopback().drop();
+    // No RST answers a RST, so nothing tells whether it has reached its socket. A socket that
+    // misses
+    // it would swallow the packets of the port's next connection.
+    keptResets(() -> new Rule(batch, family, hook))
+        .forEach(rule -> rule.get().destinationIn(ips).goTo(detours));
+    new Rule(batch, family, hook)
+        .state(Rule.CT_NEW | Rule.CT_INVALID)
+        .tcpWithoutSyn()
+        .flow()
+        .in(OWN)
+        .accept();
+  }
+
+  /** Returns the matches for the clients' RSTs that this host both takes and passes on. */
+  static List<Supplier<Rule>> keptResets(Supplier<Rule> rule) {
+    return List.of(
+        () -> rule.get().tcpWithRst(true).state(Rule.CT_ESTABLISHED).withoutNat(),
+        () -> rule.get().tcpWithRst(true).state(Rule.CT_UNTRACKED),
+        () -> rule.get().tcpWithRst(true).flow().in(OWN));
   }
 
   private Rule foreign(String hook) {

@@ -196,6 +196,8 @@ public final class ForwardingTable implements AutoCloseable {
           it -> it.ttlAbove(gateway.ttlAbove()).ttlAtMost(gateway.ttlAtMost()).destinationIn(set);
       // Under a notrack rule, the flow of an ICMP error may be this host's. So each host keeps one.
       fits.apply(remote.get().icmpError()).dup(gateway.address()).setTtl(1).proceed();
+      ForeignFlows.keptResets(remote)
+          .forEach(each -> fits.apply(each.get()).dup(gateway.address()).accept());
       fits.apply(remote.get()).dup(gateway.address()).drop();
       // No route tells the link of such an IPv6 address. The host's own clients are then reset.
       if (!(gateway.address().isIpv6() && gateway.address().address().isLinkLocalAddress())) {

@@ -8,7 +8,7 @@ import java.util.List;
 /** Writes the classic BPF program of a {@link ResetGuard}. */
 final class ResetFilter {
   /** A program has at most 4,096 instructions. */
-  private static final int IPS_MAX = 400;
+  static final int IPS_MAX = 400;
 
   private static final int LOAD_WORD = 0x20;
   private static final int LOAD_HALF = 0x28;

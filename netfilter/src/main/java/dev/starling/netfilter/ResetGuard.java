@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ public final class ResetGuard implements AutoCloseable {
 
   private final NetlinkChannel netlink = NetlinkChannel.large(NetlinkSocket::route);
   private final Map<Integer, Set<ServiceIp>> guarded = new HashMap<>();
+  private final Set<Integer> refused = new HashSet<>();
   private final int handle;
 
   public ResetGuard(String cluster) {
@@ -75,17 +77,28 @@ public final class ResetGuard implements AutoCloseable {
     for (int link : Set.copyOf(guarded.keySet())) {
       if (!links.contains(link)) {
         guarded.remove(link);
+        refused.remove(link);
         write(link, Set.of());
       }
     }
     for (int link : links) {
       if (!ips.equals(guarded.put(link, ips))) {
+        refused.add(link);
         // A new qdisc pauses the link for an instant, so it does not wait for the first move.
         netlink.send(
             message(NEW_QDISC, link, CLSACT_HANDLE, CLSACT_PARENT, 0).text(TCA_KIND, "clsact"));
         write(link, ips);
+        refused.remove(link);
       }
     }
+  }
+
+  /** Whether all of these IPs are guarded. */
+  public boolean covers(Set<ServiceIp> ips) {
+    return !ips.isEmpty()
+        && ips.size() <= ResetFilter.IPS_MAX
+        && refused.isEmpty()
+        && guarded.containsValue(ips);
   }
 
   private void write(int link, Set<ServiceIp> ips) throws IOException {

@@ -158,6 +158,10 @@ final class Rule {
     return tcpFlags().mask(SYN).compare(EQUAL, (byte) 0);
   }
 
+  Rule tcpWithRst(boolean set) {
+    return tcpFlags().mask(RST).compare(set ? UNEQUAL : EQUAL, (byte) 0);
+  }
+
   Rule tcpWithSyn() {
     return tcpFlags().mask(SYN).compare(UNEQUAL, (byte) 0);
   }

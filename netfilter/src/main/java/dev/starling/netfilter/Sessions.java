@@ -50,9 +50,6 @@ final class Sessions {
     /** The sessions that this host serves. */
     final String kept;
 
-    /** Those of them whose bucket is another host's. */
-    final String found;
-
     /** The sessions of this host's buckets that another host serves. */
     final String sought;
 
@@ -60,7 +57,7 @@ final class Sessions {
       this.byClient = byClient;
       String name = PREFIX + (byClient ? "clients" : "flows");
       kept = name + "_kept";
-      found = name + "_found";
+
       sought = name + "_sought";
     }
 
@@ -73,7 +70,7 @@ final class Sessions {
   private final Family family;
   private final Function<Boolean, Duration> idleTimes;
 
-  /** A copy of the sessions that are away from their buckets, for the time after a flush. */
+  /** A copy of the sets, for the time after a flush. */
   private final Map<String, List<byte[]>> saved = new HashMap<>();
 
   private @Nullable Set<ServiceIp> served;
@@ -89,11 +86,15 @@ final class Sessions {
     Sets.addFlows(batch, family, ASKED, SESSIONS_MAX, idleTimes.apply(false));
     for (Kind kind : Kind.values()) {
       Duration idle = idleTimes.apply(kind.byClient);
-      for (String set : List.of(kind.kept, kind.found, kind.sought)) {
+      for (String set : List.of(kind.kept, kind.sought)) {
         if (kind.byClient) {
           Sets.addClients(batch, family, set, SESSIONS_MAX, idle);
         } else {
           Sets.addFlows(batch, family, set, SESSIONS_MAX, idle);
+        }
+        if (saved.containsKey(set)) {
+          // The entries of a saved ruleset are out of date, and take room.
+          batch.delete(Batch.DELETE_ELEMENTS, family).text(Batch.SET_NAME, set);
         }
         for (List<byte[]> part : Sets.parts(saved.getOrDefault(set, List.of()))) {
           Sets.elements(batch.add(Batch.NEW_ELEMENTS, family), set, part);
@@ -136,7 +137,7 @@ final class Sessions {
     Supplier<Rule> own = () -> rule.get().ttlAbove(ttlMax);
     Supplier<Rule> passing = () -> rule.get().ttlAtMost(ttlMax);
     if (buckets.serves()) {
-      kind.key(kind.key(passing.get()).in(kind.kept)).update(kind.found).proceed();
+
       kind.key(kind.key(rule.get()).in(kind.kept)).update(kind.kept).accept();
     }
     Buckets.Search search = buckets.search();
@@ -152,19 +153,22 @@ final class Sessions {
     }
   }
 
-  /** Forgets the sessions of all but these IPs, because they have moved, and renews the copy. */
+  /** Forgets the sessions of all but these IPs, because they have moved. */
   void retain(Set<ServiceIp> ips) throws IOException {
     for (Kind kind : Kind.values()) {
       if (served == null || !ips.containsAll(served)) {
         forget(kind.kept, ips);
-        forget(kind.found, ips);
       }
-      List<byte[]> found = listing.keys(family, kind.found);
-      saved.put(kind.kept, found);
-      saved.put(kind.found, found);
-      saved.put(kind.sought, listing.keys(family, kind.sought));
     }
     served = ips;
+  }
+
+  void copy() throws IOException {
+    for (Kind kind : Kind.values()) {
+      for (String set : List.of(kind.kept, kind.sought)) {
+        saved.put(set, listing.keys(family, set));
+      }
+    }
   }
 
   private void forget(String set, Set<ServiceIp> except) throws IOException {

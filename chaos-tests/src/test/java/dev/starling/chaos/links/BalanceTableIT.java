@@ -48,6 +48,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BalanceTableIT extends KernelCase {
   private static final List<String> TEXTS = IPS.stream().map(ServiceIp::text).sorted().toList();
   private static final int TTL_MAX = 16;
+  private static final String NOTRACK =
+      "table inet raw { chain i { type filter hook prerouting priority raw; notrack; };"
+          + " chain o { type filter hook output priority raw; notrack; }; }";
 
   private final NamedServers servers = new NamedServers();
   private List<KernelHost> hosts = List.of();
@@ -215,6 +218,11 @@ class BalanceTableIT extends KernelCase {
     assertThat(NamedServers.count(connect(2))).containsOnlyKeys("n2");
     searches = true;
     hosts.reversed().forEach(host -> divide(host, true, 1, 1, 1_000));
+    // The client is idle from before the change until after a flush. The second write follows the
+    // copy.
+    divide(hosts.get(1), true, 1, 1, 1_000);
+    hosts.get(1).run("nft", "flush ruleset");
+    soon().until(() -> hookSets(hosts.get(1)).size() == 2);
     assertThat(NamedServers.count(connect(10))).containsOnlyKeys("n2");
     KernelHost holder = hosts.get(1);
     assertLoadsAtBoot(holder);
@@ -258,6 +266,32 @@ class BalanceTableIT extends KernelCase {
     assertThat(owner.run("tc", "filter", "show", "dev", Network.CARD, "egress")).contains("bpf");
     owner.worker.close();
     soon().until(() -> owner.run("tc", "filter", "show", "dev", Network.CARD, "egress").isBlank());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"delete table inet raw", "flush ruleset"})
+  void connectionsSurviveTheEndOfANotrackRule(String end) {
+    hosts.forEach(host -> host.run("nft", NOTRACK));
+    divide(hosts.getFirst(), false, 1, 1, 1);
+    List<Served> open = connect(12);
+    divide(hosts.getFirst(), false, 0, 0, 1);
+    for (KernelHost host : hosts) {
+      host.run("nft", end);
+      assertThat(open).allMatch(it -> it.echoes(1));
+    }
+  }
+
+  @Test
+  void aClientsResetReachesAnUntrackedSocketWhoseBucketHasMoved() throws IOException {
+    hosts.forEach(host -> host.run("nft", NOTRACK));
+    divide(hosts.getFirst(), false, 0, 1, 0);
+    List<Served> open = connect(2);
+    divide(hosts.getFirst(), false, 0, 0, 1);
+    for (Served each : open) {
+      each.socket().setSoLinger(true, 0);
+      each.socket().close();
+    }
+    soon().untilAsserted(() -> assertThat(hosts.get(1).run("ss", "-Htn")).isBlank());
   }
 
   @ParameterizedTest

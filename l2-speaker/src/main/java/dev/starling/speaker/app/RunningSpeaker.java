@@ -129,6 +129,7 @@ final class RunningSpeaker {
   private final BgpBackend bgp;
   private final BgpMonitor bgpMonitor;
   private final Control control;
+  private final FinalDrainTimer finalDrains = new FinalDrainTimer(this::planChanged);
   private final PlanSource plans;
   private final DeadNodeWiring deadNodes;
   private final Applications applications;
@@ -179,7 +180,7 @@ final class RunningSpeaker {
     var targets =
         new PlanSource.Targets(
             membership::expect,
-            new FinalDrainTimer(this::planChanged),
+            finalDrains,
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
     plans =
         config.kubernetes() == null
@@ -217,7 +218,7 @@ final class RunningSpeaker {
   /** Joins the group and opens the links, in the background. */
   private void join() {
     configureRestart(inForce);
-    control.restore(queue::post);
+    control.restore(((Consumer<Event>) finalDrains::restore).andThen(queue::post));
     plans.start();
     applications.postTo(queue::post);
     // Without its port this may be a second speaker, and the host belongs to the first.

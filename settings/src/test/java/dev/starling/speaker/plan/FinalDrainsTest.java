@@ -7,9 +7,14 @@ import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.division.FinalDrains;
 import dev.starling.speaker.core.kernel.ConnectionRule;
+import dev.starling.speaker.core.kernel.HolderReport;
+import dev.starling.speaker.core.kernel.RingMemory;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +43,36 @@ class FinalDrainsTest {
     assertThat(drains.deadlineNanos()).isEqualTo(Duration.ofMinutes(15).toNanos());
     assertThat(ruleAt(15, "ips: [10.0.0.80]")).isNull();
     assertThat(drains.deadlineNanos()).isEqualTo(Instants.NEVER);
+  }
+
+  @Test
+  void aServiceThatBecomesUniqueHasNoDrain() {
+    assertThat(ruleAt(0, "ips: [10.0.0.80], balance: true")).isNotNull();
+    assertThat(ruleAt(1, "ips: [10.0.0.80], policy: unique")).isNull();
+  }
+
+  @Test
+  void aRestartWithoutTheSettingDrainsAnIpThatSeveralNodesHeld() {
+    List<Byte> report =
+        new HolderReport(
+                true,
+                true,
+                true,
+                false,
+                false,
+                List.of(),
+                Set.of(),
+                Set.of(HolderReport.key(IP)),
+                List.of(),
+                Map.of())
+            .encodeAlone();
+    var first = new RingMemory.Holder("n1", report, null);
+    drains.recall(new RingMemory(List.of(first), Map.of()));
+    assertThat(ruleAt(0, "ips: [10.0.0.80]")).isNull();
+    drains.recall(
+        new RingMemory(List.of(first, new RingMemory.Holder("n2", report, null)), Map.of()));
+    assertThat(ruleAt(0, "ips: [10.0.0.80]")).isNotNull();
+    assertThat(ruleAt(5, "ips: [10.0.0.80]")).isNull();
   }
 
   @Test

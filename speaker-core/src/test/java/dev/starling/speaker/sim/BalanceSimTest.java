@@ -106,6 +106,31 @@ class BalanceSimTest {
   }
 
   @Test
+  void anOwnerThatHasBootedClaimsOnlyWithTheBucketsOfAllOthers() {
+    simulate(
+        200,
+        3,
+        5,
+        run -> {
+          run.startAll();
+          ServiceIp ip = run.ips.getFirst();
+          int owner = run.owner(ip);
+          run.cluster.faults.cut(owner);
+          run.cluster.kill(owner);
+          run.cluster.runMillis(Balance.DRAIN.toMillis() + 20_000);
+          List<Integer> others = run.alive();
+          run.cluster.faults.heal();
+          run.start(owner);
+          run.cluster.afterStep =
+              (_, _) ->
+                  assertThat(run.tcp.buckets.shares(ip, run.owner(ip)).keySet())
+                      .containsAll(others);
+          run.cluster.runMillis(8_000);
+          run.expectServers(run.alive());
+        });
+  }
+
+  @Test
   void aRestartOfAnySpeakersMovesNoBucket() {
     simulate(
         100,

@@ -87,6 +87,10 @@ final class SimBuckets {
       return;
     }
     applied.put(node.index, request);
+    cluster.timeline.in(
+        1,
+        () ->
+            cluster.step(node, new Event.KernelReported(new KernelReport.TablesWritten(request))));
     Map<Target, List<Server>> servers = new HashMap<>();
     request
         .tables()

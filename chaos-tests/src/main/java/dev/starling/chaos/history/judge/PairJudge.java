@@ -18,7 +18,8 @@ public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
   /** How long the speakers may take to notice a change. */
   private static final double NOTICE_SECONDS = 3;
 
-  private static final double DETOUR_SECONDS = 0.25;
+  /** How long a speaker on busy cores may take to restore its tables. */
+  private static final double RESTORE_SECONDS = 0.5;
 
   /** An operation, and when it ran. */
   public record Played(PairStep step, double from, double to) {}
@@ -26,7 +27,7 @@ public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
   /** What a loss with the options on counts as. Only the first fails a pair. */
   public enum Ruling {
     FINDING,
-    /** A UDP flow briefly reached a host whose rules were flushed, and returned. */
+    /** A flow or a client briefly reached a host whose rules were flushed, and returned. */
     FLUSH_DETOUR,
     /** It belongs to the share of a host that has failed. */
     OWN_SHARE,
@@ -49,7 +50,7 @@ public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
       return Ruling.OWN_SHARE;
     }
     if (loss.harm() == Harm.MOVED) {
-      if (on.stream().anyMatch(other -> isDetour(loss, other) || isDetour(other, loss))) {
+      if (isInDetour(loss)) {
         return Ruling.FLUSH_DETOUR;
       }
       if (played.stream().anyMatch(each -> isWithdrawn(loss, each))) {
@@ -89,20 +90,33 @@ public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
         && overlaps(loss, cause.from(), end);
   }
 
+  private boolean isInDetour(Loss loss) {
+    List<Loss> moves =
+        on.stream()
+            .filter(
+                it ->
+                    it.harm() == Harm.MOVED
+                        && it.client() == loss.client()
+                        && it.number() == loss.number())
+            .toList();
+    return moves.stream()
+        .filter(away -> away.to() <= loss.to())
+        .anyMatch(
+            away ->
+                moves.stream().anyMatch(back -> back.to() >= loss.to() && isDetour(away, back)));
+  }
+
   private boolean isDetour(Loss away, Loss back) {
-    return away.client() == Loss.Client.UDP_FLOW
-        && back.client() == away.client()
-        && back.number() == away.number()
-        && away.detail().equals(back.host())
-        && back.detail().equals(away.host())
-        && back.to() > away.to()
-        && back.to() - away.to() <= DETOUR_SECONDS
+    // A sticky client notices its return only with its next connection.
+    double limit = (away.client() == Loss.Client.UDP_FLOW ? 1 : 2) * RESTORE_SECONDS;
+    return back.detail().equals(away.host())
+        && back.to() - away.to() <= limit
         && played.stream()
             .anyMatch(
                 each ->
                     each.step().verb() == Verb.FLUSH
-                        && each.step().strikes(back.host())
-                        && overlaps(away, each.from(), each.to() + DETOUR_SECONDS));
+                        && each.step().strikes(away.detail())
+                        && overlaps(away, each.from(), each.to() + RESTORE_SECONDS));
   }
 
   private static boolean overlaps(Loss loss, double from, double to) {

@@ -35,5 +35,6 @@ final class Adoption {
     installations = now;
     adopted = kept;
     conntrack.adopt(due);
+    forwarder.adopted(now);
   }
 }

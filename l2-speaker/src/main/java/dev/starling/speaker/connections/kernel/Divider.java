@@ -30,6 +30,9 @@ final class Divider {
   private static final long RETRY_NANOS = 1_000_000_000L;
   private static final long COPY_NANOS = 1_000_000_000L;
 
+  /** Copying the sessions takes a fiftieth of a core at most. */
+  private static final int COST_FACTOR = 50;
+
   /** Another program's change of the table can fail one write. */
   private static final int FAILURES_MAX = 2;
 
@@ -81,6 +84,8 @@ final class Divider {
   private volatile boolean removal;
   private volatile List<Problem> problems = List.of();
   private @Nullable Wish written;
+  private Map<BucketTable, Set<Target>> copied = Map.of();
+  private long copyNanos = System.nanoTime();
   private int failures;
 
   Divider(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
@@ -124,9 +129,9 @@ final class Divider {
         written = null;
         write(next);
         written = next;
-      } else if (next.searches()) {
-        table.copySessions();
+        reports.accept(new KernelReport.TablesWritten(next.request));
       }
+      copySessionsIfDue(next);
     } catch (IOException e) {
       LOG.debug("cannot write the table {}: {}", table.name(), e.getMessage());
       // A host without nf_tables has no table to remove.
@@ -139,7 +144,18 @@ final class Divider {
       problems = List.of();
       reports.accept(new KernelReport.Divided(true));
     }
-    return next.searches() ? COPY_NANOS : Routine.UNTIL_WOKEN;
+    return Routine.UNTIL_WOKEN;
+  }
+
+  /* The forwarder wakes this thread every second. */
+  private void copySessionsIfDue(Wish current) throws IOException {
+    long began = System.nanoTime();
+    if (began - copyNanos >= 0 || !current.request.tables().equals(copied)) {
+      copied = current.request.tables();
+      table.copySessions();
+      long rest = current.searches() ? COPY_NANOS : 10 * COPY_NANOS;
+      copyNanos = began + Math.max(rest, COST_FACTOR * (System.nanoTime() - began));
+    }
   }
 
   private void write(Wish next) throws IOException {

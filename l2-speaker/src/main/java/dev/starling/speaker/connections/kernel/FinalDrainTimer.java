@@ -2,6 +2,7 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.division.FinalDrains;
+import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.time.Instants;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,13 @@ public final class FinalDrainTimer implements Consumer<Event.PlanChanged> {
 
   public FinalDrainTimer(Consumer<Event.PlanChanged> target) {
     this.target = target;
+  }
+
+  /** Takes the events that the previous speaker has left, before the first plan. */
+  public synchronized void restore(Event event) {
+    if (event instanceof Event.KernelReported(KernelReport.Recalled(var memory))) {
+      drains.recall(memory);
+    }
   }
 
   @Override

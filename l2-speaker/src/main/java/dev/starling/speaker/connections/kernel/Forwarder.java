@@ -10,6 +10,7 @@ import dev.starling.netfilter.ResetGuard;
 import dev.starling.speaker.core.kernel.Hop;
 import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.kernel.KernelRequest;
+import dev.starling.speaker.core.time.Instants;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,8 @@ final class Forwarder {
   private final @Nullable ResetGuard guard;
   private final Consumer<KernelReport> reports;
   private final BooleanSupplier hasPort;
+  private final Runnable flushed;
+  private volatile int adoptions;
   private volatile @Nullable Setup wanted;
   private volatile @Nullable Wish wish;
   private volatile @Nullable Set<ServiceIp> removal;
@@ -57,7 +60,16 @@ final class Forwarder {
   private final AtomicInteger installations = new AtomicInteger();
   private long probeToken;
 
-  Forwarder(KernelWorker.Host host, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
+  /** Until when a restored table may lack its detours; see {@link #restoresInTwoSteps}. */
+  private long adoptingNanos = Instants.NEVER;
+
+  /** {@code flushed} runs whenever another program may have changed the table. */
+  Forwarder(
+      KernelWorker.Host host,
+      BooleanSupplier hasPort,
+      Consumer<KernelReport> reports,
+      Runnable flushed) {
+    this.flushed = flushed;
     table = new ForwardingTable(host.cluster());
     // A Kubernetes node does not have the IPs, so it resets nothing.
     guard = host.kubernetes() ? null : new ResetGuard(host.cluster());
@@ -142,6 +154,12 @@ final class Forwarder {
     return installations.get();
   }
 
+  /** Reports that conntrack knows the connections that are older than this installation. */
+  void adopted(int installation) {
+    adoptions = installation;
+    routine.wake();
+  }
+
   String tableName() {
     return table.name();
   }
@@ -151,6 +169,7 @@ final class Forwarder {
   }
 
   private long turn() {
+    flushed.run();
     Map<Hop, Set<ServiceIp>> rulesBefore = rules();
     int installationsBefore = installations();
     Wish next = pending.getAndSet(null);
@@ -161,7 +180,7 @@ final class Forwarder {
     Setup setup = hasPort.getAsBoolean() ? wanted : null;
     try {
       if (setup != null) {
-        keep(setup);
+        keep(setup, !rules().equals(rulesBefore));
       }
       problems = List.of();
       failures = 0;
@@ -198,12 +217,8 @@ final class Forwarder {
     if (setup != null && setup.probeToken != 0) {
       setup.cards.values().forEach(card -> links.add(card.index()));
     }
-    Set<ServiceIp> ips = new HashSet<>();
-    if (lifetime().isPositive()) {
-      rules().values().forEach(ips::addAll);
-    }
     try {
-      guard.set(links, ips);
+      guard.set(links, forwardedIps());
     } catch (IOException e) {
       LOG.warn(
           "a 'flush ruleset' can reset connections: the kernel refuses a tc filter, which needs"
@@ -212,15 +227,16 @@ final class Forwarder {
     }
   }
 
-  private void keep(Setup setup) throws IOException {
+  private void keep(Setup setup, boolean newRules) throws IOException {
     boolean changed = !setup.equals(written);
     boolean restored = false;
+    boolean adopted =
+        adoptingNanos != Instants.NEVER
+            && (adoptions == installations() || Instants.hasCome(adoptingNanos, System.nanoTime()));
     Set<Family> due = EnumSet.noneOf(Family.class);
     for (Family family : setup.families) {
-      // Until the first request, an earlier speaker's rules stay.
-      if (unconfirmed || (changed && wish != null)) {
-        due.add(family);
-      } else if (!table.isIntact(family)) {
+      // A claim does not wait for this test.
+      if (!newRules && !table.isIntact(family)) {
         due.add(family);
         restored = true;
         if (!changed) {
@@ -229,9 +245,16 @@ final class Forwarder {
         }
       }
     }
+    boolean first = restored && !changed && restoresInTwoSteps();
+    boolean renews = unconfirmed && adoptingNanos == Instants.NEVER;
+    // Until the first request, an earlier speaker's rules stay.
+    if (newRules || renews || adopted || (changed && wish != null)) {
+      due.addAll(setup.families);
+    }
     if (!due.isEmpty()) {
+      adoptingNanos = first ? System.nanoTime() + VERIFY_NANOS : Instants.NEVER;
       table.forwardProbes(setup.probeToken);
-      table.write(due, detours(setup.cards), lifetime(), this::confirm);
+      table.write(due, first ? List.of() : detours(setup.cards), lifetime(), this::confirm);
       if (probeToken != setup.probeToken && due.containsAll(setup.families)) {
         probeToken = setup.probeToken;
         reports.accept(new KernelReport.ProbeRules(probeToken));
@@ -246,6 +269,23 @@ final class Forwarder {
     if (changed || restored) {
       installations.incrementAndGet();
     }
+  }
+
+  /**
+   * Conntrack misses the connections that begin while the table is gone, and the detours would send
+   * their packets to a host that resets them. So an empty table first turns conntrack on. The guard
+   * holds this host's resets until conntrack has adopted those connections.
+   */
+  private boolean restoresInTwoSteps() {
+    return guard != null && guard.covers(forwardedIps());
+  }
+
+  private Set<ServiceIp> forwardedIps() {
+    Set<ServiceIp> ips = new HashSet<>();
+    if (lifetime().isPositive()) {
+      rules().values().forEach(ips::addAll);
+    }
+    return ips;
   }
 
   private void remove(Family family) {

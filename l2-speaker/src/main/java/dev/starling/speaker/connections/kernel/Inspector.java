@@ -82,7 +82,7 @@ final class Inspector {
   private long countNanos = System.nanoTime();
   private long regainNanos = System.nanoTime();
   private String failure = "";
-  private Runnable adopted = () -> {};
+
   private volatile Set<ServiceIp> failing = Set.of();
 
   Inspector(
@@ -99,11 +99,6 @@ final class Inspector {
     survey = new CardSurvey(host.node(), host.bind(), routing);
     counter = new ConnectionCounter(conntrack, routing);
     adoption = new Adoption(conntrack, forwarder);
-  }
-
-  /** Sets what runs whenever conntrack is up to date, before the start. */
-  void afterAdoption(Runnable next) {
-    adopted = next;
   }
 
   void start() {
@@ -168,7 +163,7 @@ final class Inspector {
       // kube-proxy keeps conntrack on.
       adoption.follow(
           host.kubernetes() ? Set.of() : current.connections().keySet(), deleteClosed());
-      adopted.run();
+
       regainIfDue();
       if (allowsReset(obstacle)) {
         early.deleteIfDue();

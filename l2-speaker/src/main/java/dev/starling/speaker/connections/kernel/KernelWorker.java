@@ -59,16 +59,14 @@ public final class KernelWorker {
   /** Takes a plan, before the core gets it. */
   public synchronized void plan(Event.PlanChanged plan) {
     if (parts == null && !closed && !plan.connections().isEmpty()) {
-      var forwarder = new Forwarder(host, () -> hasPort, this::report);
+      var divider = new Divider(host.cluster, () -> hasPort, this::report);
+      var forwarder = new Forwarder(host, () -> hasPort, this::report, divider.routine::wake);
       var paths =
           new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
       var inspector = new Inspector(host, forwarder, paths, this::report);
       var prober = new Prober(inspector::cards, () -> forwarder.rules().keySet(), this::report);
-      var divider = new Divider(host.cluster, () -> hasPort, this::report);
       parts = new Parts(forwarder, divider, inspector, prober, paths);
       forwarder.onChange(inspector.routine::wake);
-      // A flush takes both tables. The buckets wait until conntrack knows this host's connections.
-      inspector.afterAdoption(divider.routine::wake);
       forwarder.start();
       divider.start();
       inspector.start();

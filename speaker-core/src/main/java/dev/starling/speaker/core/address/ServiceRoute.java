@@ -22,6 +22,9 @@ public record ServiceRoute(
     boolean onLink) {
   public static final long MAIN_TABLE = 254;
 
+  /** A VPN adds the same halves with the metric 0, and must precede a default route. */
+  private static final long HALVES_METRIC = 946;
+
   /** What the kernel selects a route by. No two routes of a file have the same key. */
   public record Key(Subnet to, long metric, long table) {
     public boolean isIpv6() {
@@ -53,7 +56,7 @@ public record ServiceRoute(
       return Stream.of(this);
     }
     return Stream.of("0.0.0.0", "128.0.0.0")
-        .map(first -> new Key(new Subnet(ServiceIp.of(first), 1), 0, MAIN_TABLE))
+        .map(first -> new Key(new Subnet(ServiceIp.of(first), 1), HALVES_METRIC, MAIN_TABLE))
         .map(half -> new ServiceRoute(service, ip, half, via, link, source, onLink));
   }
 

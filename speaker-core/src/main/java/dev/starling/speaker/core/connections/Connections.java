@@ -206,7 +206,7 @@ public final class Connections implements Part, FieldSource {
 
   /** Whether a starting speaker must not claim yet, because it could not forward packets. */
   public boolean delaysCandidacy() {
-    return supportNanos != Instants.NEVER;
+    return supportNanos != Instants.NEVER || balancing.delaysCandidacy();
   }
 
   /** Sets whether this node reaches no neighbour, so that a peer's silence proves nothing. */

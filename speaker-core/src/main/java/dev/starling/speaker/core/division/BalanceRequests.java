@@ -11,10 +11,11 @@ import dev.starling.speaker.core.time.Instants;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the bucket tables to the kernel, and renews them. No claim waits for them: without a table
- * the ring still finds every TCP connection.
+ * Sends the bucket tables to the kernel, and renews them. No failover waits for them: without a
+ * table the ring still finds every TCP connection.
  */
 final class BalanceRequests {
   private static final long SECOND_NANOS = 1_000_000_000L;
@@ -31,6 +32,7 @@ final class BalanceRequests {
   private long renewNanos = Instants.NEVER;
   private long inheritNanos = Instants.NEVER;
   private boolean begun;
+  private KernelRequest.@Nullable Divide unwritten;
 
   /**
    * Replaces the tables. The first ones wait until they are complete, or else a restart would move
@@ -66,6 +68,15 @@ final class BalanceRequests {
     return begun;
   }
 
+  void written(KernelRequest.Divide request) {
+    unwritten = request.equals(unwritten) ? null : unwritten;
+  }
+
+  /** Whether the last tables are in force. */
+  boolean isWritten(long nowNanos) {
+    return begun && unwritten == null && !Instants.hasCome(renewNanos, nowNanos);
+  }
+
   /** Returns when {@link #set} must be called again. */
   long inheritNanos() {
     return inheritNanos;
@@ -81,9 +92,8 @@ final class BalanceRequests {
         sweepNanos = nowNanos + SECOND_NANOS;
       }
       int seconds = (int) Math.ceilDiv(lifetimeNanos + RENEW_NANOS, SECOND_NANOS);
-      out.send(
-          new Effect.AskKernel(
-              new KernelRequest.Divide(changes.withSearches(nowNanos), ttlMax, seconds)));
+      unwritten = new KernelRequest.Divide(changes.withSearches(nowNanos), ttlMax, seconds);
+      out.send(new Effect.AskKernel(unwritten));
       renewNanos = tables.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
     }
     // Connections go on closing until the owner has the new shares too.

@@ -6,6 +6,7 @@ import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.balance.BalanceStatus.Alone;
+import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
 import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.damping.Shares;
@@ -59,6 +60,7 @@ public final class Balancing {
   private final ProvenPaths paths;
   private final BalanceRequests requests = new BalanceRequests();
   private final BalanceReports reports = new BalanceReports();
+  private final FirstTables firstTables = new FirstTables();
   private List<KeptIp> ips = List.of();
   private Event.@Nullable PlanChanged plan;
   private KernelReport.Support support = KernelReport.Support.NONE;
@@ -70,10 +72,12 @@ public final class Balancing {
   private Map<ServiceIp, BalanceStatus> statuses = Map.of();
   private @Nullable List<Byte> field;
   private long divideNanos = Instants.NEVER;
+  private long stepNanos = Instants.NEVER;
   private boolean inherits;
   private boolean refused;
   private boolean surveyed;
   private boolean started;
+  private boolean untested;
 
   public Balancing(
       String node,
@@ -106,6 +110,10 @@ public final class Balancing {
       case Event.KernelReported(KernelReport.ReturnRoutes next) -> routes = next;
       case Event.KernelReported(KernelReport.Divided(boolean accepted)) -> refused = !accepted;
       case Event.KernelReported(KernelReport.Inherited(var found)) -> inherits = !found.isEmpty();
+      case Event.KernelReported(KernelReport.TablesWritten(var request)) -> {
+        requests.written(request);
+        return false;
+      }
       default -> {
         return false;
       }
@@ -188,9 +196,31 @@ public final class Balancing {
   }
 
   private void divideSoon(long nowNanos) {
-    if (started && surveyed && fitness != null) {
+    if ((started || preparesTables()) && surveyed && fitness != null) {
       divideNanos = Instants.earlier(divideNanos, nowNanos + AFTERWARDS_NANOS);
     }
+  }
+
+  private boolean preparesTables() {
+    return !started && !inherits && support.forwards() && ips.stream().anyMatch(offers::any);
+  }
+
+  /** See {@link FirstTables}. */
+  public boolean delaysCandidacy() {
+    return firstTables.areAwaited();
+  }
+
+  private void followFirstTables(long nowNanos) {
+    boolean awaited = firstTables.areAwaited();
+    // A description that brings the first offer may also end the settling.
+    boolean unknown = !started && !inherits && !ips.isEmpty() && !members.knowsAll();
+    boolean unwritten =
+        untested
+            || Instants.hasCome(divideNanos, nowNanos + AFTERWARDS_NANOS)
+            || !requests.isWritten(nowNanos);
+    firstTables.setMissing(unknown || (preparesTables() && !refused && unwritten), nowNanos);
+    // The candidacy follows in the next step.
+    stepNanos = awaited && !firstTables.areAwaited() ? nowNanos : Instants.NEVER;
   }
 
   /** Encodes the offer for the report that the same description carries. */
@@ -206,11 +236,14 @@ public final class Balancing {
    * @param lifetimeNanos how long the tables must outlast the speaker
    */
   public void advance(boolean claiming, long lifetimeNanos, long nowNanos, StepEffects out) {
-    Fitness known = fitness;
-    if (known == null) {
-      requests.sendIfDue(lifetimeNanos, nowNanos, out);
-      return;
+    if (fitness != null) {
+      divideIfDue(fitness, claiming, nowNanos, out);
     }
+    requests.sendIfDue(lifetimeNanos, nowNanos, out);
+    followFirstTables(nowNanos);
+  }
+
+  private void divideIfDue(Fitness known, boolean claiming, long nowNanos, StepEffects out) {
     if (!tested.equals(tests.status().paths())) {
       divideSoon(nowNanos);
     }
@@ -220,7 +253,6 @@ public final class Balancing {
     } else if (Instants.hasCome(divideNanos, nowNanos)) {
       divide(known, nowNanos, out);
     }
-    requests.sendIfDue(lifetimeNanos, nowNanos, out);
   }
 
   private void divide(Fitness known, long nowNanos, StepEffects out) {
@@ -247,6 +279,12 @@ public final class Balancing {
         awaitsPeers(known.facts()),
         !inherits || alone != null || offers.withdrawals() + own.withdrawals() > 0,
         nowNanos);
+    if (!started) {
+      untested =
+          division.causes.values().stream().anyMatch(it -> it.contains(LeftOut.PATH_UNTESTED));
+      divideNanos = Instants.NEVER;
+      return;
+    }
     statuses = division.statuses;
     if (refused) {
       statuses.replaceAll((ip, it) -> it.alone() == null ? refusedHere(ip, it) : it);
@@ -315,6 +353,7 @@ public final class Balancing {
   }
 
   public long deadlineNanos() {
-    return Instants.earlier(divideNanos, requests.deadlineNanos());
+    long first = Instants.earlier(stepNanos, firstTables.deadlineNanos());
+    return Instants.earlier(first, Instants.earlier(divideNanos, requests.deadlineNanos()));
   }
 }

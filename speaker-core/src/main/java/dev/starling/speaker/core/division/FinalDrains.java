@@ -3,20 +3,52 @@ package dev.starling.speaker.core.division;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.kernel.ConnectionRule;
+import dev.starling.speaker.core.kernel.HolderReport;
+import dev.starling.speaker.core.kernel.RingMemory;
 import dev.starling.speaker.core.time.Instants;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Keeps the drain that {@code balance} has implied for one more drain time after the setting is
  * gone.
  */
 public final class FinalDrains {
+  private static final Duration RECALLED_DRAIN = Duration.ofMinutes(5);
+
   private record Final(ConnectionRule rule, long untilNanos) {}
 
   private final Map<ServiceIp, Final> draining = new HashMap<>();
   private Map<ServiceIp, ConnectionRule> last = Map.of();
+  private RingMemory recalled = RingMemory.NONE;
+
+  /** Takes what the previous speaker has stored, because a restart may remove the setting too. */
+  public void recall(RingMemory memory) {
+    recalled = memory;
+  }
+
+  /* The memory does not have the drain time, nor which setting has asked for the drain. */
+  private void continueRecalled(Event.PlanChanged plan, long nowNanos) {
+    List<HolderReport> reports =
+        recalled.holders().stream()
+            .map(it -> HolderReport.decode(it.report()))
+            .filter(Objects::nonNull)
+            .toList();
+    recalled = RingMemory.NONE;
+    for (ServicePlan service : plan.plan().services()) {
+      for (ServiceIp ip : service.ips()) {
+        if (reports.stream().filter(it -> it.holds(HolderReport.key(ip))).count() > 1) {
+          var rule = new ConnectionRule(service.name(), RECALLED_DRAIN, false, true);
+          draining.put(ip, new Final(rule, nowNanos + RECALLED_DRAIN.toNanos()));
+        }
+      }
+    }
+  }
 
   /** Returns the plan with those drains. */
   public Event.PlanChanged apply(Event.PlanChanged plan, long nowNanos) {
@@ -28,6 +60,9 @@ public final class FinalDrains {
           }
         });
     last = given;
+    if (!recalled.equals(RingMemory.NONE)) {
+      continueRecalled(plan, nowNanos);
+    }
     draining.keySet().removeIf(ip -> given.containsKey(ip) && given.get(ip).drains());
     draining.values().removeIf(it -> Instants.hasCome(it.untilNanos, nowNanos));
     if (draining.isEmpty()) {
@@ -35,6 +70,10 @@ public final class FinalDrains {
     }
     Map<ServiceIp, ConnectionRule> rules = new HashMap<>(given);
     for (ServicePlan service : plan.plan().services()) {
+      if (service.unique() || plan.addresses().get(service.name()) == AddressMode.LINK) {
+        // Two nodes must not serve such an IP at once.
+        service.ips().forEach(draining::remove);
+      }
       for (ServiceIp ip : service.ips()) {
         Final kept = draining.get(ip);
         if (kept != null) {

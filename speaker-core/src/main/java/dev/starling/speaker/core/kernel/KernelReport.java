@@ -29,6 +29,9 @@ public sealed interface KernelReport {
   /** Whether the kernel accepts the bucket tables; reported when that changes. */
   public record Divided(boolean accepted) implements KernelReport {}
 
+  /** The tables of this request are in force. */
+  public record TablesWritten(KernelRequest.Divide request) implements KernelReport {}
+
   /**
    * For each family, whether replies to clients behind a router leave by a link of a balanced IP;
    * reported on each change.

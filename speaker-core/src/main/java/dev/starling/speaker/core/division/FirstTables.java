@@ -1,0 +1,33 @@
+package dev.starling.speaker.core.division;
+
+import dev.starling.speaker.core.time.Instants;
+
+/**
+ * Delays the candidacy of a host that has booted until its bucket tables are in force. If it
+ * claimed an IP without them, it would take the UDP flows and the sticky clients of all other
+ * nodes.
+ */
+final class FirstTables {
+  private static final long WAIT_NANOS = 3_000_000_000L;
+
+  private long untilNanos = Instants.NEVER;
+  private boolean missing;
+  private boolean expired;
+
+  /** Sets whether peers may serve flows that the kernel would not pass on to them. */
+  void setMissing(boolean next, long nowNanos) {
+    missing = next;
+    if (missing && untilNanos == Instants.NEVER) {
+      untilNanos = nowNanos + WAIT_NANOS;
+    }
+    expired |= Instants.hasCome(untilNanos, nowNanos);
+  }
+
+  boolean areAwaited() {
+    return missing && !expired;
+  }
+
+  long deadlineNanos() {
+    return areAwaited() ? untilNanos : Instants.NEVER;
+  }
+}
