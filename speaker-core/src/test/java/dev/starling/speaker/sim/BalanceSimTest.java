@@ -10,6 +10,7 @@ import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BalanceStatus.Alone;
 import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
 import dev.starling.speaker.core.kernel.KernelReport;
+import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,7 +107,7 @@ class BalanceSimTest {
   }
 
   @Test
-  void anOwnerThatHasBootedClaimsOnlyWithTheBucketsOfAllOthers() {
+  void anOwnerThatReturnsClaimsOnlyWithTheBucketsOfAllOthers() {
     simulate(
         200,
         3,
@@ -116,15 +117,28 @@ class BalanceSimTest {
           ServiceIp ip = run.ips.getFirst();
           int owner = run.owner(ip);
           run.cluster.faults.cut(owner);
-          run.cluster.kill(owner);
-          run.cluster.runMillis(Balance.DRAIN.toMillis() + 20_000);
-          List<Integer> others = run.alive();
+          boolean boots = run.placed.random.nextBoolean();
+          if (boots) {
+            run.cluster.kill(owner);
+            run.tcp.ask(run.cluster.nodes.get(owner), new KernelRequest.RemoveTable(Set.of()));
+          }
+          run.cluster.runMillis(5_000);
+          List<Integer> others = run.alive().stream().filter(it -> it != owner).toList();
+          if (boots) {
+            run.start(owner);
+            run.cluster.runMillis(run.placed.random.nextBoolean() ? 1 : 3_000);
+          }
           run.cluster.faults.heal();
-          run.start(owner);
+          long[] whole = {run.cluster.nowNanos()};
           run.cluster.afterStep =
-              (_, _) ->
-                  assertThat(run.tcp.buckets.shares(ip, run.owner(ip)).keySet())
-                      .containsAll(others);
+              (_, _) -> {
+                if (run.tcp.buckets.shares(ip, run.owner(ip)).keySet().containsAll(others)) {
+                  whole[0] = run.cluster.nowNanos();
+                }
+                // A speaker that has lived through the partition does not wait for the kernel.
+                assertThat(run.cluster.nowNanos() - whole[0])
+                    .isLessThanOrEqualTo(boots ? 0 : 100 * MS);
+              };
           run.cluster.runMillis(8_000);
           run.expectServers(run.alive());
         });

@@ -77,6 +77,8 @@ public final class Balancing {
   private boolean refused;
   private boolean surveyed;
   private boolean started;
+  private boolean settled;
+  private boolean hasOwned;
   private boolean untested;
 
   public Balancing(
@@ -96,7 +98,7 @@ public final class Balancing {
     this.graces = graces;
     offers = new PeerOffers(members, peers, graces);
     own = new OwnOffers(node, peers, admission.probes());
-    paths = new ProvenPaths(tests, offers);
+    paths = new ProvenPaths(tests, offers, members);
   }
 
   /** Returns whether the event calls for a new {@link #choose}. */
@@ -155,6 +157,8 @@ public final class Balancing {
     NodeFacts self = facts.get(node);
     boolean first = !started && self != null && self.settled();
     started |= first;
+    hasOwned |= !announced.isEmpty();
+    settled = self != null && self.settled();
     if (ips.isEmpty() && fitness == null && !first) {
       return Set.of();
     }
@@ -201,8 +205,13 @@ public final class Balancing {
     }
   }
 
+  /* A former owner must not wait, because its peers may keep its IPs free for it. */
+  private boolean isJoining() {
+    return !settled && !hasOwned && !inherits;
+  }
+
   private boolean preparesTables() {
-    return !started && !inherits && support.forwards() && ips.stream().anyMatch(offers::any);
+    return isJoining() && support.forwards() && ips.stream().anyMatch(offers::any);
   }
 
   /** See {@link FirstTables}. */
@@ -213,12 +222,15 @@ public final class Balancing {
   private void followFirstTables(long nowNanos) {
     boolean awaited = firstTables.areAwaited();
     // A description that brings the first offer may also end the settling.
-    boolean unknown = !started && !inherits && !ips.isEmpty() && !members.knowsAll();
+    boolean unknown = isJoining() && !ips.isEmpty() && !members.knowsAll();
     boolean unwritten =
         untested
             || Instants.hasCome(divideNanos, nowNanos + AFTERWARDS_NANOS)
             || !requests.isWritten(nowNanos);
     firstTables.setMissing(unknown || (preparesTables() && !refused && unwritten), nowNanos);
+    if (settled) {
+      firstTables.reset();
+    }
     // The candidacy follows in the next step.
     stepNanos = awaited && !firstTables.areAwaited() ? nowNanos : Instants.NEVER;
   }
@@ -279,9 +291,8 @@ public final class Balancing {
         awaitsPeers(known.facts()),
         !inherits || alone != null || offers.withdrawals() + own.withdrawals() > 0,
         nowNanos);
+    untested = division.causes.values().stream().anyMatch(it -> it.contains(LeftOut.PATH_UNTESTED));
     if (!started) {
-      untested =
-          division.causes.values().stream().anyMatch(it -> it.contains(LeftOut.PATH_UNTESTED));
       divideNanos = Instants.NEVER;
       return;
     }

@@ -23,6 +23,12 @@ final class FirstTables {
     expired |= Instants.hasCome(untilNanos, nowNanos);
   }
 
+  /** A host that has booted alone waits again at the merge. */
+  void reset() {
+    untilNanos = Instants.NEVER;
+    expired = false;
+  }
+
   boolean areAwaited() {
     return missing && !expired;
   }

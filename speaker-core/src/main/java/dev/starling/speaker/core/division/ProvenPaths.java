@@ -1,18 +1,21 @@
 package dev.starling.speaker.core.division;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
+import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.kernel.PathProbe.Reach;
 import dev.starling.speaker.core.link.LinkAddress;
 import dev.starling.speaker.core.paths.PathTests;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The paths that may carry balanced flows: those whose last result is a pass. Unlike {@link
- * PathTests}, it keeps a result while the peer's speaker restarts.
+ * PathTests}, it keeps a result while the peer's speaker restarts, and through a partition.
  */
 final class ProvenPaths {
   private record Path(String peer, String link, boolean ipv6) {}
@@ -22,12 +25,19 @@ final class ProvenPaths {
 
   private final PathTests tests;
   private final PeerOffers offers;
+  private final MemberTable members;
+
+  /** The last speaker of each peer. */
+  private final Map<String, MemberId> speakers = new HashMap<>();
+
+  private Set<String> offering = Set.of();
   private final Map<Path, ServiceIp> proven = new HashMap<>();
   private final Map<Path, Verdict> verdicts = new HashMap<>();
   private Map<String, List<LinkAddress>> cards = Map.of();
   private boolean provesNone;
 
-  ProvenPaths(PathTests tests, PeerOffers offers) {
+  ProvenPaths(PathTests tests, PeerOffers offers, MemberTable members) {
+    this.members = members;
     this.tests = tests;
     this.offers = offers;
   }
@@ -40,9 +50,16 @@ final class ProvenPaths {
     cards = present;
     provesNone = awaitsDataPlane;
     verdicts.clear();
-    proven
-        .keySet()
-        .removeIf(it -> !offers.nodes().contains(it.peer) || !cards.containsKey(it.link));
+    for (MemberId member : members.others()) {
+      String peer = members.nameOf(member);
+      // A new speaker outside a grace may mean a reboot, and another firewall.
+      if (!member.equals(speakers.put(peer, member)) && !offering.contains(peer)) {
+        proven.keySet().removeIf(it -> it.peer.equals(peer));
+      }
+    }
+    offering = Set.copyOf(offers.nodes());
+    speakers.keySet().removeIf(it -> !offering.contains(it) && !members.knownNodes().contains(it));
+    proven.keySet().removeIf(it -> !speakers.containsKey(it.peer) || !cards.containsKey(it.link));
   }
 
   /** The peer must have an offer. */
