@@ -31,7 +31,7 @@ public final class ClaimRules implements ElectionPart {
   private final MemberTable members;
   private final UniqueGuard guard;
   private final Placement placement;
-  private final HeadStart headStart;
+  private final Reservations reservations;
   private final SegmentProbe segment;
   private final BootstrapBarrier bootstrap;
   private final FencingDelay fencing;
@@ -42,13 +42,13 @@ public final class ClaimRules implements ElectionPart {
       MemberTable members,
       UniqueGuard guard,
       Placement placement,
-      HeadStart headStart,
+      Reservations reservations,
       SegmentProbe segment) {
     this.step = step;
     this.members = members;
     this.guard = guard;
     this.placement = placement;
-    this.headStart = headStart;
+    this.reservations = reservations;
     this.segment = segment;
     bootstrap = new BootstrapBarrier(step.node());
     fencing = new FencingDelay(step.leaseNanos());
@@ -69,7 +69,7 @@ public final class ClaimRules implements ElectionPart {
         new Spread(inputs.spreading()),
         new ProxyRules(inputs.awaitingRules()),
         new Descriptions(inputs.described(), quorum),
-        new LastOwners(headStart.awaited()),
+        new LastOwners(reservations.all()),
         quorum,
         segment.probeRule());
   }
@@ -108,10 +108,7 @@ public final class ClaimRules implements ElectionPart {
       if (!open && leftOut.isEmpty()) {
         return null;
       }
-      String last =
-          proposal.previous == null
-              ? proposal.round.table().lastOwnerBefore(proposal.ip())
-              : proposal.previous;
+      String last = proposal.round.table().ledger.lastElected(proposal.ip());
       if (last != null && proposal.round.facts().containsKey(last)) {
         return null;
       }
@@ -219,8 +216,10 @@ public final class ClaimRules implements ElectionPart {
      * yields to a larger group.
      */
     private static boolean resumes(Proposal proposal) {
+      OwnerLedger ledger = proposal.round.table().ledger;
       return proposal.isLocal()
-          && proposal.winner.equals(proposal.round.table().lastServedBy(proposal.ip()));
+          && ledger.isCertain(proposal.ip())
+          && proposal.winner.equals(ledger.lastOwner(proposal.ip()));
     }
 
     @Override
@@ -271,8 +270,7 @@ public final class ClaimRules implements ElectionPart {
    * the winners leave IPs free for a stalled or restarting node.
    */
   boolean mayPeersDefer() {
-    HeadStart.Awaited awaited = headStart.awaited();
-    return awaited.allAbsent() || !awaited.stalled().isEmpty() || !awaited.restarting().isEmpty();
+    return reservations.all().stream().anyMatch(it -> it.reason().bindsPeers());
   }
 
   SortedMap<String, NodeFacts> expectedFacts(ElectionInputs inputs) {

@@ -1,20 +1,24 @@
 package dev.starling.speaker.core.ownership;
 
-import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
+import dev.starling.speaker.core.ownership.PeerProgress.Contact;
+import dev.starling.speaker.core.ownership.PeerProgress.State;
+import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.FieldCodec;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,387 +44,205 @@ public final class HeadStart {
 
   private static final List<Byte> CUT_OFF = List.of((byte) 1);
 
-  /**
-   * The nodes that have a head start.
-   *
-   * @param allAbsent whether every node outside the view has one, because this speaker was cut off
-   * @param absent the nodes outside the view that have shown a sign of life
-   * @param stalled the stalled nodes that were evicted before the end of their grace
-   * @param settling the members that settle again
-   * @param arriving the settling members that have only just begun to settle
-   * @param starting the members that have not settled since they joined; they may hold IPs from
-   *     before a restart
-   * @param restarting the nodes that restart without a grace
-   */
-  public record Awaited(
-      boolean allAbsent,
-      Set<String> absent,
-      Set<RemainingGrace> stalled,
-      Set<String> settling,
-      Set<String> arriving,
-      Set<String> starting,
-      Set<String> restarting) {
-    static final Awaited NONE =
-        new Awaited(false, Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
-  }
-
-  /** The IPs that a stalled node was serving when it was evicted, and the end of its grace. */
-  public static final class RemainingGrace {
-    final String node;
-    final Set<ServiceIp> ips;
-    final long endNanos;
-
-    public RemainingGrace(String node, Set<ServiceIp> ips, long endNanos) {
-      this.node = node;
-      this.ips = ips;
-      this.endNanos = endNanos;
-    }
-  }
-
-  private final Set<RemainingGrace> remainingGraces = new HashSet<>();
   private final StepContext step;
   private final MemberTable members;
+  private final Reservations reservations;
   private final PeerField<Boolean> peersCutOff =
       new PeerField<>(FieldCodec.CUT_OFF, _ -> true, false);
 
-  /** The silent members whose hosts answer, each with the start of its silence. */
-  private final Map<MemberId, Long> stalled = new HashMap<>();
+  /** A node outside the view has the incarnation 0. */
+  private final Map<MemberId, PeerProgress> peers = new HashMap<>();
 
-  /**
-   * The stalled members that may still serve: their speaker has answered on the segment, or their
-   * host answered and then fell silent.
-   */
-  private final Set<MemberId> answering = new HashSet<>();
-
-  /** The stalled members whose speakers have answered on the segment, and whose hosts still do. */
-  private final Set<MemberId> running = new HashSet<>();
-
-  /**
-   * When the detector stopped watching each stalled member. It reports no later return, so a member
-   * that stays in the view counts as back after {@link #REJOIN_NANOS}.
-   */
-  private final Map<MemberId, Long> unwatchedNanos = new HashMap<>();
-
-  /** When the last stall of each member ended with its return. */
-  private final Map<MemberId, Long> resumedNanos = new HashMap<>();
-
-  private final Set<MemberId> suspected = new HashSet<>();
-
-  /** The nodes that left while this speaker had no quorum to confirm their failure. */
-  private final Set<String> unconfirmed = new HashSet<>();
-
-  /** When the head start of each absent node ends. */
-  private final Map<String, Long> absentEndNanos = new HashMap<>();
-
-  /** When each absent node's speaker was last heard. */
-  private final Map<String, Long> heardNanos = new HashMap<>();
-
-  /**
-   * The members that have settled or joined by a merge. One that then describes itself as unsettled
-   * is settling again, not starting.
-   */
-  private final Set<MemberId> known = new HashSet<>();
-
-  private final Map<MemberId, Long> settlingSinceNanos = new HashMap<>();
-
-  /** When each member joined, until it settles. */
-  private final Map<MemberId, Long> joinedNanos = new HashMap<>();
-
-  /**
-   * The members that joined by a merge in the latest view. Cleared when this speaker is cut off.
-   */
-  private final Set<MemberId> merged = new HashSet<>();
-
-  private final long timeoutNanos;
   private long membersRevision = -1;
   private long leaseLostNanos = Instants.NEVER;
   private long leaseRegainedNanos = Instants.NEVER;
-  private long reconnectEndNanos = Instants.NEVER;
-  private Awaited awaited = Awaited.NONE;
   private long deadlineNanos = Instants.NEVER;
 
-  public HeadStart(StepContext step, MemberTable members) {
+  public HeadStart(StepContext step, MemberTable members, Reservations reservations) {
     this.step = step;
     this.members = members;
-    timeoutNanos = step.leaseNanos();
+    this.reservations = reservations;
+  }
+
+  private PeerProgress peer(MemberId member) {
+    return peers.computeIfAbsent(member, _ -> new PeerProgress());
+  }
+
+  private List<String> namesOf(Predicate<PeerProgress> test) {
+    List<String> names = new ArrayList<>();
+    for (var each : peers.entrySet()) {
+      if (test.test(each.getValue())) {
+        names.add(members.nameOf(each.getKey()));
+      }
+    }
+    return names;
   }
 
   /** Records what an event shows about stalled or suspected members, and this speaker's lease. */
   public void handle(Event event, long nowNanos) {
     switch (event) {
-      case Event.StallChanged(Stall stall) -> stallChanged(stall, nowNanos);
-      case Event.PortClosed(MemberId member) -> forget(member);
-      case Event.Suspected it -> suspected.add(it.member());
-      case Event.Unsuspected(MemberId member) -> suspected.remove(member);
+      case Event.StallChanged(Stall it) ->
+          peer(it.member())
+              .stallChanged(it, step.crashHints().hasCrashed(it.member(), nowNanos), nowNanos);
+      case Event.PortClosed(MemberId member) -> peer(member).endSilence();
+      case Event.Suspected it -> peer(it.member()).suspected = true;
+      case Event.Unsuspected(MemberId member) -> peer(member).suspected = false;
       case Event.PermitChanged(boolean hasLease) -> {
         leaseLostNanos = hasLease ? leaseLostNanos : nowNanos;
         leaseRegainedNanos = nowNanos;
       }
-      case Event.ForeignClaim claim when claim.states() && !stalled.isEmpty() -> {
+      case Event.ForeignClaim claim when claim.states() -> {
         MemberId member = members.memberWithMac(claim.mac());
-        if (member != null && stalled.containsKey(member)) {
-          answering.add(member);
-          running.add(member);
+        if (member != null && peer(member).isSilent()) {
+          peer(member).contact = Contact.ANSWERING;
         }
       }
       default -> {}
     }
   }
 
-  private void stallChanged(Stall stall, long nowNanos) {
-    switch (stall.phase()) {
-      case STALLED -> {
-        if (!step.crashHints().hasCrashed(stall.member(), nowNanos)) {
-          stalled.put(stall.member(), nowNanos - stall.silentNanos());
-        }
-      }
-      case RESUMED -> {
-        if (stalled.containsKey(stall.member())) {
-          resumedNanos.put(stall.member(), nowNanos);
-        }
-        forget(stall.member());
-      }
-      case HOST_SILENT -> {
-        running.remove(stall.member());
-        // The host answered earlier in this silence, so the fault may be on this speaker's side.
-        if (stalled.containsKey(stall.member())) {
-          answering.add(stall.member());
-        }
-      }
-      case LATE, EXPIRED, REVOKED -> {}
+  /** Records a view, which the member table has installed already. */
+  public void viewInstalled(View view, boolean quorum, long nowNanos) {
+    reserveForLeavers(view, quorum, nowNanos);
+    List<MemberId> before = members.previous().members();
+    Set<String> present = Set.copyOf(members.names(view.members()));
+    Set<MemberId> kept = new HashSet<>(view.members());
+    members.knownNodes().stream()
+        .filter(node -> !present.contains(node))
+        .forEach(node -> kept.add(MemberId.of(node, 0)));
+    if (!quorum) {
+      members.names(before).forEach(node -> peer(MemberId.of(node, 0)).state = State.UNCONFIRMED);
     }
-    if (stall.phase() == Stall.Phase.STALLED) {
-      unwatchedNanos.remove(stall.member());
-    } else if (stall.phase() != Stall.Phase.LATE && stalled.containsKey(stall.member())) {
-      unwatchedNanos.putIfAbsent(stall.member(), nowNanos);
+    peers.keySet().retainAll(kept);
+    reservations.cancel(present::contains, Reason.ABSENT, Reason.STALLED);
+    reservations.cancel(
+        node -> !present.contains(node), Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
+    reservations.cancel(_ -> step.viewChange().complete(), Reason.RECONNECTED);
+    for (MemberId member : members.others()) {
+      PeerProgress peer = peer(member);
+      boolean joins = !before.contains(member);
+      peer.justMerged = joins && view.isMerge();
+      peer.state = view.isMerge() ? State.MERGED : joins ? State.STARTING : peer.state;
+      if (joins) {
+        reservations.put(Reason.STARTING.of(members.nameOf(member)), nowNanos + START_NANOS);
+      }
     }
   }
 
-  private void forget(MemberId member) {
-    stalled.remove(member);
-    unwatchedNanos.remove(member);
-    answering.remove(member);
-    running.remove(member);
-  }
-
-  /**
-   * Records a view, which the member table has installed already.
-   *
-   * @param quorum whether the view has more than half of the expected nodes
-   */
-  public void viewInstalled(View view, boolean quorum, boolean complete, long nowNanos) {
-    List<MemberId> previousMembers = members.previous().members();
-    stalled.forEach(
-        (member, sinceNanos) -> {
-          if (!view.members().contains(member)
-              && mayBeLocalFault(member, sinceNanos, quorum, nowNanos)) {
-            // A member whose speaker still runs gets the longer head start. It regains its lease
-            // only when its own stall grace for this speaker ends, which may be later.
-            long nanos = running.contains(member) ? REJOIN_NANOS : RESUME_NANOS;
-            absentEndNanos.put(members.nameOf(member), nowNanos + nanos);
+  private void reserveForLeavers(View view, boolean quorum, long nowNanos) {
+    peers.forEach(
+        (member, peer) -> {
+          Reservation absent = Reason.ABSENT.of(members.nameOf(member));
+          if (peer.isSilent()
+              && !view.members().contains(member)
+              && mayBeLocalFault(peer, quorum, nowNanos)) {
+            // A running speaker regains its lease only when its own stall grace for this one ends.
+            reservations.put(
+                absent,
+                nowNanos + (peer.contact == Contact.ANSWERING ? REJOIN_NANOS : RESUME_NANOS));
+          } else if (quorum && peer.state == State.UNCONFIRMED) {
+            peer.state = State.ABSENT;
+            reservations.putIfAbsent(absent, nowNanos + RESUME_NANOS);
           }
         });
-    if (wasJustStalled(view.id().creator(), nowNanos)) {
-      awaitUnsuspected(nowNanos);
+    // A member that was just stalled may have heard no peer and evicted them all.
+    PeerProgress creator = peer(view.id().creator());
+    if (creator.isSilent() || isRecent(creator.resumedNanos, nowNanos)) {
+      List<String> suspected = namesOf(peer -> peer.suspected);
+      for (var leaver : step.viewChange().leavers().entrySet()) {
+        if (!leaver.getValue().draining() && !suspected.contains(leaver.getKey())) {
+          reservations.putIfAbsent(Reason.ABSENT.of(leaver.getKey()), nowNanos + RESUME_NANOS);
+        }
+      }
     }
-    stalled.keySet().retainAll(view.members());
-    unwatchedNanos.keySet().retainAll(view.members());
-    answering.retainAll(view.members());
-    running.retainAll(view.members());
-    resumedNanos.keySet().retainAll(view.members());
-    suspected.retainAll(view.members());
-    if (quorum) {
-      unconfirmed.forEach(node -> absentEndNanos.putIfAbsent(node, nowNanos + RESUME_NANOS));
-      unconfirmed.clear();
-    } else {
-      unconfirmed.addAll(members.names(previousMembers));
-      unconfirmed.retainAll(members.knownNodes());
-    }
-    List<String> present = members.names(view.members());
-    unconfirmed.removeAll(present);
-    absentEndNanos.keySet().removeAll(present);
-    heardNanos.keySet().removeAll(present);
-    remainingGraces.removeIf(each -> present.contains(each.node));
-    merged.clear();
-    if (view.isMerge()) {
-      known.addAll(members.others());
-      members.others().stream().filter(it -> !previousMembers.contains(it)).forEach(merged::add);
-    }
-    members.others().stream()
-        .filter(member -> !previousMembers.contains(member))
-        .forEach(member -> joinedNanos.put(member, nowNanos));
-    reconnectEndNanos = complete ? Instants.NEVER : reconnectEndNanos;
   }
 
-  private boolean wasJustStalled(MemberId member, long nowNanos) {
-    Long resumed = resumedNanos.get(member);
-    return stalled.containsKey(member) || (resumed != null && nowNanos - resumed < REJOIN_NANOS);
-  }
-
-  /**
-   * Gives a head start to each evicted node that this speaker does not suspect. The view's creator
-   * was just stalled: it may have heard no peer and evicted them all, so its view proves nothing.
-   */
-  private void awaitUnsuspected(long nowNanos) {
-    step.viewChange()
-        .leavers()
-        .forEach(
-            (node, last) -> {
-              if (!last.draining() && !members.names(suspected).contains(node)) {
-                absentEndNanos.putIfAbsent(node, nowNanos + RESUME_NANOS);
-              }
-            });
+  private static boolean isRecent(long nanos, long nowNanos) {
+    return nanos != Instants.NEVER && nowNanos - nanos <= REJOIN_NANOS;
   }
 
   /** Whether the silence of a member whose host answers may be this speaker's own fault. */
-  private boolean mayBeLocalFault(MemberId member, long sinceNanos, boolean quorum, long nowNanos) {
+  private boolean mayBeLocalFault(PeerProgress peer, boolean quorum, long nowNanos) {
     boolean lostLease =
         leaseLostNanos != Instants.NEVER
-            && (!step.hasLease() || leaseRegainedNanos + timeoutNanos - sinceNanos > 0);
+            && (!step.hasLease()
+                || leaseRegainedNanos + step.leaseNanos() - peer.silentSinceNanos > 0);
     if (quorum) {
       return lostLease;
     }
     // Without a quorum, a lease that was lost only just now is no evidence: the remaining speaker
     // of a pair loses its lease at the end of every stall grace.
-    return answering.contains(member) || (lostLease && nowNanos - leaseLostNanos > timeoutNanos);
+    return peer.contact != Contact.STALLED
+        || (lostLease && nowNanos - leaseLostNanos > step.leaseNanos());
   }
 
   /** Returns how many members are silent while their hosts answer. */
   public int stalledPeers() {
-    return stalled.size();
+    return namesOf(PeerProgress::isSilent).size();
   }
 
   /** Returns the stalled members whose speakers have not been seen to answer on the segment. */
   public Set<String> unproven() {
-    if (stalled.size() == answering.size()) {
-      return Set.of();
-    }
-    return Set.copyOf(
-        members.names(stalled.keySet().stream().filter(it -> !answering.contains(it)).toList()));
-  }
-
-  /** Keeps IPs free for an evicted node. Call it before {@link #viewInstalled}. */
-  public void grant(RemainingGrace grace) {
-    remainingGraces.add(grace);
+    return Set.copyOf(namesOf(peer -> peer.contact == Contact.STALLED));
   }
 
   /**
    * Records that the speaker of an expected node was heard outside the view. It gets time to merge
-   * if this side has no quorum, or if it has a head start already.
+   * if this side has no quorum, or if it has a reservation already.
    */
   public void outsiderHeard(String node, boolean quorum, long nowNanos) {
-    Long last = heardNanos.put(node, nowNanos);
-    boolean first = last == null || nowNanos - last > REJOIN_NANOS;
-    boolean isAwaited =
-        awaited.allAbsent
-            || absentEndNanos.containsKey(node)
-            || remainingGraces.stream().anyMatch(each -> each.node.equals(node));
-    if (first && (!quorum || isAwaited)) {
-      absentEndNanos.put(node, nowNanos + REJOIN_NANOS);
+    PeerProgress peer = peer(MemberId.of(node, 0));
+    boolean awaited =
+        reservations.has(_ -> true, Reason.RECONNECTED)
+            || reservations.has(node::equals, Reason.ABSENT, Reason.STALLED);
+    if (!isRecent(peer.heardOutsideNanos, nowNanos) && (!quorum || awaited)) {
+      reservations.put(Reason.ABSENT.of(node), nowNanos + REJOIN_NANOS);
     }
+    peer.heardOutsideNanos = nowNanos;
   }
 
-  /**
-   * Derives the nodes that have a head start. Runs before the speaker describes itself, and again
-   * before the election.
-   */
-  public void update(boolean isCutOff, Set<String> restarting, long nowNanos) {
+  /** Follows the descriptions and the time. */
+  public void update(boolean isCutOff, long nowNanos) {
     if (isCutOff) {
-      reconnectEndNanos = nowNanos + RECONNECT_NANOS;
-      merged.clear();
+      reservations.put(Reason.RECONNECTED.of(""), nowNanos + RECONNECT_NANOS);
+      peers.values().forEach(peer -> peer.justMerged = false);
     }
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
-      readMembers(nowNanos);
+      peersCutOff.update(members);
+      members.others().forEach(member -> described(member, nowNanos));
     }
-    deadlineNanos = Instants.NEVER;
-    reconnectEndNanos = trackWait(reconnectEndNanos, nowNanos) ? reconnectEndNanos : Instants.NEVER;
-    absentEndNanos.values().removeIf(end -> !trackWait(end, nowNanos));
-    remainingGraces.removeIf(each -> !trackWait(each.endNanos, nowNanos));
-    settlingSinceNanos.values().removeIf(since -> !trackWait(since + REJOIN_NANOS, nowNanos));
-    joinedNanos.values().removeIf(since -> !trackWait(since + START_NANOS, nowNanos));
-    if (!unwatchedNanos.isEmpty()) {
-      unwatchedNanos.entrySet().stream()
-          .filter(each -> !trackWait(each.getValue() + REJOIN_NANOS, nowNanos))
-          .map(Map.Entry::getKey)
-          .toList()
-          .forEach(this::forget);
-    }
-    boolean allAbsent = reconnectEndNanos != Instants.NEVER;
-    if (deadlineNanos == Instants.NEVER && restarting.isEmpty()) {
-      awaited = Awaited.NONE;
-      return;
-    }
-    Set<String> settling = new HashSet<>();
-    Set<String> arriving = new HashSet<>();
-    settlingSinceNanos.forEach(
-        (member, since) -> {
-          settling.add(members.nameOf(member));
-          if (trackWait(since + RESUME_NANOS, nowNanos)) {
-            arriving.add(members.nameOf(member));
-          }
-        });
-    awaited =
-        new Awaited(
-            allAbsent,
-            Set.copyOf(absentEndNanos.keySet()),
-            Set.copyOf(remainingGraces),
-            settling,
-            arriving,
-            Set.copyOf(members.names(joinedNanos.keySet())),
-            restarting);
-  }
-
-  /** Returns whether a wait is still running, and if so adds its end to the deadline. */
-  private boolean trackWait(long endNanos, long nowNanos) {
-    boolean running = endNanos != Instants.NEVER && !Instants.hasCome(endNanos, nowNanos);
-    deadlineNanos = running ? Instants.earlier(deadlineNanos, endNanos) : deadlineNanos;
-    return running;
-  }
-
-  private void readMembers(long nowNanos) {
-    Set<MemberId> others = new HashSet<>(members.others());
-    known.retainAll(others);
-    merged.retainAll(others);
-    joinedNanos.keySet().retainAll(others);
-    settlingSinceNanos.keySet().retainAll(others);
-    heardNanos.keySet().retainAll(members.knownNodes());
-    for (MemberId member : others) {
-      if (members.descriptionOf(member).settled()) {
-        known.add(member);
-        joinedNanos.remove(member);
-        settlingSinceNanos.remove(member);
-      } else if (known.remove(member)) {
-        settlingSinceNanos.put(member, nowNanos);
+    reservations.expire(nowNanos);
+    deadlineNanos = reservations.deadlineNanos();
+    for (PeerProgress peer : peers.values()) {
+      if (Instants.hasCome(peer.assumedBackNanos, nowNanos)) {
+        peer.endSilence();
       }
-    }
-    if (field() != null && mergedWithConnectedMember()) {
-      reconnectEndNanos = Instants.NEVER;
-      absentEndNanos.clear();
+      deadlineNanos = Instants.earlier(deadlineNanos, peer.assumedBackNanos);
     }
   }
 
-  /**
-   * Whether a merge has brought a member that was not cut off. That member knows which nodes have
-   * failed, and releases its IPs to this speaker at once, so absent nodes need no head start.
-   */
-  private boolean mergedWithConnectedMember() {
-    peersCutOff.update(members);
-    return merged.stream()
-        .anyMatch(
-            member ->
-                members.descriptionOf(member).settled()
-                    && members.hasFields(member)
-                    && !peersCutOff.of(members.nameOf(member)));
-  }
-
-  public Awaited awaited() {
-    return awaited;
+  private void described(MemberId member, long nowNanos) {
+    PeerProgress peer = peer(member);
+    String node = members.nameOf(member);
+    boolean settled = members.descriptionOf(member).settled();
+    if (settled && peer.state != State.PRESENT) {
+      peer.state = State.PRESENT;
+      reservations.cancel(node::equals, Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
+    } else if (!settled && (peer.state == State.PRESENT || peer.state == State.MERGED)) {
+      peer.state = State.RESETTLING;
+      reservations.put(Reason.RESETTLING.of(node), nowNanos + REJOIN_NANOS);
+      reservations.put(Reason.ARRIVING.of(node), nowNanos + RESUME_NANOS);
+    }
+    // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
+    if (peer.justMerged && settled && members.hasFields(member) && !peersCutOff.of(node)) {
+      reservations.cancel(_ -> true, Reason.RECONNECTED, Reason.ABSENT);
+    }
   }
 
   /** Returns the field that shows the peers that this speaker awaits absent nodes, or null. */
   public @Nullable List<Byte> field() {
-    return reconnectEndNanos == Instants.NEVER && absentEndNanos.isEmpty() ? null : CUT_OFF;
+    return reservations.has(_ -> true, Reason.RECONNECTED, Reason.ABSENT) ? CUT_OFF : null;
   }
 
   public long deadlineNanos() {

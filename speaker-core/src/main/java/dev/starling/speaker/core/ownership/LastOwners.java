@@ -2,105 +2,78 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.ownership.Reservation.Reason;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Leaves an IP that this node wins free for its last owner, during a {@link HeadStart}. */
-record LastOwners(HeadStart.Awaited awaited) implements ClaimRule {
+/** The claim rule that reads the {@link Reservations}. */
+record LastOwners(Set<Reservation> reservations) implements ClaimRule {
   @Override
   public @Nullable Silence objection(Proposal proposal) {
-    return proposal.isLocalGain() && defers(proposal) ? Silence.AWAITING_OWNER : null;
+    return !reservations.isEmpty() && proposal.isLocalGain() && find(proposal) != null
+        ? Silence.AWAITING_OWNER
+        : null;
   }
 
-  /** The segment is probed during a head start, to learn whether the last owner has resumed. */
+  /** The segment is probed meanwhile, to learn whether the last owner has resumed. */
   @Override
   public boolean allowsProbes() {
     return true;
   }
 
-  private boolean defers(Proposal proposal) {
-    if (awaited.equals(HeadStart.Awaited.NONE)) {
-      return false;
-    }
-    Proposal.Round round = proposal.round;
-    OwnerTable table = round.table();
-    IpRanking ranking = proposal.ranking;
-    String last = lastOwner(table, ranking.ip(), proposal.previous);
-    if (last == null || !round.facts().containsKey(last)) {
-      if (awaited.allAbsent()
-          || awaited.stalled().stream().anyMatch(each -> each.ips.contains(ranking.ip()))
-          || (last == null ? !awaited.absent().isEmpty() : awaited.absent().contains(last))) {
-        return true;
+  /** Returns a reservation that covers the IP. */
+  @Nullable Reservation find(Proposal proposal) {
+    for (Reservation each : reservations) {
+      if (covers(each, proposal.round, proposal.ranking) || coversCompanion(each, proposal)) {
+        return each;
       }
     }
-    if (isForASettlingPeer(round, ranking, last) || isForARestartingPeer(round, ranking, last)) {
-      return true;
-    }
-    // Wait also if a settling peer is awaited for another IP of the same `together` service; that
-    // peer's settings file may lack this IP.
-    return table.isRefused(ranking.ip())
-        && table.standings().together(ranking.ip()).stream()
+    return null;
+  }
+
+  private boolean covers(Reservation reservation, Proposal.Round round, IpRanking ranking) {
+    OwnerTable table = round.table();
+    ServiceIp ip = ranking.ip();
+    String peer = reservation.node();
+    String last = table.ledger.lastElected(ip) == null ? null : table.ledger.lastOwner(ip);
+    boolean away = last == null || !round.facts().containsKey(last);
+    boolean eligible = ranking.demand().eligibility().of(peer) != null;
+    boolean wasOwn = round.node().equals(last);
+    return switch (reservation.reason()) {
+      case RECONNECTED -> away;
+      case ABSENT -> away && (last == null || peer.equals(last));
+      case STALLED -> away && reservation.ips().contains(ip);
+      // A speaker that has started after a crash knows no last owner, and so goes by the ranking.
+      case RESTARTING ->
+          eligible
+              && (peer.equals(last)
+                  || (!table.ledger.isCertain(ip)
+                      && reservations.contains(Reason.STARTING.of(peer))
+                      && outranks(peer, round, ranking)));
+      // If the peer was the last owner, its grace has ended.
+      case STARTING ->
+          eligible && !peer.equals(last) && !wasOwn && table.standings().isHeldBy(peer, ip);
+      case RESETTLING ->
+          eligible
+              && (peer.equals(last) || table.standings().isHeldBy(peer, ip))
+              && outranks(peer, round, ranking);
+      case ARRIVING -> eligible && !wasOwn && outranks(peer, round, ranking);
+    };
+  }
+
+  /* A resettling peer may lack this IP in its file, and own the rest of its `together` service. */
+  private boolean coversCompanion(Reservation reservation, Proposal proposal) {
+    OwnerTable table = proposal.round.table();
+    return (reservation.reason() == Reason.RESETTLING || reservation.reason() == Reason.ARRIVING)
+        && table.isRefused(proposal.ip())
+        && table.standings().together(proposal.ip()).stream()
             .map(ip -> table.rankings().get(ip))
-            .anyMatch(
-                other ->
-                    other != null
-                        && isForASettlingPeer(round, other, lastOwner(table, other.ip(), null)));
+            .anyMatch(other -> other != null && covers(reservation, proposal.round, other));
   }
 
-  private static @Nullable String lastOwner(
-      OwnerTable table, ServiceIp ip, @Nullable String previous) {
-    String served = table.lastServedBy(ip);
-    if (served != null) {
-      return served;
-    }
-    return previous == null ? table.lastOwnerBefore(ip) : previous;
-  }
-
-  /*
-   * Whether the IP's last owner is restarting, or a peer that has just started declares the IP as
-   * its own. That peer is not awaited if it was the last owner, because its grace has then ended.
-   */
-  private boolean isForARestartingPeer(
-      Proposal.Round round, IpRanking ranking, @Nullable String last) {
-    if (last != null && awaited.restarting().contains(last)) {
-      return ranking.demand().eligibility().of(last) != null;
-    }
-    if (round.table().lastServedBy(ranking.ip()) == null
-        && isOutrankedByRestarting(round, ranking)) {
-      return true;
-    }
-    return awaited.starting().stream()
-        .anyMatch(
-            peer ->
-                !peer.equals(last)
-                    && !round.node().equals(last)
-                    && ranking.demand().eligibility().of(peer) != null
-                    && round.table().standings().isHeldBy(peer, ranking.ip()));
-  }
-
-  /* A speaker that has started after a crash knows no last owner, and so goes by the ranking. */
-  private boolean isOutrankedByRestarting(Proposal.Round round, IpRanking ranking) {
+  private static boolean outranks(String peer, Proposal.Round round, IpRanking ranking) {
     return ranking.order().stream()
-        .takeWhile(each -> !each.equals(round.node()))
-        .filter(peer -> awaited.restarting().contains(peer) && awaited.starting().contains(peer))
-        .anyMatch(peer -> ranking.demand().eligibility().of(peer) != null);
-  }
-
-  /*
-   * Whether a better-ranked peer that settles again is awaited for the IP: it was the last owner,
-   * declares the IP as its own, or has only just begun to settle. The third case does not delay
-   * this node if it was the last owner itself.
-   */
-  private boolean isForASettlingPeer(
-      Proposal.Round round, IpRanking ranking, @Nullable String last) {
-    return !awaited.settling().isEmpty()
-        && ranking.order().stream()
-            .takeWhile(each -> !each.equals(round.node()))
-            .filter(peer -> awaited.settling().contains(peer))
-            .filter(peer -> ranking.demand().eligibility().of(peer) != null)
-            .anyMatch(
-                peer ->
-                    peer.equals(last)
-                        || round.table().standings().isHeldBy(peer, ranking.ip())
-                        || (awaited.arriving().contains(peer) && !round.node().equals(last)));
+        .takeWhile(it -> !it.equals(round.node()))
+        .anyMatch(peer::equals);
   }
 }

@@ -7,13 +7,12 @@ import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +48,11 @@ public final class OwnerTable {
     }
   }
 
+  /** An owner for longer has claimed the IP, even if this speaker has missed its announcements. */
+  private static final long CLAIM_NANOS = 10_000_000_000L;
+
+  public final OwnerLedger ledger = new OwnerLedger();
+  public final Reservations reservations = new Reservations();
   private SortedMap<ServiceIp, IpRanking> rankings = new TreeMap<>();
   private List<String> nodes = List.of();
   private HashOrders hashes = HashOrders.NONE;
@@ -58,26 +63,8 @@ public final class OwnerTable {
   private Map<ServiceIp, SortedSet<ServiceIp>> companions = Map.of();
   private Standings standings = Standings.NONE;
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
-  private final Map<ServiceIp, String> lastBefore = new HashMap<>();
 
-  /**
-   * The IPs that got a new owner in the last election. The next adds them to {@link #lastBefore}.
-   */
-  private Map<ServiceIp, String> gained = Map.of();
-
-  /**
-   * The node that last served each IP. A peer that wins while this speaker is cut off, unsettled or
-   * without a lease is not recorded, because it may never have served.
-   */
-  private final Map<ServiceIp, String> lastServed = new HashMap<>();
-
-  private boolean wasUndisturbed;
-  private boolean gainsAreNew;
-  private boolean planDroppedIps;
   private boolean anyRetained;
-
-  /** The owners as known before this speaker restarted. Only the restart grace relies on them. */
-  private final Map<ServiceIp, String> remembered = new HashMap<>();
 
   /** The IPs left without an owner, because their {@code together} service would have two. */
   private Set<ServiceIp> withheld = Set.of();
@@ -107,7 +94,7 @@ public final class OwnerTable {
     }
     rankings = next;
     if (kept < before.size()) {
-      planDroppedIps = true;
+      ledger.retain(rankings.keySet());
       copySinceIfShared();
       sinceNanos.keySet().retainAll(rankings.keySet());
     }
@@ -236,7 +223,6 @@ public final class OwnerTable {
   /** Stores the result of an election. */
   void apply(Ballot ballot, long nowNanos) {
     OwnerChanges next = ballot.changes;
-    List<ServiceIp> vacant = ballot.vacant;
     withheld = ballot.withheld;
     anyRetained = !ballot.retained.isEmpty();
     owners = next.apply();
@@ -246,51 +232,6 @@ public final class OwnerTable {
     if (sinceNanos.size() < rankings.size()) {
       rankings.keySet().forEach(ip -> sinceNanos.putIfAbsent(ip, nowNanos));
     }
-    lastBefore.putAll(gained);
-    gained = next.gained;
-    gainsAreNew = true;
-    // Forget the last owner of an IP that has none on purpose, or a restart of that node would make
-    // a peer answer for the IP.
-    vacant.forEach(lastBefore::remove);
-    vacant.forEach(remembered::remove);
-    vacant.forEach(lastServed::remove);
-    if (planDroppedIps) {
-      planDroppedIps = false;
-      lastBefore.keySet().retainAll(rankings.keySet());
-      lastServed.keySet().retainAll(rankings.keySet());
-    }
-  }
-
-  /**
-   * Records which nodes serve the IPs after the last election.
-   *
-   * @param undisturbed whether this speaker is connected and settled, so that its election names
-   *     the true owners
-   * @param serving this node if it has a valid lease, or null
-   */
-  void recordServing(boolean undisturbed, @Nullable String serving) {
-    if (undisturbed && !wasUndisturbed) {
-      lastServed.putAll(owners);
-    } else if (gainsAreNew) {
-      gained.forEach(
-          (ip, owner) -> {
-            if (undisturbed || owner.equals(serving)) {
-              lastServed.put(ip, owner);
-            }
-          });
-    }
-    wasUndisturbed = undisturbed;
-    gainsAreNew = false;
-  }
-
-  /** Returns the node that served the IP last, as far as this speaker knows. */
-  @Nullable String lastServedBy(ServiceIp ip) {
-    return lastServed.get(ip);
-  }
-
-  /** Returns the last owner of an IP that has none now, even from before a restart; or null. */
-  @Nullable String lastKnownOwner(ServiceIp ip) {
-    return lastBefore.getOrDefault(ip, remembered.get(ip));
   }
 
   /**
@@ -304,21 +245,23 @@ public final class OwnerTable {
     return withheld;
   }
 
-  /** Records the IPs that {@code node} owned before this speaker restarted. */
-  public void remember(String node, List<ServiceIp> ips) {
-    ips.forEach(ip -> remembered.put(ip, node));
-  }
-
   /** Returns each node's IPs, including the ownerless IPs that it owned last. */
   public Map<String, List<ServiceIp>> lastOwned() {
-    SortedMap<ServiceIp, String> last = new TreeMap<>(remembered);
-    last.putAll(lastBefore);
-    last.putAll(owners);
-    last.putAll(lastServed);
-    last.keySet().retainAll(rankings.keySet());
-    Map<String, List<ServiceIp>> byNode = new HashMap<>();
-    last.forEach((ip, node) -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(ip));
-    return byNode;
+    return rankings.keySet().stream()
+        .filter(ip -> ledger.lastOwner(ip) != null)
+        .collect(Collectors.groupingBy(ledger::lastOwner));
+  }
+
+  /**
+   * Returns the IPs that {@code owner} has just won, and that clients still send to another node.
+   * Its host does not serve them yet, so a grace would be an outage.
+   */
+  public Set<ServiceIp> unclaimedBy(String owner, long nowNanos) {
+    return owners.keySet().stream()
+        .filter(ip -> !owner.equals(Objects.requireNonNullElse(ledger.announcer(ip), owner)))
+        .filter(ip -> owner.equals(owners.get(ip)))
+        .filter(ip -> nowNanos - sinceNanos.getOrDefault(ip, nowNanos) < CLAIM_NANOS)
+        .collect(Collectors.toSet());
   }
 
   /** Returns a snapshot that any thread may read. */
@@ -359,13 +302,6 @@ public final class OwnerTable {
   /** Returns how many IPs have no owner. */
   public int unowned() {
     return rankings.size() - owners.size();
-  }
-
-  /**
-   * Returns the last node that owned the IP before the latest election, however long ago; or null.
-   */
-  @Nullable String lastOwnerBefore(ServiceIp ip) {
-    return lastBefore.get(ip);
   }
 
   public @Nullable ServicePlan serviceOf(ServiceIp ip) {

@@ -100,6 +100,10 @@ public final class OwnershipReconciler implements ElectionPart {
       case Event.Suspected(MemberId member, long lastHeardNanos, _) ->
           failovers.suspected(members.nameOf(member), lastHeardNanos, nowNanos);
       case Event.Unsuspected(MemberId member) -> failovers.unsuspected(members.nameOf(member));
+      case Event.ForeignClaim claim when claim.states() && table.serviceOf(claim.ip()) != null -> {
+        MemberId member = members.memberWithMac(claim.mac());
+        table.ledger.announced(claim.ip(), member == null ? null : members.nameOf(member));
+      }
       case Event.Announced _ ->
           failovers.announced(nowNanos).forEach(flight -> out.note(new Note.Failover(flight)));
       default -> {}
@@ -167,7 +171,8 @@ public final class OwnershipReconciler implements ElectionPart {
     NodeFacts self = inputs.self();
     boolean connected =
         step.hasLease() && inputs.quorum().silence(false) == null && !rules.mayPeersDefer();
-    table.recordServing(connected && self != null && self.settled(), step.hasLease() ? node : null);
+    table.ledger.served(
+        table.owners(), connected && self != null && self.settled(), step.hasLease() ? node : null);
     trigger = Claims.Trigger.OTHER;
     updateOwners();
     return assignment;
@@ -208,6 +213,7 @@ public final class OwnershipReconciler implements ElectionPart {
     claims.resume(inputs.resuming());
     ViewChange view = step.viewChange();
     Claims.Outcome outcome = claims.compare(before, table, inputs.facts(), view.leavers(), trigger);
+    table.ledger.elected(ballot);
     answersUnique |= outcome.owned().values().stream().anyMatch(ServicePlan::unique);
     followFirstClaims(inputs);
     assignment =

@@ -6,20 +6,32 @@ import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.cluster.QuorumTracker;
 import dev.starling.speaker.core.cluster.Settling;
+import dev.starling.speaker.core.damping.FailbackDamping;
+import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.placement.Placement;
+import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /** Decides how this speaker describes itself: whether it has settled, drains, and has links. */
 final class Candidacy implements Part {
   /** How long after a view a restarted speaker waits for the first report of a link. */
   private static final long LINKS_NANOS = 3_000_000_000L;
 
-  private final Parts parts;
+  private final LinkTable links;
+  private final QuorumTracker quorums;
+  private final RestartGrace restarts;
+  private final Placement placement;
+  private final FailbackDamping damping;
+  private final Describer describer;
+  private final BooleanSupplier isDelayed;
   private final StepContext step;
   private final LocalNode local;
   private final MemberTable members;
@@ -27,10 +39,25 @@ final class Candidacy implements Part {
   private boolean knowsLinks;
   private long linksDueNanos = Instants.NEVER;
 
-  Candidacy(Parts parts) {
-    this.parts = parts;
-    step = parts.step;
-    local = parts.local;
+  Candidacy(
+      StepContext step,
+      LocalNode local,
+      LinkTable links,
+      QuorumTracker quorums,
+      RestartGrace restarts,
+      Placement placement,
+      FailbackDamping damping,
+      Describer describer,
+      BooleanSupplier isDelayed) {
+    this.step = step;
+    this.local = local;
+    this.links = links;
+    this.quorums = quorums;
+    this.restarts = restarts;
+    this.placement = placement;
+    this.damping = damping;
+    this.describer = describer;
+    this.isDelayed = isDelayed;
     members = local.members();
     settling = local.settling();
   }
@@ -44,7 +71,7 @@ final class Candidacy implements Part {
     } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
       settling.outsiderHeard();
     } else if (event instanceof Event.LinkSeen(LinkState link)
-        && parts.links.isFirstToRecover(link)
+        && links.isFirstToRecover(link)
         && members.view() != null) {
       // A node without links may have missed anything, so it settles again.
       settling.begin(nowNanos);
@@ -67,33 +94,23 @@ final class Candidacy implements Part {
   public void derive(long nowNanos, StepEffects out) {
     boolean awaitsLinks = awaitsLinks(nowNanos);
     linksDueNanos = awaitsLinks ? step.viewNanos() + LINKS_NANOS : Instants.NEVER;
-    boolean awaitsChecks = (awaitsChecks() || awaitsLinks) && !local.isCandidate();
-    QuorumStatus quorum = parts.quorums.at(nowNanos);
-    boolean informed = knowsPeers(nowNanos) && step.hasLease() && parts.restarts.knowsPeers();
+    boolean waits = (awaitsLinks && !local.isCandidate()) || isDelayed.getAsBoolean();
+    QuorumStatus quorum = quorums.at(nowNanos);
+    boolean informed = knowsPeers(nowNanos) && step.hasLease() && restarts.knowsPeers();
     boolean connected = local.isolation().witnessAnswers() || quorum.hasQuorum();
     settling.metPeers(informed && !members.others().isEmpty());
     settling.update(informed && members.covers(step.expected()), connected, nowNanos);
     local.drain().update(Objects.requireNonNull(step.plan()).drain(), nowNanos);
     var wanted =
         new Description(
-            settling.isSettled() && !awaitsChecks && !waitsAtStart(),
+            settling.isSettled() && !waits,
             local.drain().isDraining(),
-            parts.links.advertisedNames(),
-            parts.links.lostSubnets());
+            links.advertisedNames(),
+            links.lostSubnets());
     boolean mayClaim = quorum.silence(false) == null;
-    parts.damping.describe(wanted, mayClaim, nowNanos, out);
-    parts.placement.describe(wanted, mayClaim, nowNanos);
-    parts.describer.describe(wanted, nowNanos, out);
-  }
-
-  /**
-   * Whether a speaker that is no candidate yet must wait: for its first link checks, for earlier
-   * quorum leases to end, or to learn whether its plan is out of date.
-   */
-  private boolean awaitsChecks() {
-    return parts.linkChecks.isPending()
-        || parts.guard.delaysCandidacy()
-        || parts.stale.delaysCandidacy();
+    damping.describe(wanted, mayClaim, nowNanos, out);
+    placement.describe(wanted, mayClaim, nowNanos);
+    describer.describe(wanted, nowNanos, out);
   }
 
   /**
@@ -101,24 +118,14 @@ final class Candidacy implements Part {
    */
   private boolean awaitsLinks(long nowNanos) {
     return !knowsLinks
-        && parts.restarts.isResuming()
+        && restarts.isResuming()
         && !Objects.requireNonNull(step.plan()).links().isEmpty()
         && nowNanos - step.viewNanos() < LINKS_NANOS;
   }
 
-  /**
-   * Whether a new speaker waits for its first checks and probes, a restarting peer or the kernel.
-   */
-  boolean waitsAtStart() {
-    return parts.placement.awaitsFirstResults()
-        || parts.restarts.delaysCandidacy()
-        || parts.connections.delaysCandidacy()
-        || parts.probes.delaysCandidacy();
-  }
-
   /** Whether all members have described themselves in full, or the wait for that is over. */
   boolean knowsPeers(long nowNanos) {
-    return (members.knowsAll() && parts.placement.knowsPeers() && parts.damping.knowsPeers())
+    return (members.knowsAll() && placement.knowsPeers() && damping.knowsPeers())
         || step.isViewOld(nowNanos);
   }
 

@@ -2,9 +2,14 @@ package dev.starling.speaker.core.pipeline;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.bgp.BgpAdvertiser;
 import dev.starling.speaker.core.cluster.IsolationDetector;
+import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.cluster.QuorumTracker;
+import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
@@ -18,17 +23,32 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the link checks and the isolation detector, and applies their verdicts to the links. */
 final class Connectivity implements Part, FieldSource {
-  private final Parts parts;
+  private final LocalNode local;
+  private final LinkTable links;
+  private final QuorumTracker quorums;
+  private final RestartGrace restarts;
+  private final BgpAdvertiser bgp;
   private final StepContext step;
   private final LinkChecks linkChecks;
   private final IsolationDetector isolation;
   private boolean awaitsReports;
 
-  Connectivity(Parts parts) {
-    this.parts = parts;
-    step = parts.step;
-    linkChecks = parts.linkChecks;
-    isolation = parts.local.isolation();
+  Connectivity(
+      StepContext step,
+      LocalNode local,
+      LinkTable links,
+      LinkChecks linkChecks,
+      QuorumTracker quorums,
+      RestartGrace restarts,
+      BgpAdvertiser bgp) {
+    this.step = step;
+    this.local = local;
+    this.links = links;
+    this.linkChecks = linkChecks;
+    this.quorums = quorums;
+    this.restarts = restarts;
+    this.bgp = bgp;
+    isolation = local.isolation();
   }
 
   @Override
@@ -51,38 +71,34 @@ final class Connectivity implements Part, FieldSource {
 
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    boolean alone = parts.quorums.at(nowNanos).isAlone();
+    boolean alone = quorums.at(nowNanos).isAlone();
     checkLinks(alone, nowNanos, out);
     checkIsolation(alone, nowNanos, out);
   }
 
   private void checkLinks(boolean alone, long nowNanos, StepEffects out) {
-    MemberTable members = parts.local.members();
+    MemberTable members = local.members();
     boolean reported = members.hasAllFields() || step.isViewOld(nowNanos);
     var group =
-        new LinkChecks.Group(members.members().size(), alone, reported, parts.local.isCandidate());
+        new LinkChecks.Group(members.members().size(), alone, reported, local.isCandidate());
     linkChecks.update(group, step.listening().at(nowNanos), out);
-    parts.links.demote(linkChecks.demotion());
-    parts.links.reachesRouter(parts.bgp.reachesRouter());
+    links.demote(linkChecks.demotion());
+    links.reachesRouter(bgp.reachesRouter());
     awaitsReports = !reported && linkChecks.isPending();
   }
 
   private void checkIsolation(boolean alone, long nowNanos, StepEffects out) {
-    MemberTable members = parts.local.members();
+    MemberTable members = local.members();
     var group =
         new IsolationDetector.GroupState(
             alone,
             members.expectedMembers() == 2,
-            members.isAnyPeerDraining() || parts.restarts.isAnyPeerRestarting(),
+            members.isAnyPeerDraining() || restarts.isAnyPeerRestarting(),
             step.hasLease());
     isolation
-        .update(
-            group,
-            parts.links.isolationLinks(),
-            linkChecks::isProven,
-            step.listening().at(nowNanos))
+        .update(group, links.isolationLinks(), linkChecks::isProven, step.listening().at(nowNanos))
         .forEach(out::send);
-    parts.links.suppress(isolation.unverifiedLinks());
+    links.suppress(isolation.unverifiedLinks());
   }
 
   @Override

@@ -5,12 +5,17 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.cluster.QuorumTracker;
+import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.l2.OwnerProbe;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
 import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.MergeCarryOver;
+import dev.starling.speaker.core.ownership.OwnershipReconciler;
+import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.placement.ServingState;
+import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
@@ -28,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * owner through a partition, a stall or a merge.
  */
 final class Continuity implements ElectionPart, FieldSource {
-  private final Parts parts;
+  private final QuorumTracker quorums;
+  private final Placement placement;
+  private final OwnershipReconciler ownership;
+  private final StallGrace stalls;
   private final StepContext step;
   private final LocalNode local;
   private final HeadStart headStart;
@@ -37,13 +45,24 @@ final class Continuity implements ElectionPart, FieldSource {
   private boolean hasSettled;
   private boolean settlesAfterMerge;
 
-  Continuity(Parts parts, HeadStart headStart, MergeCarryOver carryOver) {
-    this.parts = parts;
-    this.headStart = headStart;
+  Continuity(
+      StepContext step,
+      LocalNode local,
+      LinkTable links,
+      QuorumTracker quorums,
+      Placement placement,
+      OwnershipReconciler ownership,
+      StallGrace stalls,
+      MergeCarryOver carryOver) {
+    this.step = step;
+    this.local = local;
+    this.quorums = quorums;
+    this.placement = placement;
+    this.ownership = ownership;
+    this.stalls = stalls;
+    headStart = new HeadStart(step, local.members(), ownership.table().reservations);
     this.carryOver = carryOver;
-    step = parts.step;
-    local = parts.local;
-    probe = new OwnerProbe(step.node(), parts.table, parts.links);
+    probe = new OwnerProbe(step.node(), ownership.table(), links);
   }
 
   /**
@@ -64,18 +83,18 @@ final class Continuity implements ElectionPart, FieldSource {
     if (event instanceof Event.ViewInstalled(View view)) {
       ViewChange change = step.viewChange();
       settlesAfterMerge = view.isMerge();
-      carryOver.begin(change.carriesOver() ? parts.ownership.owned() : Set.of(), nowNanos);
-      parts.stalls.evictedEarly(view, nowNanos).forEach(headStart::grant);
-      headStart.viewInstalled(view, parts.quorums.isQuorum(view), change.complete(), nowNanos);
+      carryOver.begin(change.carriesOver() ? ownership.owned() : Set.of(), nowNanos);
+      stalls.reserveForEvicted(view, nowNanos);
+      headStart.viewInstalled(view, quorums.isQuorum(view), nowNanos);
     } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
-      boolean majority = parts.quorums.at(nowNanos).hasQuorum();
+      boolean majority = quorums.at(nowNanos).hasQuorum();
       headStart.outsiderHeard(members.nameOf(outsider.member()), majority, nowNanos);
     }
   }
 
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    update(parts.quorums.at(nowNanos), nowNanos, out);
+    update(quorums.at(nowNanos), nowNanos, out);
   }
 
   /** Repeats the update, because this speaker may have settled since {@link #derive}. */
@@ -90,14 +109,14 @@ final class Continuity implements ElectionPart, FieldSource {
     hasSettled |= settled;
     settlesAfterMerge &= !settled;
     boolean cutOff = hasSettled && local.isolation().isCutOff();
-    headStart.update(cutOff, parts.restarts.awaitedWithoutGrace(), nowNanos);
+    headStart.update(cutOff, nowNanos);
     carryOver.update(step.hasLease(), nowNanos);
     // If this speaker hears none of its peers, its health checks may fail for the same cause. That
     // does not apply when it is alone, because it has no peer to compare its checks with.
     int peers = Math.min(local.members().others().size(), 2);
     boolean deaf = peers > 0 && (!step.hasLease() || headStart.stalledPeers() >= peers);
-    parts.placement.challenges().followNetwork(deaf, nowNanos, out);
-    parts.placement.follow(
+    placement.challenges().followNetwork(deaf, nowNanos, out);
+    placement.follow(
         new ServingState(
             step.hasLease(),
             settled,

@@ -8,28 +8,52 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
 import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionPart;
+import dev.starling.speaker.core.ownership.OwnershipReconciler;
+import dev.starling.speaker.core.placement.Placement;
+import dev.starling.speaker.core.spread.EvenSpread;
+import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.wire.ExtensionFields;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Sends this speaker's description with the fields of all parts, and receives those of peers. */
 final class Describer implements ElectionPart {
-  private final Parts parts;
+  private final StepContext step;
+  private final LinkTable links;
+  private final Placement placement;
+  private final EvenSpread spread;
+  private final OwnershipReconciler ownership;
+  private final Supplier<List<FieldSource>> fieldSources;
   private final MemberTable members;
   private final LocalMemberState own;
   private final DescriptionExchange exchange;
 
-  Describer(Parts parts) {
-    this.parts = parts;
-    members = parts.local.members();
-    own = parts.local.own();
-    exchange = parts.local.exchange();
+  Describer(
+      StepContext step,
+      LocalNode local,
+      LinkTable links,
+      Placement placement,
+      EvenSpread spread,
+      OwnershipReconciler ownership,
+      Supplier<List<FieldSource>> fieldSources) {
+    this.step = step;
+    this.links = links;
+    this.placement = placement;
+    this.spread = spread;
+    this.ownership = ownership;
+    this.fieldSources = fieldSources;
+    members = local.members();
+    own = local.own();
+    exchange = local.exchange();
   }
 
   @Override
@@ -42,7 +66,7 @@ final class Describer implements ElectionPart {
   /** Sends the description if it or the view has changed, or if an acknowledgement is overdue. */
   void describe(Description wanted, long nowNanos, StepEffects out) {
     updateStanding(nowNanos);
-    boolean viewIsNew = parts.step.isViewNew();
+    boolean viewIsNew = step.isViewNew();
     boolean changed = own.describe(wanted, members.others(), nowNanos);
     if (viewIsNew && !changed) {
       own.restartAcknowledgements(members.others(), nowNanos);
@@ -52,15 +76,15 @@ final class Describer implements ElectionPart {
     } else if (own.isRepeatDue(nowNanos)) {
       exchange.relayToUnacknowledged(send(out), out);
     }
-    own.applyIfAcknowledged(parts.ownership.requiredAcks(), nowNanos);
+    own.applyIfAcknowledged(ownership.requiredAcks(), nowNanos);
   }
 
   /** Sends the description again if the election, or any other part, has changed a field. */
   @Override
   public void emit(Assignment assignment, long nowNanos, StepEffects out) {
     updateStanding(nowNanos);
-    boolean cutShort = parts.ownership.formedByTimeout();
-    if (own.updateAttributes(cutShort, parts.links.macs(), members.others(), nowNanos)) {
+    boolean cutShort = ownership.formedByTimeout();
+    if (own.updateAttributes(cutShort, links.macs(), members.others(), nowNanos)) {
       send(out);
     } else if (exchange.hasUnsentFields(fields())) {
       own.resend(members.others(), nowNanos);
@@ -74,29 +98,28 @@ final class Describer implements ElectionPart {
    */
   private void updateStanding(long nowNanos) {
     int room = ExtensionFields.BYTES_MAX;
-    for (FieldSource source : parts.fieldSources) {
+    for (FieldSource source : fieldSources.get()) {
       room -= source.reservedBytes();
     }
-    for (FieldSource source : parts.fieldSources) {
+    for (FieldSource source : fieldSources.get()) {
       room = source.fit(room);
     }
-    parts.placement.update(parts.table.owners(), room, nowNanos);
-    parts.spread.update(room, nowNanos);
+    placement.update(ownership.table().owners(), room, nowNanos);
+    spread.update(room, nowNanos);
   }
 
   private SortedMap<Integer, List<Byte>> fields() {
     SortedMap<Integer, List<Byte>> fields = new TreeMap<>();
-    for (FieldSource source : parts.fieldSources) {
+    for (FieldSource source : fieldSources.get()) {
       source.fields((type, value) -> fields.compute(type, (_, _) -> value));
     }
     return fields;
   }
 
   private PeerMessage send(StepEffects out) {
-    ViewId view = parts.step.viewChange().view().id();
+    ViewId view = step.viewChange().view().id();
     PeerMessage message =
-        exchange.withFields(
-            own.message(view, parts.ownership.isEstablished(), parts.links.macs()), fields());
+        exchange.withFields(own.message(view, ownership.isEstablished(), links.macs()), fields());
     // Send the description first: a new member must have it before it counts an acknowledgement
     // that this step sends.
     out.sendFirst(new Effect.Broadcast(message));

@@ -48,7 +48,7 @@ public final class Inspector {
   }
 
   public boolean knowsOwners() {
-    return isSettled() || (parts.candidacy.waitsAtStart() && parts.restarts.isStandby());
+    return isSettled() || (parts.waitsAtStart() && parts.restarts.isStandby());
   }
 
   public Set<ServiceIp> draining() {

@@ -22,7 +22,6 @@ import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.ClaimRules;
 import dev.starling.speaker.core.ownership.ElectionPart;
 import dev.starling.speaker.core.ownership.FailoverTracker;
-import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.MergeCarryOver;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
@@ -38,6 +37,7 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Builds the parts of a speaker, and lists them in the order in which each stage visits them. */
 final class Parts {
@@ -94,15 +94,14 @@ final class Parts {
     restarts = new RestartGrace(step, local, table, linkChecks, placement, failovers, peers);
     stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts);
     var proxies = new ProxyAdvertiser(step, restarts, links, stalls::proxiedIps);
-    var headStart = new HeadStart(step, members);
     var carryOver = new MergeCarryOver(node, members, local.own(), placement);
-    var rules = new ClaimRules(step, members, guard, placement, headStart, l2.segment());
+    var rules = new ClaimRules(step, members, guard, placement, table.reservations, l2.segment());
     ownership =
         new OwnershipReconciler(
             step, local, table, placement, rules, carryOver, proxies, failovers);
-    continuity = new Continuity(this, headStart, carryOver);
+    continuity =
+        new Continuity(step, local, links, quorums, placement, ownership, stalls, carryOver);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
-    candidacy = new Candidacy(this);
     spread = new EvenSpread(step, local, placement, ownership, restarts, this::isCalm);
     stale = new StalePlans(node, members, local.exchange(), ownership);
     var graces = new Graces(restarts::isInGrace, restarts::revision);
@@ -116,7 +115,8 @@ final class Parts {
             step, members, table, new Admission(placement.rank(), probes, damping::delays), graces);
     addresses = new HostAddresses(step, placement.health(), links::hasLostCard);
 
-    describer = new Describer(this);
+    describer = new Describer(step, local, links, placement, spread, ownership, this::fields);
+    candidacy = newCandidacy();
     handover = new Handover(local, restarts, table);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
     all = inOrder(rules, proxies);
@@ -144,7 +144,7 @@ final class Parts {
         new DrainAbility(local, placement.rank(), probes.dataPlane(), connections),
         probes,
         placement,
-        new Connectivity(this),
+        new Connectivity(step, local, links, linkChecks, quorums, restarts, bgp),
         continuity,
         serviceLists,
         candidacy,
@@ -166,6 +166,34 @@ final class Parts {
 
   private <T> List<T> ofType(Class<T> type) {
     return all.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private Candidacy newCandidacy() {
+    BooleanSupplier delayed = () -> (awaitsChecks() && !local.isCandidate()) || waitsAtStart();
+    return new Candidacy(
+        step, local, links, quorums, restarts, placement, damping, describer, delayed);
+  }
+
+  /**
+   * Whether a speaker that is no candidate yet must wait: for its first link checks, for earlier
+   * quorum leases to end, or to learn whether its plan is out of date.
+   */
+  private boolean awaitsChecks() {
+    return linkChecks.isPending() || guard.delaysCandidacy() || stale.delaysCandidacy();
+  }
+
+  /**
+   * Whether a new speaker waits for its first checks and probes, a restarting peer or the kernel.
+   */
+  boolean waitsAtStart() {
+    return placement.awaitsFirstResults()
+        || restarts.delaysCandidacy()
+        || connections.delaysCandidacy()
+        || probes.delaysCandidacy();
+  }
+
+  private List<FieldSource> fields() {
+    return fieldSources;
   }
 
   private boolean isRestartAwaited(String node) {

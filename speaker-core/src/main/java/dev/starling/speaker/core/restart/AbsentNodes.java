@@ -8,6 +8,7 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
+import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.step.CrashHints;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
@@ -31,7 +32,7 @@ final class AbsentNodes {
   private final MemberTable members;
   private final PeerField<RestartField> peers;
   private final MissedRestarts missed;
-  private final LastAnnouncers announcers;
+  private final OwnerTable owners;
   private final CrashHints crashHints;
   private final SortedMap<String, AbsentNode> byNode = new TreeMap<>();
   private long revision;
@@ -40,10 +41,10 @@ final class AbsentNodes {
       MemberTable members,
       PeerField<RestartField> peers,
       MissedRestarts missed,
-      LastAnnouncers announcers,
+      OwnerTable owners,
       CrashHints crashHints) {
     this.crashHints = crashHints;
-    this.announcers = announcers;
+    this.owners = owners;
     this.missed = missed;
     this.members = members;
     this.peers = peers;
@@ -106,7 +107,7 @@ final class AbsentNodes {
         continue;
       }
       var absent = new AbsentNode(departure, peersAtDeparture, nowNanos + DECLARE_NANOS, nowNanos);
-      absent.moved.addAll(announcers.unclaimedBy(node, nowNanos));
+      absent.moved.addAll(owners.unclaimedBy(node, nowNanos));
       byNode.put(node, absent);
       revision++;
       out.note(new Note.GraceBegan(node, field.restarting(), field.graceMillis()));

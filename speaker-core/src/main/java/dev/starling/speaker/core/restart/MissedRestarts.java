@@ -7,6 +7,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,15 +49,12 @@ final class MissedRestarts {
   private final SortedMap<String, Departed> byNode = new TreeMap<>();
   private final SortedMap<Long, List<ServiceIp>> declared = new TreeMap<>();
   private Map<ServiceIp, String> owners = Map.of();
-  private Set<String> awaited = Set.of();
   private long mergeEndNanos = Instants.NEVER;
 
   /**
    * Whether a start or a merge has brought peers, which may honour graces that are unknown here.
    */
   private boolean merged = true;
-
-  private long deadlineNanos = Instants.NEVER;
 
   MissedRestarts(MemberTable members, PeerField<RestartField> peers, OwnerTable table) {
     this.members = members;
@@ -94,14 +92,13 @@ final class MissedRestarts {
   }
 
   /**
-   * Derives the awaited nodes.
+   * Derives the reservations.
    *
    * @param hasGrace tests whether this speaker honours an ordinary grace of a node
    */
   void update(Predicate<String> hasGrace, long nowNanos) {
-    deadlineNanos = Instants.NEVER;
     declared.clear();
-    awaited = Set.of();
+    table.reservations.cancel(_ -> true, Reason.RESTARTING);
     boolean joining = merged && peers.all().anyMatch(each -> !each.absent().isEmpty());
     merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));
     if (byNode.isEmpty() && !joining) {
@@ -110,14 +107,18 @@ final class MissedRestarts {
     Map<String, MemberId> present = new HashMap<>();
     members.others().forEach(member -> present.put(members.nameOf(member), member));
     byNode.values().removeIf(each -> isOver(each, present, hasGrace, nowNanos));
-    Set<String> next = new HashSet<>();
+    Map<String, Long> until = new HashMap<>();
     for (Departed each : byNode.values()) {
-      if (present.containsKey(each.departure.node()) || trackWait(each.arrivalNanos, nowNanos)) {
+      boolean joined = present.containsKey(each.departure.node());
+      if (joined || isRunning(each.arrivalNanos, nowNanos)) {
         followOwners();
-        if (!each.ips.isEmpty() && trackWait(each.endNanos, nowNanos)) {
-          next.add(each.departure.node());
-          List<ServiceIp> held = each.departure.held().stream().filter(each.ips::contains).toList();
-          declared.put(each.departure.member().node(), held);
+        if (!each.ips.isEmpty()) {
+          until.put(
+              each.departure.node(),
+              joined ? each.endNanos : Instants.earlier(each.arrivalNanos, each.endNanos));
+          declared.put(
+              each.departure.member().node(),
+              each.departure.held().stream().filter(each.ips::contains).toList());
         }
       }
     }
@@ -125,11 +126,15 @@ final class MissedRestarts {
       MemberId member = present.get(node);
       if (!hasGrace.test(node)
           && peers.all().anyMatch(each -> each.absent().containsKey(MemberId.hash(node)))
-          && (member == null ? trackWait(mergeEndNanos, nowNanos) : isStarting(member))) {
-        next.add(node);
+          && (member == null ? isRunning(mergeEndNanos, nowNanos) : isStarting(member))) {
+        until.merge(node, member == null ? mergeEndNanos : Instants.NEVER, Instants::earlier);
       }
     }
-    awaited = next;
+    until.forEach((node, end) -> table.reservations.put(Reason.RESTARTING.of(node), end));
+  }
+
+  private static boolean isRunning(long endNanos, long nowNanos) {
+    return endNanos != Instants.NEVER && endNanos - nowNanos > 0;
   }
 
   private boolean isOver(
@@ -153,24 +158,8 @@ final class MissedRestarts {
     }
   }
 
-  /** Returns whether a wait is still running, and if so adds its end to the deadline. */
-  private boolean trackWait(long endNanos, long nowNanos) {
-    boolean running = endNanos != Instants.NEVER && !Instants.hasCome(endNanos, nowNanos);
-    deadlineNanos = running ? Instants.earlier(deadlineNanos, endNanos) : deadlineNanos;
-    return running;
-  }
-
-  /** Returns the nodes whose IPs this speaker leaves free. */
-  Set<String> awaited() {
-    return awaited;
-  }
-
   /** Returns, by the hash of each node that this speaker saw leave, the IPs for it to hold. */
   SortedMap<Long, List<ServiceIp>> declared() {
     return declared;
-  }
-
-  long deadlineNanos() {
-    return deadlineNanos;
   }
 }

@@ -169,7 +169,6 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   public void emit(Assignment assignment, long nowNanos, StepEffects out) {
     if (assignment.election() != election) {
       election = assignment.election();
-      grace.announcers.elected(assignment);
       adopt(assignment, listening.at(nowNanos));
     }
     if (stale || !stalled.get().equals(lastStalled)) {

@@ -65,7 +65,6 @@ public final class RestartGrace implements Part, FieldSource {
   private final PeerField<RestartField> peers =
       new PeerField<>(FieldCodec.RESTART, RestartField::parse, RestartField.NONE);
   private final MissedRestarts missed;
-  final LastAnnouncers announcers;
   final AbsentNodes absent;
 
   private int missLimit;
@@ -121,8 +120,7 @@ public final class RestartGrace implements Part, FieldSource {
     isolation = self.isolation();
     own = new OwnRestart(members, drain);
     missed = new MissedRestarts(members, peers, table);
-    announcers = new LastAnnouncers(node, members, table);
-    absent = new AbsentNodes(members, peers, missed, announcers, step.crashHints());
+    absent = new AbsentNodes(members, peers, missed, table, step.crashHints());
     missesWithinTimeout = HostMonitor.missesWithin(step.leaseNanos());
     missLimit = missesWithinTimeout;
   }
@@ -140,11 +138,10 @@ public final class RestartGrace implements Part, FieldSource {
         restored = state;
         placement.restoreHashKeys(state.hashKeys());
         absent.restore(state.peers(), nowNanos);
-        state.peers().forEach(peer -> table.remember(peer.node(), peer.owned()));
+        state.peers().forEach(peer -> table.ledger.restore(peer.node(), peer.owned()));
         inherit();
       }
       case Event.PlanChanged changed -> mayAwait &= changed.fromFile();
-      case Event.ForeignClaim claim -> announcers.heard(claim);
       case Event.SignOfLife(MemberId member) -> absent.signOfLife(member, out);
       case Event.ViewInstalled(View view) -> {
         absent.viewChanged(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
@@ -322,16 +319,6 @@ public final class RestartGrace implements Part, FieldSource {
     return own.graceMillis() == 0 || members.hasAllFields();
   }
 
-  /** Returns the restarting nodes whose IPs stay free, although they have no grace here. */
-  public Set<String> awaitedWithoutGrace() {
-    return missed.awaited();
-  }
-
-  /** Returns the IPs that a node has just won, and has not announced. */
-  public Set<ServiceIp> unclaimedBy(String owner, long nowNanos) {
-    return announcers.unclaimedBy(owner, nowNanos);
-  }
-
   /** Whether {@code peer} may be a proxy for a restarting node that has no grace here. */
   public boolean hasMissedAGraceOf(String peer, Map<String, NodeFacts> present) {
     Set<Long> missing = new HashSet<>(peers.of(peer).absent().keySet());
@@ -404,7 +391,6 @@ public final class RestartGrace implements Part, FieldSource {
   public long deadlineNanos() {
     long next =
         Instants.earlier(own.deadlineNanos(), Instants.earlier(awaitEndNanos, hearEndNanos));
-    next = Instants.earlier(next, missed.deadlineNanos());
     for (AbsentNode each : absent.all()) {
       next = Instants.earlier(next, Instants.earlier(each.endNanos, each.declaredByNanos));
       for (HostMonitor monitor : each.monitors.values()) {

@@ -21,9 +21,10 @@ import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
-import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.ownership.Reservation;
+import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.restart.RestartGrace;
@@ -34,7 +35,6 @@ import dev.starling.speaker.core.time.ListeningClock;
 import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -153,12 +153,11 @@ public final class StallGrace implements ElectionPart, FieldSource {
   }
 
   /**
-   * Returns the rest of the grace of each stalled peer that a view evicts early, because another
-   * node's IPs needed a running speaker.
+   * Reserves the IPs of each stalled peer that a view evicts before the end of its grace, because
+   * another node's IPs needed a running speaker.
    */
-  public List<HeadStart.RemainingGrace> evictedEarly(View view, long nowNanos) {
+  public void reserveForEvicted(View view, long nowNanos) {
     serving.values().removeIf(peer -> Instants.hasCome(peer.endNanos, nowNanos));
-    List<HeadStart.RemainingGrace> remainingGraces = new ArrayList<>();
     int misses = HostMonitor.missesWithin(timeoutNanos);
     for (SilentPeer peer : serving.values()) {
       if (!view.members().contains(peer.member) && !peer.hasFailingLink(misses)) {
@@ -166,11 +165,10 @@ public final class StallGrace implements ElectionPart, FieldSource {
         ips.removeIf(
             ip -> !peer.node.equals(peer.knownOwners.get(ip)) || uniqueRoutes.contains(ip));
         ips.removeAll(peer.unclaimed);
-        remainingGraces.add(new HeadStart.RemainingGrace(peer.node, ips, peer.endNanos));
+        table.reservations.put(new Reservation(Reason.STALLED, peer.node, ips), peer.endNanos);
       }
     }
     serving.keySet().retainAll(view.members());
-    return remainingGraces;
   }
 
   public StallStatus stalls() {
@@ -241,7 +239,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
     if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
       peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
       peer.stalled = stall.phase() == Stall.Phase.STALLED;
-      peer.unclaimed = peer.stalled ? restarts.unclaimedBy(peer.node, nowNanos) : Set.of();
+      peer.unclaimed = peer.stalled ? table.unclaimedBy(peer.node, nowNanos) : Set.of();
       peer.sinceNanos = sinceNanos;
       peer.endNanos = sinceNanos + policy.graceNanos();
       peer.lastTimeoutNanos = peer.endNanos - timeoutNanos;

@@ -1,0 +1,109 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.election.ServiceIp;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The one memory of who has had each IP. It outlasts the times in which an IP has no owner. */
+public final class OwnerLedger {
+  private static final class Entry {
+    /** The owner by the last election that had one. */
+    @Nullable String elected;
+
+    /**
+     * The same, but without the peers that won while this speaker was disturbed. They may never
+     * have served.
+     */
+    @Nullable String served;
+
+    /** The member that clients send to. */
+    @Nullable String announced;
+
+    /** The owner before this speaker restarted. */
+    @Nullable String stored;
+  }
+
+  private static final Entry UNKNOWN = new Entry();
+
+  private final Map<ServiceIp, Entry> entries = new HashMap<>();
+  private Map<ServiceIp, String> gained = Map.of();
+  private boolean wasUndisturbed;
+
+  private Entry entry(ServiceIp ip) {
+    return entries.computeIfAbsent(ip, _ -> new Entry());
+  }
+
+  void elected(Ballot ballot) {
+    gained = ballot.changes.gained;
+    gained.forEach(
+        (ip, owner) -> {
+          Entry entry = entry(ip);
+          entry.elected = owner;
+          entry.announced = owner.equals(ballot.round.node()) ? owner : entry.announced;
+        });
+    // A restart of the last owner must not make a peer answer for an IP that is vacant on purpose.
+    for (ServiceIp ip : ballot.vacant) {
+      String announcer = announcer(ip);
+      entries.remove(ip);
+      announced(ip, announcer);
+    }
+  }
+
+  /**
+   * Records which of the {@code owners} serve, in each step.
+   *
+   * @param undisturbed whether this speaker is connected and settled, so that its election names
+   *     the true owners
+   * @param leased this node if it has a lease
+   */
+  void served(Map<ServiceIp, String> owners, boolean undisturbed, @Nullable String leased) {
+    for (var each : (undisturbed && !wasUndisturbed ? owners : gained).entrySet()) {
+      if (undisturbed || each.getValue().equals(leased)) {
+        entry(each.getKey()).served = each.getValue();
+      }
+    }
+    wasUndisturbed = undisturbed;
+    gained = Map.of();
+  }
+
+  void announced(ServiceIp ip, @Nullable String member) {
+    entry(ip).announced = member;
+  }
+
+  public void restore(String node, List<ServiceIp> ips) {
+    ips.forEach(ip -> entry(ip).stored = node);
+  }
+
+  void retain(Set<ServiceIp> planned) {
+    entries.keySet().retainAll(planned);
+  }
+
+  /** Returns the node that may still answer for the IP, and so must be fenced. */
+  @Nullable String lastElected(ServiceIp ip) {
+    return entries.getOrDefault(ip, UNKNOWN).elected;
+  }
+
+  /** Returns the node that should resume the IP after a disturbance. */
+  public @Nullable String lastOwner(ServiceIp ip) {
+    Entry entry = entries.getOrDefault(ip, UNKNOWN);
+    return entry.served != null
+        ? entry.served
+        : entry.elected != null ? entry.elected : entry.stored;
+  }
+
+  @Nullable String stored(ServiceIp ip) {
+    return entries.getOrDefault(ip, UNKNOWN).stored;
+  }
+
+  /** Whether {@link #lastOwner} is known to have served. */
+  boolean isCertain(ServiceIp ip) {
+    return entries.getOrDefault(ip, UNKNOWN).served != null;
+  }
+
+  @Nullable String announcer(ServiceIp ip) {
+    return entries.getOrDefault(ip, UNKNOWN).announced;
+  }
+}

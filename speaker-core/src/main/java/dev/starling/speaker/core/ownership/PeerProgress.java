@@ -1,0 +1,80 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.membership.Stall;
+import dev.starling.speaker.core.time.Instants;
+
+/**
+ * What this speaker knows of one peer. {@link HeadStart} makes the transitions:
+ *
+ * <pre>
+ * from             event                           to           reservation
+ * outside          joins                           STARTING     STARTING
+ * in the view      a merge                         MERGED
+ * in the view      describes itself as settled     PRESENT      none remains
+ * MERGED, PRESENT  describes itself as unsettled   RESETTLING   RESETTLING, ARRIVING
+ * in the view      leaves, and a quorum remains    ABSENT       ABSENT, after a sign of life
+ * in the view      leaves, and no quorum remains   UNCONFIRMED  the same
+ * UNCONFIRMED      a quorum forms without it       ABSENT       ABSENT
+ * </pre>
+ */
+final class PeerProgress {
+  enum State {
+    STARTING,
+    MERGED,
+    PRESENT,
+    RESETTLING,
+    UNCONFIRMED,
+    ABSENT
+  }
+
+  /** A member can fall silent in any state. */
+  enum Contact {
+    HEARD,
+    /** Its speaker is silent, and its host answers. */
+    STALLED,
+    /** Its speaker has also answered on the segment. */
+    ANSWERING,
+    /** Its host has answered and then fallen silent, so the fault may be on this side. */
+    HOST_SILENT
+  }
+
+  State state = State.ABSENT;
+  Contact contact = Contact.HEARD;
+  boolean suspected;
+
+  /** Whether the latest view has merged it in, and this speaker has not been cut off since. */
+  boolean justMerged;
+
+  long silentSinceNanos;
+  long resumedNanos = Instants.NEVER;
+  long heardOutsideNanos = Instants.NEVER;
+
+  /** When a silent member counts as heard, because the detector has stopped watching it. */
+  long assumedBackNanos = Instants.NEVER;
+
+  boolean isSilent() {
+    return contact != Contact.HEARD;
+  }
+
+  void endSilence() {
+    contact = Contact.HEARD;
+    assumedBackNanos = Instants.NEVER;
+  }
+
+  void stallChanged(Stall stall, boolean crashed, long nowNanos) {
+    Stall.Phase phase = stall.phase();
+    if (phase == Stall.Phase.STALLED) {
+      assumedBackNanos = Instants.NEVER;
+      if (!crashed) {
+        contact = isSilent() ? contact : Contact.STALLED;
+        silentSinceNanos = nowNanos - stall.silentNanos();
+      }
+    } else if (isSilent() && phase == Stall.Phase.RESUMED) {
+      resumedNanos = nowNanos;
+      endSilence();
+    } else if (isSilent() && phase != Stall.Phase.LATE) {
+      contact = phase == Stall.Phase.HOST_SILENT ? Contact.HOST_SILENT : contact;
+      assumedBackNanos = Instants.earlier(assumedBackNanos, nowNanos + HeadStart.REJOIN_NANOS);
+    }
+  }
+}
