@@ -84,7 +84,7 @@ final class Ballot {
     String current = changes.advanceTo(ip);
     // Fall back to the last known owner: a unique IP may have none just before a view arrives.
     String last = table.ledger.lastElected(ip);
-    last = last == null ? table.ledger.stored(ip) : last;
+    last = last == null ? table.ledger.lastOwner(ip) : last;
     if (last != null && !last.equals(winner)) {
       if (retention.retains(ranking, last, winner)) {
         retained.put(ip, new Retained(ranking, last, winner));

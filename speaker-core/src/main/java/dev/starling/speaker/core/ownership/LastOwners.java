@@ -35,7 +35,7 @@ record LastOwners(Set<Reservation> reservations) implements ClaimRule {
     OwnerTable table = round.table();
     ServiceIp ip = ranking.ip();
     String peer = reservation.node();
-    String last = table.ledger.lastElected(ip) == null ? null : table.ledger.lastOwner(ip);
+    String last = table.ledger.lastOwner(ip);
     boolean away = last == null || !round.facts().containsKey(last);
     boolean eligible = ranking.demand().eligibility().of(peer) != null;
     boolean wasOwn = round.node().equals(last);

@@ -94,10 +94,6 @@ public final class OwnerLedger {
         : entry.elected != null ? entry.elected : entry.stored;
   }
 
-  @Nullable String stored(ServiceIp ip) {
-    return entries.getOrDefault(ip, UNKNOWN).stored;
-  }
-
   /** Whether {@link #lastOwner} is known to have served. */
   boolean isCertain(ServiceIp ip) {
     return entries.getOrDefault(ip, UNKNOWN).served != null;
