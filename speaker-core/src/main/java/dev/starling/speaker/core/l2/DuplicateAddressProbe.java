@@ -369,7 +369,7 @@ public final class DuplicateAddressProbe {
    */
   public void evaluate(boolean alone, long nowNanos) {
     if (pauses.hasPaused(alone, nowNanos, clock.when(nowNanos))) {
-      checks.values().stream().filter(each -> each.claimed).forEach(this::restart);
+      checks.values().stream().filter(Check::isClear).forEach(this::restart);
       checks.values().forEach(each -> each.silentRounds = 0);
       changes++;
     }
