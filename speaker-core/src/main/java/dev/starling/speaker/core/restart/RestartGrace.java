@@ -195,17 +195,26 @@ public final class RestartGrace implements Part, FieldSource {
         .forEach(each -> honoured.put(each.getKey(), each.getValue()));
     wanted = new RestartField(own.graceMillis(), own.isRestarting(), honoured);
     mayAwait &= !local.wanted().settled() && !Instants.hasCome(awaitEndNanos, nowNanos);
-    boolean awaits =
-        mayAwait
-            && !peersHonourOwnGrace
-            && peers.all().anyMatch(each -> !honoured.keySet().containsAll(each.absent().keySet()));
-    awaitEndNanos =
-        awaits ? Instants.earlier(awaitEndNanos, nowNanos + AWAIT_NANOS) : Instants.NEVER;
+    boolean awaits = mayAwait && hasMissedAGrace(honoured.keySet());
+    // The wait must not use up this node's own grace.
+    long waitNanos =
+        peersHonourOwnGrace ? Math.min(AWAIT_NANOS, own.graceMillis() * 500_000L) : AWAIT_NANOS;
+    awaitEndNanos = awaits ? Instants.earlier(awaitEndNanos, nowNanos + waitNanos) : Instants.NEVER;
     mayListen &= !local.wanted().settled() && !Instants.hasCome(hearEndNanos, nowNanos);
     hearEndNanos =
         mayListen && mayInherit()
             ? Instants.earlier(hearEndNanos, nowNanos + HEAR_NANOS)
             : Instants.NEVER;
+  }
+
+  private boolean hasMissedAGrace(Set<Long> honoured) {
+    // Two speakers within their graces must not wait for each other.
+    List<MemberId> exempt = peersHonourOwnGrace ? members.members() : List.of();
+    return peers
+        .all()
+        .flatMap(each -> each.absent().keySet().stream())
+        .anyMatch(
+            it -> !honoured.contains(it) && exempt.stream().noneMatch(each -> each.node() == it));
   }
 
   private boolean isDead(AbsentNode each, boolean cutOff, long listeningNanos, StepEffects out) {
