@@ -83,8 +83,7 @@ final class Ballot {
     ServiceIp ip = ranking.ip();
     String current = changes.advanceTo(ip);
     // Fall back to the last known owner: a unique IP may have none just before a view arrives.
-    String last = table.ledger.lastElected(ip);
-    last = last == null ? table.ledger.lastOwner(ip) : last;
+    String last = table.ledger.incumbent(ip);
     if (last != null && !last.equals(winner)) {
       if (retention.retains(ranking, last, winner)) {
         retained.put(ip, new Retained(ranking, last, winner));

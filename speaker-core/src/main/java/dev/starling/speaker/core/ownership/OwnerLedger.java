@@ -2,6 +2,7 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.ServiceIp;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +31,7 @@ public final class OwnerLedger {
 
   private final Map<ServiceIp, Entry> entries = new HashMap<>();
   private Map<ServiceIp, String> gained = Map.of();
+  private final Set<ServiceIp> reinstated = new HashSet<>();
   private boolean wasUndisturbed;
 
   private Entry entry(ServiceIp ip) {
@@ -37,6 +39,7 @@ public final class OwnerLedger {
   }
 
   void elected(Ballot ballot) {
+    reinstated.clear();
     gained = ballot.changes.gained;
     gained.forEach(
         (ip, owner) -> {
@@ -75,6 +78,17 @@ public final class OwnerLedger {
 
   public void restore(String node, List<ServiceIp> ips) {
     ips.forEach(ip -> entry(ip).stored = node);
+  }
+
+  /** Has the next election disregard the winners that have left these IPs free. */
+  public void reinstate(Set<ServiceIp> ips) {
+    reinstated.addAll(ips);
+  }
+
+  /** Returns the node that a grace or a merge may let keep the IP. */
+  @Nullable String incumbent(ServiceIp ip) {
+    String elected = lastElected(ip);
+    return elected == null || reinstated.contains(ip) ? lastOwner(ip) : elected;
   }
 
   void retain(Set<ServiceIp> planned) {

@@ -95,7 +95,6 @@ final class AbsentNodes {
       if ((!restarted && peersAtDeparture.contains(member)) || !isGranted(before, member, node)) {
         continue;
       }
-      RestartField field = peers.of(node);
       var departure = departure(before, member, addresses.apply(node), held.apply(node));
       if (!restarted) {
         missed.left(departure, nowNanos);
@@ -108,9 +107,21 @@ final class AbsentNodes {
       }
       var absent = new AbsentNode(departure, peersAtDeparture, nowNanos + DECLARE_NANOS, nowNanos);
       absent.moved.addAll(owners.unclaimedBy(node, nowNanos));
-      byNode.put(node, absent);
+      begin(absent, out);
+    }
+  }
+
+  /** For a settled speaker; see {@link MissedRestarts#resume}. */
+  void resume(long nowNanos, StepEffects out) {
+    missed.resume(nowNanos + DECLARE_NANOS).forEach(each -> begin(each, out));
+  }
+
+  private void begin(AbsentNode absent, StepEffects out) {
+    AbsentNode.Departure left = absent.departure;
+    if (byNode.size() < RestartField.ABSENT_MAX
+        && byNode.putIfAbsent(left.node(), absent) == null) {
       revision++;
-      out.note(new Note.GraceBegan(node, field.restarting(), field.graceMillis()));
+      out.note(new Note.GraceBegan(left.node(), left.planned(), left.graceMillis()));
     }
   }
 

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,7 @@ import java.util.function.Predicate;
 /**
  * The owners that restart without a grace, because this speaker or a peer was cut off when they
  * left. While no other node has served their IPs, those stay free for the next speaker, which
- * learns its holds from this speaker.
+ * learns its holds from this speaker. The grace resumes once all candidates agree on that.
  */
 final class MissedRestarts {
   /** No node probes such a host, so the wait for its next speaker is short. */
@@ -110,12 +111,16 @@ final class MissedRestarts {
     Map<String, Long> until = new HashMap<>();
     for (Departed each : byNode.values()) {
       boolean joined = present.containsKey(each.departure.node());
-      if (joined || isRunning(each.arrivalNanos, nowNanos)) {
+      long arrivalNanos =
+          isRunning(mergeEndNanos, nowNanos) && isDeclared(each.departure.node())
+              ? mergeEndNanos
+              : each.arrivalNanos;
+      if (joined || isRunning(arrivalNanos, nowNanos)) {
         followOwners();
         if (!each.ips.isEmpty()) {
           until.put(
               each.departure.node(),
-              joined ? each.endNanos : Instants.earlier(each.arrivalNanos, each.endNanos));
+              joined ? each.endNanos : Instants.earlier(arrivalNanos, each.endNanos));
           declared.put(
               each.departure.member().node(),
               each.departure.held().stream().filter(each.ips::contains).toList());
@@ -125,12 +130,48 @@ final class MissedRestarts {
     for (String node : joining ? members.knownNodes() : List.<String>of()) {
       MemberId member = present.get(node);
       if (!hasGrace.test(node)
-          && peers.all().anyMatch(each -> each.absent().containsKey(MemberId.hash(node)))
+          && isDeclared(node)
           && (member == null ? isRunning(mergeEndNanos, nowNanos) : isStarting(member))) {
         until.merge(node, member == null ? mergeEndNanos : Instants.NEVER, Instants::earlier);
       }
     }
     until.forEach((node, end) -> table.reservations.put(Reason.RESTARTING.of(node), end));
+  }
+
+  private boolean isDeclared(String node) {
+    return peers.all().anyMatch(each -> each.absent().containsKey(MemberId.hash(node)));
+  }
+
+  /**
+   * Returns the graces that this speaker and exactly the settled peers have declared, and forgets
+   * them.
+   */
+  List<AbsentNode> resume(long declaredByNanos) {
+    List<AbsentNode> resumed = new ArrayList<>();
+    for (Departed each : List.copyOf(byNode.values())) {
+      long hash = each.departure.member().node();
+      Predicate<MemberId> agrees =
+          it ->
+              it.node() != hash
+                  && members.hasFields(it)
+                  && members.descriptionOf(it).settled()
+                      == peers.of(members.nameOf(it)).absent().containsKey(hash);
+      if (declared.containsKey(hash)
+          && isDeclared(each.departure.node())
+          && members.others().stream().allMatch(agrees)) {
+        long leftNanos = Instants.after(each.endNanos, -each.departure.graceMillis());
+        var absent =
+            new AbsentNode(
+                each.departure, Set.copyOf(members.members()), declaredByNanos, leftNanos);
+        table.rankings().keySet().stream()
+            .filter(ip -> !each.ips.contains(ip))
+            .forEach(absent.moved::add);
+        table.ledger.reinstate(each.ips);
+        byNode.remove(each.departure.node());
+        resumed.add(absent);
+      }
+    }
+    return resumed;
   }
 
   private static boolean isRunning(long endNanos, long nowNanos) {

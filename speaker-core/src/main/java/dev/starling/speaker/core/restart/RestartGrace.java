@@ -184,6 +184,9 @@ public final class RestartGrace implements Part, FieldSource {
     // The peers end the grace when they learn that this speaker has settled, before it claims.
     resuming =
         local.wanted().settled() ? resuming && !local.effective().settled() : peersHonourOwnGrace;
+    if (local.effective().settled()) {
+      absent.resume(nowNanos, out);
+    }
     absent.update(each -> isDead(each, cutOff, listening.at(nowNanos), out), nowNanos, out);
     SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
     absent
@@ -194,8 +197,12 @@ public final class RestartGrace implements Part, FieldSource {
         .limit(RestartField.ABSENT_MAX - honoured.size())
         .forEach(each -> honoured.put(each.getKey(), each.getValue()));
     wanted = new RestartField(own.graceMillis(), own.isRestarting(), honoured);
+    updateWaits(honoured.keySet(), nowNanos);
+  }
+
+  private void updateWaits(Set<Long> honoured, long nowNanos) {
     mayAwait &= !local.wanted().settled() && !Instants.hasCome(awaitEndNanos, nowNanos);
-    boolean awaits = mayAwait && hasMissedAGrace(honoured.keySet());
+    boolean awaits = mayAwait && hasMissedAGrace(honoured);
     // The wait must not use up this node's own grace.
     long waitNanos =
         peersHonourOwnGrace ? Math.min(AWAIT_NANOS, own.graceMillis() * 500_000L) : AWAIT_NANOS;
