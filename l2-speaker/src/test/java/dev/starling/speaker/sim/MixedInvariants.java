@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.View;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.report.overview.Verdicts;
 import java.util.ArrayList;
@@ -97,6 +98,28 @@ final class MixedInvariants {
   void checkExclusion() {
     tolerate("two primaries", areTwoInTouch(where(this::isPrimary)), MOVE_MILLIS);
     tolerate("two answer", areTwoInTouch(serving()), MOVE_MILLIS);
+  }
+
+  /** Checks that waits do not add up: the service returns soon after the view is whole. */
+  void checkRecovery() {
+    View view = hosts.getFirst().node().view;
+    boolean whole =
+        view != null
+            && view.members().size() == hosts.size()
+            && hosts.stream()
+                .allMatch(
+                    host ->
+                        host.isInService()
+                            && host.isChecking()
+                            && !host.sick
+                            && view.equals(host.node().view)
+                            && hosts.stream()
+                                .allMatch(
+                                    other ->
+                                        other == host
+                                            || cluster.faults.areConnected(
+                                                host.index, other.index)));
+    tolerate("unserved in a whole view", whole && serving().isEmpty(), MOVE_MILLIS);
   }
 
   private boolean areTwoInTouch(List<MixedHost> some) {

@@ -133,6 +133,7 @@ final class MixedJudge {
     } else {
       invariants.checkExclusion();
     }
+    invariants.checkRecovery();
     clients.check();
     if (strict && ++ticks % VERDICT_TICKS == 0) {
       invariants.checkVerdicts();

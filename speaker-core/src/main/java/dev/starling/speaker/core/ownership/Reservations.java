@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** The one list of reservations, with the end of each. A node has at most one for each reason. */
 public final class Reservations {
@@ -21,7 +22,13 @@ public final class Reservations {
     untilNanos.putIfAbsent(reservation, endNanos);
   }
 
-  public void cancel(Predicate<String> nodes, Reason... reasons) {
+  public void limit(Reason reason, ToLongFunction<String> endNanos) {
+    untilNanos.replaceAll(
+        (it, end) ->
+            it.reason() == reason ? Instants.earlier(end, endNanos.applyAsLong(it.node())) : end);
+  }
+
+  void cancel(Predicate<String> nodes, Reason... reasons) {
     untilNanos.keySet().removeIf(it -> matches(it, nodes, reasons));
   }
 

@@ -29,6 +29,10 @@ final class AbsentNode {
       Set<MacAddress> macs,
       SortedMap<String, ServiceIp> addresses,
       List<ServiceIp> held) {
+    Departure at(SortedMap<String, ServiceIp> present) {
+      return new Departure(node, member, planned, graceMillis, macs, present, held);
+    }
+
     boolean hasMac(String mac) {
       return MacAddress.parse(mac).filter(macs::contains).isPresent();
     }

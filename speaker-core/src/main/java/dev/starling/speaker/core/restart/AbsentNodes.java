@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when the grace of a peer begins and ends. */
 final class AbsentNodes {
-  private static final long DECLARE_NANOS = 500_000_000L;
+  static final long DECLARE_NANOS = 500_000_000L;
 
   private final MemberTable members;
   private final PeerField<RestartField> peers;
@@ -112,8 +112,9 @@ final class AbsentNodes {
   }
 
   /** For a settled speaker; see {@link MissedRestarts#resume}. */
-  void resume(long nowNanos, StepEffects out) {
-    missed.resume(nowNanos + DECLARE_NANOS).forEach(each -> begin(each, out));
+  void resume(
+      Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos, StepEffects out) {
+    missed.resume(addresses, nowNanos + DECLARE_NANOS).forEach(each -> begin(each, out));
   }
 
   private void begin(AbsentNode absent, StepEffects out) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -99,7 +100,9 @@ final class MissedRestarts {
    */
   void update(Predicate<String> hasGrace, long nowNanos) {
     declared.clear();
-    table.reservations.cancel(_ -> true, Reason.RESTARTING);
+    // A peer may learn that a speaker has settled a moment before this one does.
+    table.reservations.limit(
+        Reason.RESTARTING, node -> nowNanos + (isStarting(node) ? AbsentNodes.DECLARE_NANOS : 0));
     boolean joining = merged && peers.all().anyMatch(each -> !each.absent().isEmpty());
     merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));
     if (byNode.isEmpty() && !joining) {
@@ -146,7 +149,8 @@ final class MissedRestarts {
    * Returns the graces that this speaker and exactly the settled peers have declared, and forgets
    * them.
    */
-  List<AbsentNode> resume(long declaredByNanos) {
+  List<AbsentNode> resume(
+      Function<String, SortedMap<String, ServiceIp>> addresses, long declaredByNanos) {
     List<AbsentNode> resumed = new ArrayList<>();
     for (Departed each : List.copyOf(byNode.values())) {
       long hash = each.departure.member().node();
@@ -160,9 +164,10 @@ final class MissedRestarts {
           && isDeclared(each.departure.node())
           && members.others().stream().allMatch(agrees)) {
         long leftNanos = Instants.after(each.endNanos, -each.departure.graceMillis());
+        // The link may have been down at the departure.
+        var departure = each.departure.at(addresses.apply(each.departure.node()));
         var absent =
-            new AbsentNode(
-                each.departure, Set.copyOf(members.members()), declaredByNanos, leftNanos);
+            new AbsentNode(departure, Set.copyOf(members.members()), declaredByNanos, leftNanos);
         table.rankings().keySet().stream()
             .filter(ip -> !each.ips.contains(ip))
             .forEach(absent.moved::add);
@@ -184,6 +189,11 @@ final class MissedRestarts {
     return Instants.hasCome(each.endNanos, nowNanos)
         || hasGrace.test(each.departure.node())
         || (member != null && (member.equals(each.departure.member()) || !isStarting(member)));
+  }
+
+  private boolean isStarting(String node) {
+    return members.others().stream()
+        .anyMatch(it -> members.nameOf(it).equals(node) && isStarting(it));
   }
 
   private boolean isStarting(MemberId member) {

@@ -185,7 +185,7 @@ public final class RestartGrace implements Part, FieldSource {
     resuming =
         local.wanted().settled() ? resuming && !local.effective().settled() : peersHonourOwnGrace;
     if (local.effective().settled()) {
-      absent.resume(nowNanos, out);
+      absent.resume(linkChecks::addressesOf, nowNanos, out);
     }
     absent.update(each -> isDead(each, cutOff, listening.at(nowNanos), out), nowNanos, out);
     SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
