@@ -1,4 +1,7 @@
-/** The checks of {@code starling doctor}: pure functions from facts to findings. */
+/**
+ * The checks of {@code starling doctor}: pure functions from facts to findings. A fault that breaks
+ * clients also belongs in ClientPathAudit, and needs a row in DoctorVerdictTest.
+ */
 @Internal
 @NullMarked
 package dev.starling.speaker.doctor;

@@ -1,4 +1,7 @@
-/** The state that FRR reports. Pure. */
+/**
+ * The state that FRR reports. Pure. A new BGP or BFD setting needs a case in
+ * bgp-setting-cases.yaml, and Adaptation fits it to the node.
+ */
 @Internal
 @NullMarked
 package dev.starling.frr.state;

@@ -1,4 +1,4 @@
-/** Decides which nodes get the flows of a balanced IP, and computes the bucket tables. */
+/** Divides the flows of a balanced IP among the nodes, in bucket tables. See BalanceSimTest. */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.division;

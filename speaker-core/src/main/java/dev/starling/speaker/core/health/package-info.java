@@ -1,4 +1,4 @@
-/** Turns the results of health checks into verdicts, and changes of ownership into commands. */
+/** Turns check results into verdicts, and changes of ownership into commands. See MixedSimTest. */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.health;

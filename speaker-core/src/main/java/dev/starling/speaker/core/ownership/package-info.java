@@ -1,6 +1,6 @@
 /**
  * Decides which service IPs this node owns. It does not know how an IP is announced: that is the
- * job of an {@code Advertiser}. Pure.
+ * job of an {@code Advertiser}. Pure. LastOwnerSimTest and MixedSimTest cover head starts.
  */
 @Internal
 @NullMarked

@@ -1,4 +1,7 @@
-/** Explains in sentences which node announces an IP, or why none does. */
+/**
+ * Explains in sentences which node announces an IP, or why none does. ReasonsTest finds a code
+ * without a sentence.
+ */
 @Internal
 @NullMarked
 package dev.starling.speaker.status.why;
