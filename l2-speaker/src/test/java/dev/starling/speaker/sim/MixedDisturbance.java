@@ -158,7 +158,13 @@ final class MixedDisturbance {
 
   private void pass(long millis) {
     for (long left = millis; left > 0; left -= MixedPlayer.TICK_MILLIS) {
-      allowIf(!primary.isAwake() && open.stream().anyMatch(this::returns), Limit.EARLY_RETURN);
+      // A third speaker tells the standby of a restart grace.
+      boolean told =
+          hosts.size() > 2
+              && !primary.node().alive
+              && open.stream().noneMatch(it -> it.fault.kind == Kind.SWITCH);
+      allowIf(
+          !primary.isAwake() && !told && open.stream().anyMatch(this::returns), Limit.EARLY_RETURN);
       player.play(new Line.Wait(MixedPlayer.TICK_MILLIS));
       // The speakers have their evidence back only once they share a view.
       boolean merged =

@@ -43,13 +43,13 @@ record LastOwners(Set<Reservation> reservations) implements ClaimRule {
       case RECONNECTED -> away;
       case ABSENT -> away && (last == null || peer.equals(last));
       case STALLED -> away && reservation.ips().contains(ip);
-      // A speaker that has started after a crash knows no last owner, and so goes by the ranking.
+      // A speaker that has started after a crash knows no last owner.
       case RESTARTING ->
           eligible
               && (peer.equals(last)
                   || (!table.ledger.isCertain(ip)
                       && reservations.contains(Reason.STARTING.of(peer))
-                      && outranks(peer, round, ranking)));
+                      && (reservation.ips().contains(ip) || outranks(peer, round, ranking))));
       // If the peer was the last owner, its grace has ended.
       case STARTING ->
           eligible && !peer.equals(last) && !wasOwn && table.standings().isHeldBy(peer, ip);

@@ -6,7 +6,7 @@ import java.util.Set;
 /**
  * A node for which this speaker leaves IPs free. {@link LastOwners} decides which IPs those are.
  *
- * @param ips only for {@link Reason#STALLED}
+ * @param ips what a stalled node has served, or a restarting one has held
  */
 public record Reservation(Reason reason, String node, Set<ServiceIp> ips) {
   /** What this speaker knows of the node. The names appear in the answers to {@code why}. */

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** The one list of reservations, with the end of each. A node has at most one for each reason. */
+/** The one list of reservations, with the end of each. */
 public final class Reservations {
   private final Map<Reservation, Long> untilNanos = new HashMap<>();
 

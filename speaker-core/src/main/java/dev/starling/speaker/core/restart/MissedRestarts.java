@@ -7,6 +7,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The owners that restart without a grace, because this speaker or a peer was cut off when they
@@ -138,7 +140,16 @@ final class MissedRestarts {
         until.merge(node, member == null ? mergeEndNanos : Instants.NEVER, Instants::earlier);
       }
     }
-    until.forEach((node, end) -> table.reservations.put(Reason.RESTARTING.of(node), end));
+    until.forEach(
+        (node, end) ->
+            table.reservations.put(new Reservation(Reason.RESTARTING, node, heldBy(node)), end));
+  }
+
+  private Set<ServiceIp> heldBy(String node) {
+    return peers
+        .all()
+        .flatMap(each -> each.absent().getOrDefault(MemberId.hash(node), List.of()).stream())
+        .collect(Collectors.toSet());
   }
 
   private boolean isDeclared(String node) {

@@ -205,7 +205,9 @@ public final class RestartGrace implements Part, FieldSource {
     boolean awaits = mayAwait && hasMissedAGrace(honoured);
     // The wait must not use up this node's own grace.
     long waitNanos =
-        peersHonourOwnGrace ? Math.min(AWAIT_NANOS, own.graceMillis() * 500_000L) : AWAIT_NANOS;
+        peersHonourOwnGrace
+            ? Math.min(AWAIT_NANOS, own.graceMillis() * 2_000_000L / 3)
+            : AWAIT_NANOS;
     awaitEndNanos = awaits ? Instants.earlier(awaitEndNanos, nowNanos + waitNanos) : Instants.NEVER;
     mayListen &= !local.wanted().settled() && !Instants.hasCome(hearEndNanos, nowNanos);
     hearEndNanos =
