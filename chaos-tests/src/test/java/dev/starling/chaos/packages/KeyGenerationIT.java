@@ -158,7 +158,7 @@ class KeyGenerationIT extends PackageCase {
     Starting speaker = start();
     awaitStatus(speaker, "The key in the Secret starling-system/memberlist is refused");
     patch("{\"data\":{\"secretkey\":\"/w==\"}}");
-    awaitStatus(speaker, "is refused: it is no text");
+    awaitStatus(speaker, "is refused: it is not UTF-8 text");
     assertThat(stored()).as("the byte 0xff").isEqualTo("\uFFFD");
 
     kubectl.run("delete", "rolebinding", "starling-speaker-generate-key", HERE);

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeoutException;
 
 /** One HTTP client and its open requests, which over HTTP/2 share a connection. Thread-safe. */
 final class ApiClient {
-  /** What a request is for. */
   enum Purpose {
     /** Costs little to restart, so it is aborted as soon as its connection is suspect. */
     WATCH,
@@ -81,9 +80,9 @@ final class ApiClient {
     }
   }
 
-  /** Without a cause: its text has the token in it. */
+  /** Omits the cause, because its message contains the token. */
   private static IOException unsendable() {
-    return new IOException("the token has a character that it cannot be sent with");
+    return new IOException("the token contains a character that is invalid in an HTTP header");
   }
 
   private static HttpResponse<AsyncBody> await(

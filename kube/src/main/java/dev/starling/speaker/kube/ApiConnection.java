@@ -30,14 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one API server, shared by all that read from it and write to it: fabric8's
- * configuration, credentials and HTTP client. Of any thread.
+ * The connection to one API server, shared by all readers and writers. Thread-safe.
  *
- * <p>Over TLS all requests share one HTTP/2 connection, which {@link ConnectionMonitor} pings.
- * Nothing is retried here.
- *
- * <p>A cluster may get another certificate authority while it runs, and the kubelet replaces the
- * file. So that file is looked at again when a request fails.
+ * <p>Over TLS all requests share one HTTP/2 connection, which {@link ConnectionMonitor} pings. This
+ * class retries no request. It rereads the CA file after a failed request, because the kubelet
+ * replaces that file when the cluster's CA is rotated.
  */
 public final class ApiConnection implements AutoCloseable {
   private static final int REFUSAL_BYTES = 8 << 10;
@@ -58,11 +55,11 @@ public final class ApiConnection implements AutoCloseable {
   private volatile Config config;
   private volatile Runnable activity = () -> {};
 
-  /** The text of the file with the certificates to trust; empty if there is none. */
+  /** The content of the CA file; empty if there is none. */
   private String trusted;
 
   /**
-   * Connects to nothing yet.
+   * Creates the client without connecting.
    *
    * @throws IOException if a file of {@code access} cannot be used
    */
@@ -99,7 +96,7 @@ public final class ApiConnection implements AutoCloseable {
         : "";
   }
 
-  /** Replaces the client if the file with the certificates to trust has changed. */
+  /** Replaces the client if the CA file has changed. */
   synchronized void renew() {
     try {
       String now = trusted(access);
@@ -108,11 +105,11 @@ public final class ApiConnection implements AutoCloseable {
         monitor.replace(client(next), "the certificate authority has changed");
         config = next;
         trusted = now;
-        LOG.info("the certificates to trust the API server by have changed, and are in use");
+        LOG.info("reloaded the API server's CA certificates, which have changed");
       }
     } catch (IOException e) {
-      // It is being replaced; the next request that fails looks again.
-      LOG.debug("not read again", e);
+      // The kubelet may be replacing the file. The next failed request rereads it.
+      LOG.debug("cannot reload the CA file", e);
     }
   }
 
@@ -160,29 +157,29 @@ public final class ApiConnection implements AutoCloseable {
     return builder;
   }
 
-  /** fabric8 would take a file without a certificate for none. */
+  /** Rejects a CA file without a certificate, which fabric8 would silently ignore. */
   private static void check(Path caFile) throws IOException {
     if (!Files.readString(caFile).contains(CERTIFICATE)) {
       throw new IOException(caFile + " has no certificate");
     }
   }
 
-  /** For a client of fabric8 of one's own; its requests are not counted. */
+  /** Returns the configuration for a separate fabric8 client, whose requests are not counted. */
   public Config config() {
     return config;
   }
 
-  /** For requests of one's own; they are counted. Do not keep it: a dead one is replaced. */
+  /** Returns the current client. Do not cache it: it is replaced when its connection dies. */
   public HttpClient http() {
     return monitor.current().http();
   }
 
-  /** The address of a path of the API, which begins with a slash. */
+  /** Returns the URL of an API path, which must begin with a slash. */
   public String uri(String path) {
     return url + path;
   }
 
-  /** How many requests were made, by verb, in the words of RBAC. */
+  /** Returns the number of requests so far, by RBAC verb. */
   public SortedMap<String, Long> requests() {
     return requests.byVerb();
   }
@@ -213,19 +210,18 @@ public final class ApiConnection implements AutoCloseable {
     monitor.probe();
   }
 
-  /** To parse what the server sends. */
   JsonFactory json() {
     return json;
   }
 
   /**
-   * The body of the answer to a GET. To be closed. One that has an end may come packed: the JVM
-   * unpacks much faster than it decrypts.
+   * Sends a GET and returns the response body, which the caller must close. All requests but
+   * watches accept gzip, because the JVM decompresses much faster than it decrypts.
    *
-   * @param silenceMillis how long it may fall silent
-   * @param wholeMillis how long it may take until its end; 0 for ever
-   * @throws RefusedException if the server refuses
-   * @throws IOException if it does not answer, or the thread is interrupted
+   * @param silenceMillis the timeout between two chunks of the body
+   * @param wholeMillis the timeout for the whole response; 0 for a watch
+   * @throws RefusedException if the status is not 2xx
+   * @throws IOException if the server does not respond, or the thread is interrupted
    */
   InputStream get(String path, long silenceMillis, long wholeMillis) throws IOException {
     boolean watch = wholeMillis == 0;
@@ -272,11 +268,11 @@ public final class ApiConnection implements AutoCloseable {
     }
   }
 
-  /** The head of the answer to a request; {@code stream} is its body, and must be closed. */
+  /** Waits for the response headers. The body goes to {@code stream}, which must be closed. */
   HttpResponse<AsyncBody> send(
       HttpRequest.Builder builder, long headMillis, ChunkStream stream, Purpose purpose)
       throws IOException {
-    // The JDK's time limit ends with the head of the answer: a watch may last.
+    // The JDK's timeout covers only the response headers, so it does not end a watch.
     HttpRequest request = builder.timeout(headMillis, TimeUnit.MILLISECONDS).build();
     try {
       return monitor.open(stream, purpose).send(request, stream, times.connect() + headMillis);
@@ -303,14 +299,14 @@ public final class ApiConnection implements AutoCloseable {
     return header.matches("\\d{1,6}") ? Integer.parseInt(header) : 0;
   }
 
-  /** What went wrong, in one line. */
+  /** Returns a one-line description of an exception. */
   @Internal
   public static String reason(Throwable why) {
     if (why instanceof JsonEOFException) {
-      return "the answer broke off";
+      return "the response was truncated";
     }
     if (why instanceof JsonProcessingException) {
-      return "the answer is not what it should be";
+      return "the response is not valid JSON";
     }
     Throwable root = why;
     Throwable cause = root.getCause();

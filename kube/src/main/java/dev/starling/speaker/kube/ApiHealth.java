@@ -7,9 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells once when there is no news from the API server, and once when there is again, whatever the
- * number of kinds that are watched. Apart from that it tells of each kind once that the server
- * refuses it: what is forbidden for good must not hide that the server is away. Of any thread.
+ * Logs the start and the end of an API server outage once for all watched kinds. Refusals are
+ * tracked separately, so that a permanently forbidden kind does not hide an outage. Thread-safe.
  */
 @Internal
 public final class ApiHealth {
@@ -18,27 +17,27 @@ public final class ApiHealth {
 
   private final Supplier<String> meanwhile;
 
-  /** The kinds without news. */
+  /** The kinds whose list or watch is failing. */
   private final TreeSet<String> lost = new TreeSet<>();
 
   /** The kinds that were refused when the server last answered. */
   private final TreeSet<String> refused = new TreeSet<>();
 
-  /** The kinds whose last answer is not believed yet. */
+  /** The kinds whose last response was implausible and awaits confirmation. */
   private final TreeSet<String> doubted = new TreeSet<>();
 
   private long lostNanos;
 
-  /** {@code meanwhile} says what becomes of all that hangs on the news. */
+  /** {@code meanwhile} describes the effect of an outage, for the log. */
   public ApiHealth(Supplier<String> meanwhile) {
     this.meanwhile = meanwhile;
   }
 
-  /** The server is not heard on {@code kind}. */
+  /** Records that the list or watch of {@code kind} is failing. */
   synchronized void lost(String kind, String why, long nowNanos) {
     if (lost.isEmpty()) {
       lostNanos = nowNanos;
-      LOG.warn("no news from the Kubernetes API ({}: {}); {}", kind, why, meanwhile.get());
+      LOG.warn("cannot watch the Kubernetes API ({}: {}); {}", kind, why, meanwhile.get());
     }
     lost.add(kind);
   }
@@ -51,19 +50,19 @@ public final class ApiHealth {
     }
   }
 
-  /** The server answers on {@code kind}, but with something unlikely. */
+  /** Records an implausible response, such as a list that is suddenly empty. */
   synchronized void doubted(String kind, String why, long nowNanos) {
     answered(kind, nowNanos);
     if (doubted.add(kind)) {
-      LOG.warn("confirming an unlikely answer on {}: {}; {}", kind, why, meanwhile.get());
+      LOG.warn("rechecking an implausible response for {}: {}; {}", kind, why, meanwhile.get());
     }
   }
 
-  /** All is well with {@code kind}. */
+  /** Records that {@code kind} is up to date. */
   synchronized void heard(String kind, long nowNanos) {
     doubted.remove(kind);
     if (refused.remove(kind)) {
-      LOG.info("the Kubernetes API refuses {} no longer", kind);
+      LOG.info("the Kubernetes API allows access to {} again", kind);
     }
     answered(kind, nowNanos);
   }
@@ -71,7 +70,7 @@ public final class ApiHealth {
   private void answered(String kind, long nowNanos) {
     if (lost.remove(kind) && lost.isEmpty()) {
       long millis = (nowNanos - lostNanos) / NANOS_PER_MILLI;
-      LOG.info("news from the Kubernetes API again after {} ms", millis);
+      LOG.info("the Kubernetes API is available again after {} ms", millis);
     }
   }
 }

@@ -80,7 +80,7 @@ public final class ApiRequests implements ApiCalls {
       json.nextToken();
       ApiObject<T> object = reader.read(json);
       if (object == null || json.nextToken() != null) {
-        throw new IOException("the answer is no object");
+        throw new IOException("the response is not a Kubernetes object");
       }
       return object;
     }
@@ -131,7 +131,7 @@ public final class ApiRequests implements ApiCalls {
         .method(request.method(), request.contentType(), request.body());
   }
 
-  /** An answer whose body breaks off is an answer still: the write has happened, or has not. */
+  /** Returns an empty string if the body is truncated: the status code still gives the result. */
   private static String text(InputStream stream) {
     try (stream) {
       return new String(stream.readNBytes(ApiReply.BODY_BYTES_MAX), StandardCharsets.UTF_8);

@@ -57,10 +57,10 @@ public final class BgpSource implements AutoCloseable {
   /**
    * Creates a source that has not started.
    *
-   * @param namespace MetalLB's
-   * @param cached stands in for each watch until that has an answer
-   * @param listener is called by one thread, first when each kind has an answer or an error, or is
-   *     late
+   * @param namespace MetalLB's namespace
+   * @param cached the objects to use for each watch until its first list
+   * @param listener called on one thread, first when every kind has been listed, failed or timed
+   *     out
    */
   public BgpSource(
       ApiConnection api,
@@ -143,7 +143,7 @@ public final class BgpSource implements AutoCloseable {
     return watch;
   }
 
-  /** Returns how well each of MetalLB's kinds is known. */
+  /** Returns the watch status of each of MetalLB's BGP kinds. */
   public List<KindStatus> status() {
     return kinds.values().stream().map(watch -> watch.reflector.status()).toList();
   }

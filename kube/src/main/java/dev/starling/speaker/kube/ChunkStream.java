@@ -16,9 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of an answer, for one thread to read while it arrives. More is asked for only when what
- * has arrived is read, so a reader that is slow is not run over. A silence that is too long is an
- * error.
+ * A streaming response body for one reader thread. It requests the next chunk only when the last
+ * one has been read, which bounds the memory for a slow reader. A read that times out throws.
  */
 final class ChunkStream extends InputStream {
   private static final List<ByteBuffer> END = List.of();
@@ -27,7 +26,7 @@ final class ChunkStream extends InputStream {
   private final long wholeMillis;
   private final long beginNanos = System.nanoTime();
 
-  /** Holds one chunk at most, and the end, which is an empty one. */
+  /** Holds at most one chunk of data. An empty chunk marks the end. */
   private final BlockingQueue<List<ByteBuffer>> arrived = new LinkedBlockingQueue<>();
 
   private final Deque<ByteBuffer> unread = new ArrayDeque<>();
@@ -41,13 +40,12 @@ final class ChunkStream extends InputStream {
     this(silenceMillis, 0);
   }
 
-  /** {@code wholeMillis} is 0 if it may last for ever. */
+  /** {@code wholeMillis} is the timeout for the whole body; 0 for none. */
   ChunkStream(long silenceMillis, long wholeMillis) {
     this.silenceMillis = silenceMillis;
     this.wholeMillis = wholeMillis;
   }
 
-  /** Takes in what has arrived. */
   void arrived(List<ByteBuffer> chunk, AsyncBody from) {
     if (!chunk.isEmpty()) {
       arrived.add(chunk);
@@ -71,7 +69,7 @@ final class ChunkStream extends InputStream {
     closing = action;
   }
 
-  /** The head of the answer is here; from now on the body is read. */
+  /** Attaches the body once the response headers have arrived. */
   void begin(AsyncBody of) {
     body = of;
     var _ =
@@ -139,13 +137,13 @@ final class ChunkStream extends InputStream {
       }
       Throwable why = failure;
       if (why != null) {
-        throw new IOException("the answer broke off: " + ApiConnection.reason(why), why);
+        throw new IOException("the response was truncated: " + ApiConnection.reason(why), why);
       }
     }
     unread.addAll(chunk);
   }
 
-  /** Until it has taken too long; never negative. */
+  /** Returns the time until the overall timeout; never negative. */
   private long leftMillis() {
     if (wholeMillis == 0) {
       return Long.MAX_VALUE;

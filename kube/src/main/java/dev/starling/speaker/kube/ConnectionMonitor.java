@@ -97,7 +97,7 @@ final class ConnectionMonitor {
       var request = client.http().newHttpRequestBuilder().uri(pingUri).timeout(limit, MILLISECONDS);
       client.send(request.build(), stream, limit);
       roundTripMillis = millisSince(sentNanos);
-      // An unread body would cost an HTTP/1.1 connection its reuse.
+      // An HTTP/1.1 connection is reused only after the body has been read.
       var _ = stream.readNBytes(PING_BYTES);
     }
   }

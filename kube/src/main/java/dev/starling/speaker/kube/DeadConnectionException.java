@@ -2,7 +2,7 @@ package dev.starling.speaker.kube;
 
 import java.io.IOException;
 
-/** A request was aborted, because its connection no longer answers. */
+/** A request was aborted because its connection was unresponsive, replaced or closed. */
 final class DeadConnectionException extends IOException {
   DeadConnectionException(String why) {
     super(why);

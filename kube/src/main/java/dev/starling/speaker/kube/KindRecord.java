@@ -3,7 +3,7 @@ package dev.starling.speaker.kube;
 import dev.starling.speaker.kube.KindStatus.State;
 import org.jspecify.annotations.Nullable;
 
-/** What became of one kind so far, for its status. Of any thread. */
+/** The watch state and the counters of one kind, for its {@link KindStatus}. Thread-safe. */
 final class KindRecord {
   private final String name;
   private final Runnable stateChanged;
@@ -39,7 +39,7 @@ final class KindRecord {
     }
   }
 
-  /** It is not heard; one that never was is still starting. */
+  /** Records the error, and marks this kind as lost unless it is still starting. */
   synchronized void lose(String why) {
     lastError = why;
     if (state != State.STARTING) {

@@ -3,15 +3,15 @@ package dev.starling.speaker.kube;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How well objects of one kind are known.
+ * The watch status of one kind.
  *
- * @param name of the kind, in the words of RBAC
- * @param objects held
- * @param dropped how often one was left out: for want of room, or since it could not be taken
- * @param leftOut how many are left out now, 2000 at most
- * @param sinceMillis Unix time at which it came into this state
- * @param lists read, all pages of one as one
- * @param watches begun
+ * @param name the resource name, as in RBAC rules
+ * @param objects the number of cached objects
+ * @param dropped how often an object was omitted, because it did not fit or was unreadable
+ * @param leftOut the number of objects that are omitted now, capped at 2000
+ * @param sinceMillis the Unix time of the last change of state
+ * @param lists the number of complete lists, not of pages
+ * @param watches the number of watches started
  * @param lastError one line, or null if there was none yet
  */
 public record KindStatus(
@@ -24,15 +24,14 @@ public record KindStatus(
     long lists,
     long watches,
     @Nullable String lastError) {
-  /** The states of a kind. */
   public enum State {
     /** Not listed yet. */
     STARTING,
-    /** Changes are heard at once. */
+    /** The watch is open. */
     WATCHING,
-    /** The server is not heard; what was last known stays. */
+    /** The list or watch is failing; the cached objects stay in use. */
     LOST,
-    /** The server does not know the kind; it is asked now and then. */
+    /** The API server does not serve the resource; the list is retried periodically. */
     ABSENT
   }
 }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How to reach the API server, and as whom. */
+/** The address of the API server, and the credentials for it. */
 public sealed interface KubeAccess {
   /** Where the kubelet puts the credentials of a Pod's ServiceAccount. */
   Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
@@ -23,10 +23,7 @@ public sealed interface KubeAccess {
   /** The current context of a kubeconfig file. */
   record Kubeconfig(Path file) implements KubeAccess {}
 
-  /**
-   * As a Pod of the cluster does: the address from the environment, the rest from {@link
-   * #SERVICE_ACCOUNT}. Null outside of a Pod.
-   */
+  /** Returns the in-cluster configuration of a Pod, or null outside a Pod. */
   static @Nullable KubeAccess inCluster(Map<String, String> environment) {
     String host = environment.get("KUBERNETES_SERVICE_HOST");
     if (host == null || host.isEmpty()) {

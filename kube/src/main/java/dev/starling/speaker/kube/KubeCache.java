@@ -21,44 +21,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the last snapshot in a file, for a start without the API server. Snapshots that come fast
- * are gathered: one file at once, the next after a pause. The file is replaced as a whole, and only
- * its owner can read it. A file that cannot be written is told once, and tried again with the next
- * snapshot.
+ * Saves the last snapshot in a file, so that a speaker can start without the API server. Writes are
+ * atomic and rate-limited. A failure is logged once, and the next snapshot is tried anyway.
  */
 public final class KubeCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KubeCache.class);
 
-  /** The largest file: what is known of a cluster takes more in the heap than in a file. */
+  /** The file size limit. A snapshot is smaller in the file than on the heap. */
   private static final long BYTES_MAX = HeapShare.of64(32);
 
   private final CacheWriter<Snapshot> writer;
 
-  /** What a file turned out to be. */
   public sealed interface Found {
     /** A snapshot, and when it was written. */
     record Good(Snapshot snapshot, Instant written) implements Found {}
 
-    /** There is none yet. */
+    /** The file does not exist. */
     record Nothing() implements Found {}
 
-    /** A file of no use. */
+    /** The file is corrupt, too large or of another format. */
     record Bad(CacheFault fault) implements Found {}
 
     /** A file that cannot be read. */
     record Unreadable(String why) implements Found {}
   }
 
-  /**
-   * A cache in a folder that exists.
-   *
-   * @param pauseMillis at least between two writes
-   */
+  /** Creates a cache in an existing directory, with at least {@code pauseMillis} between writes. */
   public KubeCache(Path file, long pauseMillis) {
     writer = new CacheWriter<>(file, pauseMillis, BYTES_MAX, SnapshotCodec::write, LOG);
   }
 
-  /** Reads a file. */
+  /** Reads a cache file, and returns any failure as a result. */
   public static Found load(Path file) {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       Instant written = Files.getLastModifiedTime(file).toInstant();
@@ -73,28 +66,27 @@ public final class KubeCache implements AutoCloseable {
     }
   }
 
-  /** The file from its beginning on: the same one each time, whatever becomes of its name. */
+  /** Rewinds the open file, so that both passes read the same one even if it is replaced. */
   private static InputStream from(FileChannel channel) throws IOException {
     InputStream in = Channels.newInputStream(channel.position(0));
     return new FilterInputStream(in) {
       @Override
       public void close() {
-        // It is read again.
+        // The channel stays open for the second pass.
       }
     };
   }
 
-  /** Begins to write. */
   public void start() {
     writer.start();
   }
 
-  /** The newest snapshot. Does not wait. */
+  /** Queues the snapshot in place of any pending one. Does not block. */
   public void offer(Snapshot snapshot) {
     writer.offer(snapshot);
   }
 
-  /** Writes what is pending, and ends. */
+  /** Writes the pending snapshot, and stops the writer. */
   @Override
   public void close() {
     writer.close();

@@ -7,13 +7,13 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects of one kind that are watched.
+ * An API resource to list and watch.
  *
- * @param name of the kind, in the words of RBAC
- * @param path of the collection
- * @param query parameters that choose among them, encoded, without {@code ?}; may be empty
- * @param single the one object to be got by its name instead of listed, or null
- * @param optional whether a server that does not know the kind has none of them
+ * @param name the resource name, as in RBAC rules
+ * @param path the path of the collection
+ * @param query the URL-encoded selectors, without {@code ?}; may be empty
+ * @param single the name of the one object to get instead of listing, or null
+ * @param optional whether a 404, as for a missing CRD, counts as an empty collection
  */
 @Internal
 public record KubeResource<T>(
@@ -25,41 +25,40 @@ public record KubeResource<T>(
     ObjectReader<T> reader) {
   private static final int PAGE = 500;
 
-  /** Those of a collection. */
+  /** Selects all objects of a collection. */
   public static <T> KubeResource<T> all(String name, String path, ObjectReader<T> reader) {
     return new KubeResource<>(name, path, "", null, false, reader);
   }
 
-  /** Those of a collection that have the labels. */
+  /** Selects the objects that match a label selector. */
   public static <T> KubeResource<T> labelled(
       String name, String path, String selector, ObjectReader<T> reader) {
     String query = selector.isEmpty() ? "" : "labelSelector=" + encode(selector);
     return new KubeResource<>(name, path, query, null, false, reader);
   }
 
-  /** Those of a collection that the server may not know. */
+  /** Selects all objects of a resource whose CRD may be missing. */
   public static <T> KubeResource<T> optional(String name, String path, ObjectReader<T> reader) {
     return new KubeResource<>(name, path, "", null, true, reader);
   }
 
-  /** One object. RBAC allows to watch it by name alone if the name is the field selector. */
+  /** Selects one object. RBAC's {@code resourceNames} allow a watch only with this selector. */
   static <T> KubeResource<T> one(String name, String path, String object, ObjectReader<T> reader) {
     String query = "fieldSelector=" + encode("metadata.name=" + object);
     return new KubeResource<>(name, path, query, object, false, reader);
   }
 
-  /** The address of the one object. */
   public String objectPath(String object) {
     return path + "/" + encode(object);
   }
 
-  /** The address of a page of the list. */
+  /** Returns the path of a list; {@code next} is the continue token, or empty. */
   public String listPath(String next) {
     String from = next.isEmpty() ? "" : "&continue=" + encode(next);
     return path + "?" + prefix() + "limit=" + PAGE + from;
   }
 
-  /** The address of a list that is short, for the version that it has. */
+  /** Returns the path of a one-item list, to learn the server's current resource version. */
   public String probePath() {
     return path + "?" + prefix() + "limit=1";
   }

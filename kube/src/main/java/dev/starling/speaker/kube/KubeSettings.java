@@ -6,12 +6,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What to watch. A change of any of it needs a new {@link KubeSource}.
+ * What to watch. Any change needs a new {@link KubeSource}.
  *
  * @param namespace of the speakers' Pods
  * @param metallbNamespace of MetalLB's objects
- * @param podSelector labels of the speakers' Pods, as {@code kubectl --selector} takes them
- * @param annotations the names of those that are kept: {@link Rules#annotations}
+ * @param podSelector the label selector for the speakers' Pods
+ * @param annotations the annotation keys to keep; see {@link Rules#annotations}
  */
 public record KubeSettings(
     String namespace,
@@ -19,7 +19,6 @@ public record KubeSettings(
     String podSelector,
     SortedSet<String> annotations,
     KubeTimes times) {
-  /** Copies the set. */
   public KubeSettings {
     annotations = Collections.unmodifiableSortedSet(new TreeSet<>(annotations));
   }

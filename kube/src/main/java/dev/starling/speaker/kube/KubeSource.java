@@ -35,30 +35,27 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches a cluster and hands out a snapshot of it after each change that counts: the first one
- * when every kind of object has been listed, a later one only if it differs. Changes that come fast
- * are gathered.
- *
- * <p>While the API server is away, slow or talking nonsense nothing is handed out, and what was
- * last known stays.
+ * Watches a cluster and publishes snapshots: the first when every kind has been listed, and another
+ * whenever the content changes. Rapid changes are coalesced. While the API server is unavailable or
+ * its responses are invalid, the last snapshot stays in force.
  */
 public final class KubeSource implements AutoCloseable {
   static final String METALLB = "/apis/metallb.io/v1beta1/namespaces/";
   private static final long CLOSE_MILLIS = 1_000;
 
-  /** As kube-proxy does: the API allows no LoadBalancer to be headless. */
+  /** Skips the slices of headless Services, as kube-proxy does. No LoadBalancer is headless. */
   private static final String NOT_HEADLESS = "!service.kubernetes.io/headless";
 
   /**
-   * How much memory the objects of a kind may take. All kinds together have 36 of 64 parts of the
-   * heap: 16 may be the nursery's (bin/starling), and the rest is for what is made of them.
+   * The memory limit for Services. All kinds together get 36/64 of the heap. The young generation
+   * may take 16/64 (see bin/starling), and the rest is for snapshots and plans.
    */
   @Internal public static final long SERVICES_BYTES = HeapShare.of64(12);
 
   @Internal public static final long SLICES_BYTES = HeapShare.of64(6);
   @Internal public static final long NODES_BYTES = HeapShare.of64(9);
 
-  /** Each of the other three. */
+  /** The limit for each of Pods, IPAddressPools and L2Advertisements. */
   @Internal public static final long OTHERS_BYTES = HeapShare.of64(3);
 
   private static final long BURST_MILLIS = 500;
@@ -98,12 +95,11 @@ public final class KubeSource implements AutoCloseable {
   private final AtomicLong snapshots = new AtomicLong();
 
   /**
-   * Watches nothing yet.
+   * Creates a source that has not started.
    *
    * @param api stays open when this is closed
-   * @param listener is called by one thread, one call at a time. The longer it takes, the longer it
-   *     is left alone afterwards, so that it is busy for a tenth of the time at most
-   * @param broken hears of what {@code listener} throws
+   * @param listener called on one thread, and throttled to about a tenth of that thread's time
+   * @param broken receives the exceptions of {@code listener}
    */
   public KubeSource(
       ApiConnection api,
@@ -158,7 +154,7 @@ public final class KubeSource implements AutoCloseable {
     return new ObjectStore<>(kind, bytesMax, _ -> null, lock, changed);
   }
 
-  /** Most slices are of Services that are no LoadBalancers, and no watch can leave them out. */
+  /** Returns the slice's Service unless it is a cached LoadBalancer. No selector can test that. */
   private @Nullable ObjectName lackingService(CountedSlice slice) {
     ObjectName service = slice.endpoints().service();
     return services.has(service) ? null : service;
@@ -217,7 +213,6 @@ public final class KubeSource implements AutoCloseable {
     return reflectors.stream().map(Reflector::status).toList();
   }
 
-  /** Begins. */
   public void start() {
     publisher.start();
     reflectors.stream().filter(each -> !each.equals(sliceReflector)).forEach(Reflector::start);
@@ -236,7 +231,6 @@ public final class KubeSource implements AutoCloseable {
     }
   }
 
-  /** How well the cluster is known. */
   public KubeStatus status() {
     return new KubeStatus(isSynced(), snapshots.get(), kinds(), api.requests());
   }
@@ -290,7 +284,7 @@ public final class KubeSource implements AutoCloseable {
     }
   }
 
-  /** Until they are known no slice is in use, and chance would say which ones find room. */
+  /** Waits for the Services, which decide which slices to keep when memory is short. */
   private void awaitServices() throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -351,7 +345,7 @@ public final class KubeSource implements AutoCloseable {
     return new Snapshot(allServices, endpoints, named(nodes), named(pods), metalLb());
   }
 
-  /** Kinds that are just installed, for another one to use, do not put pools of ours away. */
+  /** Returns null without an IPAddressPool, so that CRDs alone do not disable configured pools. */
   private Snapshot.@Nullable MetalLb metalLb() {
     boolean none = pools.isAbsent() || advertisements.isAbsent() || pools.isEmpty();
     return none ? null : new Snapshot.MetalLb(named(pools), named(advertisements));
@@ -363,7 +357,7 @@ public final class KubeSource implements AutoCloseable {
     return byName;
   }
 
-  /** Ends it, within some seconds. Nothing is handed out afterwards. */
+  /** Stops publishing, and closes the watches. May block for a few seconds. */
   @Override
   public void close() {
     closed = true;

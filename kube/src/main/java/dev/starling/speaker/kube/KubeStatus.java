@@ -4,20 +4,19 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * How well the cluster is known.
+ * The status of a {@link KubeSource}.
  *
- * @param synced whether every kind has been listed, so that snapshots are handed out
- * @param snapshots handed out
- * @param requests made to the API server by verb, of everybody on the same connection
+ * @param synced whether every kind has been listed, so that snapshots are published
+ * @param snapshots the number of published snapshots
+ * @param requests the number of requests by verb, from all users of the connection
  */
 public record KubeStatus(
     boolean synced, long snapshots, List<KindStatus> kinds, SortedMap<String, Long> requests) {
-  /** Copies the list. */
   public KubeStatus {
     kinds = List.copyOf(kinds);
   }
 
-  /** Whether every change is heard at once. */
+  /** Whether every kind that the API server serves has an open watch. */
   public boolean connected() {
     return kinds.stream()
         .allMatch(

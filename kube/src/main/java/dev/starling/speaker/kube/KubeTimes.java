@@ -1,23 +1,22 @@
 package dev.starling.speaker.kube;
 
 /**
- * How long to wait for an API server, all in milliseconds.
+ * The timeouts and delays of the API client, in milliseconds.
  *
- * @param connect for a connection, with TLS
- * @param answer for the head of the response to a watch or a write. The server may queue a request
- *     for 15 s
- * @param list for all of one page of a list. The server's own limit is 60 s by default
- * @param silence for anything on a watch. A server sends a bookmark each minute unless nothing at
- *     all changes in the cluster, so that after a longer silence the watch is restarted. A dead
- *     connection is found sooner, by pings
- * @param watchLength how long a watch is asked to last at least, and at most twice of it
- * @param retryFirst before the first retry; doubles with each
- * @param retryMax between retries, unless the server asks for longer
- * @param retryAfterMax what it may ask for
- * @param absent between questions for a kind of object that the server does not know
- * @param doubt for which an unlikely list must stay the same before it is believed, and for which a
- *     watch lasts before it is ended for a list
- * @param gather at least between two snapshots
+ * @param connect the timeout for connecting, including the TLS handshake
+ * @param answer the timeout for the response headers of a watch or a write. The server may queue a
+ *     request for 15 s
+ * @param list the timeout for one page of a list. The server's own limit is 60 s by default
+ * @param silence the idle time after which a watch is restarted. The server sends a bookmark each
+ *     minute unless the whole cluster is idle. Pings find a dead connection sooner
+ * @param watchLength the shortest timeout that a watch requests; jitter may double it
+ * @param retryFirst the delay before the first retry; it doubles with each failure
+ * @param retryMax the longest retry delay, unless {@code Retry-After} is longer
+ * @param retryAfterMax the cap on {@code Retry-After}
+ * @param absent the interval between lists of a resource whose CRD is missing
+ * @param doubt how long lists must stay implausible before one is accepted; also the minimum age of
+ *     a watch that is ended for a relist
+ * @param gather the minimum interval between snapshots
  */
 public record KubeTimes(
     long connect,

@@ -23,10 +23,7 @@ import java.util.stream.Collectors;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All that a speaker writes to its cluster: a writer, and the watches that tell it what is there
- * already.
- */
+/** A {@link KubeWriter}, with the watches of the status objects and the Secret that it writes. */
 public final class KubeWrites implements AutoCloseable {
   private static final String NODE_LABEL = "metallb.io/node";
   private static final long WATCH_END_MILLIS = 50;
@@ -41,10 +38,10 @@ public final class KubeWrites implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Writes nothing yet.
+   * Creates a writer for layer 2 that has not started.
    *
    * @param api stays open when this is closed
-   * @param tell hears what a person may want to know, on the writer's thread
+   * @param tell receives the log messages, on the writer's thread
    */
   public KubeWrites(
       ApiConnection api,
@@ -56,9 +53,9 @@ public final class KubeWrites implements AutoCloseable {
   }
 
   /**
-   * Writes nothing yet. Every node has a {@code ServiceBGPStatus} for each Service, which is too
-   * many for every speaker to keep. For BGP a speaker therefore watches only its own objects, and
-   * those that {@link #watchOrphans} selects.
+   * Creates a writer that has not started. For BGP it watches only this node's objects and those
+   * that {@link #watchOrphans} selects: one {@code ServiceBGPStatus} for each node and Service is
+   * too many for every speaker to cache.
    */
   @Internal
   public KubeWrites(
@@ -77,7 +74,7 @@ public final class KubeWrites implements AutoCloseable {
             InstantSource.system(),
             new RandomKey());
     writer = new KubeWriter(rules, exchange, tell);
-    ApiHealth health = new ApiHealth(() -> "what is written there waits");
+    ApiHealth health = new ApiHealth(() -> "writes to it are delayed");
     String namespace = KubeResource.encode(place.namespace());
     seeksOrphans = rules.status() && protocol == Protocol.BGP;
     orphanSink = new StatusSink(writer);
@@ -143,23 +140,22 @@ public final class KubeWrites implements AutoCloseable {
     orphanWatch = null;
   }
 
-  /** Begins. Call once. */
+  /** Starts the writer and the watches. Call it once. */
   public void start() {
     writer.start();
     watches.forEach(Reflector::start);
   }
 
-  /** Takes what this speaker knows. */
   public KubeWriter writer() {
     return writer;
   }
 
-  /** How well the watched kinds are known. */
+  /** Returns the status of each watch, except that of {@link #watchOrphans}. */
   public List<KindStatus> watches() {
     return watches.stream().map(Reflector::status).toList();
   }
 
-  /** Removes this speaker's status objects as far as that goes, and ends, within a second. */
+  /** Tries to delete this speaker's status objects, and stops. Blocks for up to about a second. */
   @Override
   public void close() {
     writer.close();

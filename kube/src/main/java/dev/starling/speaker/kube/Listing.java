@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Asks an API server which objects of one kind there are. */
+/** Lists the objects of one resource. */
 final class Listing<T> {
-  /** What is kept of them is limited by the sink; this is for a list without an end. */
+  /** Guards against an endless list. The sink limits how many objects are kept. */
   private static final int READ_MAX = 1_000_000;
 
   private static final int PAGES_MAX = 2_000;
@@ -36,7 +36,7 @@ final class Listing<T> {
     this.times = times;
   }
 
-  /** All of them, or as many as there is room for; those that nobody needs are left out. */
+  /** Lists the objects, and returns those that the reader keeps and the sink has capacity for. */
   ObjectList<T> all() throws IOException {
     String single = resource.single();
     if (single != null) {
@@ -48,8 +48,8 @@ final class Listing<T> {
   }
 
   /**
-   * Whether the server's history reaches as far as {@code version}. One that was restored from a
-   * backup may be behind it, and says nothing on a watch from there.
+   * Whether the server has reached the resource version {@code version}. After a restore of etcd it
+   * may be behind, and a watch from that version would stay silent.
    */
   boolean reaches(String version) throws IOException {
     long newest =
@@ -70,7 +70,7 @@ final class Listing<T> {
     }
   }
 
-  /** Hands each object to the sink as it is read, and none to its page, which may be large. */
+  /** Passes each object straight to the sink, so that a large page is never held in memory. */
   private final class Taken implements ObjectReader<T> {
     private final ObjectSink.Draft<T> draft = sink.listing();
     private int read;

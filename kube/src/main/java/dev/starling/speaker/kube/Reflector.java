@@ -21,26 +21,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a sink at what the API server has of one kind: lists the objects, watches what becomes of
- * them, and begins anew where the watch ended. Whatever fails is tried again for ever, with growing
- * pauses, and the sink keeps what it has.
+ * Keeps a sink in sync with one resource by list and watch, like client-go's reflector. Failures
+ * are retried forever with backoff, and the sink keeps its objects meanwhile.
  *
- * <p>A server whose history was set back, as by a restored backup, says nothing on a watch from a
- * version that it has not reached. So it is asked how far it reaches whenever a watch was silent,
- * failed or could not be begun, and all is listed again if that is not far enough.
+ * <p>After a restore of etcd, a watch from a resource version that the server has not reached stays
+ * silent. So after a watch has timed out or failed, the reflector checks the server's version, and
+ * relists if the server is behind.
  */
 @Internal
 public final class Reflector<T> implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Reflector.class);
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** Refusals of a watch that say nothing of the version that it was to begin at. */
+  /** The HTTP statuses of a refused watch that its resource version cannot have caused. */
   private static final Set<Integer> NOT_FOR_THE_VERSION = Set.of(401, 403, 404, 429);
 
-  /** So many failures without an event between them, and the version is at fault. */
+  /** The number of watch failures without an event between them that forces a relist. */
   private static final int SETBACKS = 2;
 
-  /** A restore is believed after this part of the usual doubt. */
+  /** Shortens {@link KubeTimes#doubt} for an older list after an outage: a likely restore. */
   private static final int RESTORE_DOUBT_DIVISOR = 20;
 
   private final KubeResource<T> resource;
@@ -54,7 +53,7 @@ public final class Reflector<T> implements Runnable {
   private final StatusChanges statusChanges = new StatusChanges();
   private final KindRecord record;
 
-  /** What to watch from; empty to list first. */
+  /** The resource version to watch from; empty to list first. */
   private String version = "";
 
   /** Why the version was dropped, for the log of the next list. */
@@ -62,31 +61,31 @@ public final class Reflector<T> implements Runnable {
 
   private boolean everListed;
 
-  /** Since when a list has been doubted, or the kind has been missing; null if it is not. */
+  /** When the list first looked implausible or the CRD went missing; otherwise null. */
   private @Nullable Long doubtedNanos;
 
-  /** A list that is only wished for, and fails, must not stand in the way of the next watch. */
+  /** Alternates optional relists with watches, so that a failing relist cannot block the watch. */
   private boolean watchedSinceList;
 
-  /** Whether the server knew the kind when it was last asked. */
+  /** Whether the resource has been listed, and its CRD has not been confirmed missing since. */
   private boolean present;
 
-  /** What it was doing when it failed. */
+  /** The stage of the current attempt, which decides how a failure is handled. */
   private Stage stage = Stage.LISTING;
 
-  /** Whether the server may have another history than the one that the version is of. */
+  /** Whether the server may have been restored to a state before {@link #version}. */
   private boolean unsure;
 
-  /** Since when nothing has been answered; null if something was. */
+  /** When the current outage of the API server began; null without one. */
   private @Nullable Long awayNanos;
 
-  /** Whether the server was away since the last watch began, as it is for a restore. */
+  /** Whether there was an outage since the last watch began. A restore of etcd causes one. */
   private boolean wasAway;
 
-  /** Watches that failed or were refused since there was an event. */
+  /** The number of watches that failed or were refused since the last event. */
   private int setbacks;
 
-  /** Those of them that had been begun. */
+  /** The number of {@link #setbacks} in which the watch was already open. */
   private int failures;
 
   private String lastMistake = "";
@@ -131,7 +130,7 @@ public final class Reflector<T> implements Runnable {
     thread = Thread.ofVirtual().name("kube-" + resource.name()).start(this);
   }
 
-  /** Ends it without waiting. */
+  /** Stops the reflector without waiting for its thread. */
   public void stop() {
     closed = true;
     if (thread != null) {
@@ -139,7 +138,7 @@ public final class Reflector<T> implements Runnable {
     }
   }
 
-  /** Ends it, waiting for at most {@code millis}. */
+  /** Stops the reflector, and waits at most {@code millis} for its thread. */
   public void close(long millis) {
     stop();
     try {
@@ -186,7 +185,7 @@ public final class Reflector<T> implements Runnable {
     }
   }
 
-  /** Returns how long to wait before the next time. */
+  /** Lists if necessary, runs one watch, and returns the delay before the next attempt. */
   private long listAndWatch() throws IOException {
     if (unsure && !version.isEmpty() && resource.single() == null) {
       boolean reached = listing.reaches(version);
@@ -201,7 +200,7 @@ public final class Reflector<T> implements Runnable {
       ObjectList<T> all = listing.all();
       awayNanos = null;
       String doubt = sink.doubt(all);
-      // A list is a consistent read. Only a proxy's cache gives an old one without an outage.
+      // A list is a consistent read, so without an outage an older one comes from a proxy's cache.
       boolean restored = wasAway && ObjectSink.OLDER.equals(doubt);
       if (doubt != null && isDoubtful(times.doubt() / (restored ? RESTORE_DOUBT_DIVISOR : 1))) {
         return doubted(doubt);
@@ -227,7 +226,7 @@ public final class Reflector<T> implements Runnable {
     }
   }
 
-  /** A single object is read before each of its watches, which is no news. */
+  /** Logs a relist, except for a single object, which is read before every watch. */
   private void logList() {
     if (everListed && resource.single() == null) {
       String other = version.isEmpty() ? "no version is known" : "some objects were left out";
@@ -238,7 +237,7 @@ public final class Reflector<T> implements Runnable {
     listReason = "";
   }
 
-  /** Whether something unlikely has not been the case for long enough to be believed. */
+  /** Whether the responses have been implausible for less than {@code millis}. */
   private boolean isDoubtful(long millis) {
     long now = System.nanoTime();
     Long since = doubtedNanos;
@@ -272,8 +271,8 @@ public final class Reflector<T> implements Runnable {
   }
 
   /**
-   * After repeated failures a watch counts once it has an event, or has lasted. A quiet kind has no
-   * event until its bookmark a minute later, and no IP is assigned while a kind is lost.
+   * Reads a watch after repeated failures, and reports it healthy at its first event or once it has
+   * stayed open. Waiting for a bookmark could suspend the assignment of IPs for a minute.
    */
   private long hearOnProbation(InputStream in) throws IOException {
     var lasted =
@@ -298,12 +297,12 @@ public final class Reflector<T> implements Runnable {
   private long hear(InputStream in) throws IOException {
     long beginNanos = System.nanoTime();
     long leastNanos = times.doubt() * NANOS_PER_MILLI;
-    // By chance, or all speakers would list at the same event.
+    // Jitter keeps the speakers from all relisting at the same event.
     long patienceNanos = ThreadLocalRandom.current().nextLong(leastNanos / 2 + 1);
     long contentNanos = beginNanos;
     boolean heard = false;
     boolean lasted;
-    // A new parser waits for the first bytes, which may be long in coming.
+    // Creating the parser blocks until the first bytes arrive.
     try (JsonParser json = api.json().createParser(in)) {
       WatchEvent<T> event = WatchEvent.read(json, reader);
       while (event != null) {
@@ -324,7 +323,7 @@ public final class Reflector<T> implements Runnable {
         backoff.reset();
       }
     }
-    // One that ends at once without a word would otherwise be begun again without a pause.
+    // Back off after a watch that ended early without an event, to avoid a busy loop.
     return heard || lasted ? 0 : backoff.nextMillis();
   }
 
@@ -348,12 +347,12 @@ public final class Reflector<T> implements Runnable {
       case WatchEvent.Failed<T>(ApiStatus status) -> throw new RefusedException(status);
       case WatchEvent.Unknown<T>() -> {
         dropVersion("an event was not understood");
-        throw new IOException("an event that is not understood");
+        throw new IOException("received an unrecognised watch event");
       }
     }
   }
 
-  /** An event that comes late leads nowhere back. */
+  /** Advances the resource version. A late event never moves it back. */
   private void advance(ApiObject<T> told) {
     String to = told.version();
     if (to.isEmpty() && told.fault() != null) {
@@ -365,7 +364,7 @@ public final class Reflector<T> implements Runnable {
     }
   }
 
-  /** Every watch breaks off some day. Nothing is amiss unless the next cannot be begun. */
+  /** Handles an interrupted watch. That is routine, so the kind does not count as lost. */
   private long brokenOff(IOException why) {
     if (why instanceof SilentException) {
       unsure = true;
@@ -384,8 +383,8 @@ public final class Reflector<T> implements Runnable {
   }
 
   /**
-   * Who was away may come back with another history, which may even have grown beyond ours if it
-   * took long.
+   * Records an outage. A long one forces a relist, because a restored server may by then have
+   * passed the last known version, which would hide the restore.
    */
   private void away() {
     long now = System.nanoTime();
@@ -426,7 +425,7 @@ public final class Reflector<T> implements Runnable {
     return Math.max(asked, passing ? brokenOff(refusal) : failed(refusal));
   }
 
-  /** A watch has failed, which may be on account of the version that it began at. */
+  /** Counts a failed watch. Repeated failures force a relist, in case the version causes them. */
   private void setBack() {
     unsure = true;
     setbacks++;
@@ -436,18 +435,18 @@ public final class Reflector<T> implements Runnable {
     }
   }
 
-  /** Whatever it was, it is the same for every speaker, and none must end of it. */
+  /** Logs a bug and relists. The same input reaches every speaker, so it must not be fatal. */
   private long mistaken(RuntimeException mistake) {
     String why = ApiConnection.reason(mistake);
     if (!closed && !lastMistake.equals(why)) {
       lastMistake = why;
-      LOG.atError().setCause(mistake).log("the {} could not be taken in", resource.name());
+      LOG.atError().setCause(mistake).log("cannot process the {}", resource.name());
     }
     dropVersion("an internal error occurred");
-    return failed("a mistake of ours: " + why);
+    return failed("internal error: " + why);
   }
 
-  /** A kind that was there is believed to be gone only when that has been so for a while. */
+  /** Handles a 404. A resource that existed is dropped only after {@link KubeTimes#doubt}. */
   private long missing() {
     dropVersion("the API server did not know the kind");
     if (present && isDoubtful(times.doubt())) {

@@ -4,7 +4,7 @@ import dev.starling.speaker.kube.inputs.ApiStatus;
 import java.io.IOException;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** The API server answers, and refuses what was asked for. */
+/** The API server responded with an error status. */
 public final class RefusedException extends IOException {
   private static final int CLIENT_ERRORS = 400;
   private static final int SERVER_ERRORS = 500;
@@ -22,12 +22,11 @@ public final class RefusedException extends IOException {
     this.status = status;
   }
 
-  /** Why. */
   public ApiStatus status() {
     return status;
   }
 
-  /** Whether asking again is of no use until a person does something: rights are missing, say. */
+  /** Whether retries will fail until an operator acts, as with a missing permission. */
   @Internal
   public boolean isFinal() {
     int code = status.code();

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the requests to the API server by verb, as RBAC calls it; pings apart. */
+/** Counts the requests to the API server by RBAC verb. Pings count as {@code ping}. */
 final class RequestCount implements Interceptor {
   private final ConcurrentSkipListMap<String, LongAdder> counts = new ConcurrentSkipListMap<>();
 

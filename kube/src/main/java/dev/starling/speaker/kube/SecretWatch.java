@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches one Secret and hands out the text under one of its keys whenever it becomes another. A
- * Secret that is deleted, or has no text under the key, changes nothing and is told once. The text
- * itself is neither kept nor logged. A {@link #generating} watch also fills an empty Secret.
+ * Watches one Secret, and passes each new value of its entry {@link #KEY} to a listener. A missing
+ * Secret or entry is logged once and changes nothing. The value is neither stored nor logged. A
+ * {@link #generating} watch also fills an empty Secret.
  */
 public final class SecretWatch implements AutoCloseable {
   /** The key of the Secret that holds the text. */
@@ -53,10 +53,10 @@ public final class SecretWatch implements AutoCloseable {
   }
 
   /**
-   * Watches nothing yet.
+   * Creates a watch that has not started.
    *
    * @param api stays open when this is closed
-   * @param listener is called by one thread, one call at a time
+   * @param listener called on one thread
    */
   public SecretWatch(
       ApiConnection api,
@@ -82,7 +82,7 @@ public final class SecretWatch implements AutoCloseable {
             KubeResource.one("secrets", path, name, reader),
             new Sink(listener),
             api,
-            new ApiHealth(() -> "a new key is taken from the file alone"),
+            new ApiHealth(() -> "new keys are read only from the key file"),
             times);
   }
 
@@ -99,7 +99,6 @@ public final class SecretWatch implements AutoCloseable {
     return new SecretWatch(api, namespace, name, times, listener, generator);
   }
 
-  /** Begins. */
   public void start() {
     if (generator != null) {
       generator.start();
@@ -107,7 +106,7 @@ public final class SecretWatch implements AutoCloseable {
     reflector.start();
   }
 
-  /** Returns what keeps a generating watch from a key; null if nothing does, or for another. */
+  /** Returns why there is no key; null if nothing is wrong, or the watch is not generating. */
   @Internal
   public @Nullable Trouble trouble() {
     if (generator == null) {
@@ -122,7 +121,7 @@ public final class SecretWatch implements AutoCloseable {
     return fault == null ? seen : new Trouble.Unwritable(fault);
   }
 
-  /** How well the Secret is known; one object means that it has a text. */
+  /** Returns the watch status. Its object count is 1 if the Secret has a value. */
   public KindStatus status() {
     return reflector.status();
   }
@@ -138,14 +137,14 @@ public final class SecretWatch implements AutoCloseable {
   private final class Sink implements ObjectSink<KeyValue> {
     private final Consumer<String> listener;
 
-    /** Salted, so that nobody who reads the memory has a digest to guess against at leisure. */
+    /** Salts the digest, so that precomputed tables do not reveal the key from a memory dump. */
     private final byte[] salt = new byte[SALT_BYTES];
 
     private byte[] lastDigest = {};
     private String trouble = "";
     private volatile boolean known;
 
-    /** The place of the newest that was heard of, in the history that the last GET was of. */
+    /** The highest resource version seen since the last GET, inclusive. */
     private long newest = ApiObject.NO_PLACE;
 
     Sink(Consumer<String> listener) {
@@ -157,14 +156,14 @@ public final class SecretWatch implements AutoCloseable {
     public void replaced(List<ApiObject<KeyValue>> objects, String version) {
       newest = ApiObject.NO_PLACE;
       if (objects.isEmpty()) {
-        missing("is not there");
+        missing("does not exist");
       }
       objects.forEach(this::changed);
     }
 
     @Override
     public void absent() {
-      missing("is not there");
+      missing("does not exist");
     }
 
     @Override
@@ -183,7 +182,8 @@ public final class SecretWatch implements AutoCloseable {
       }
       switch (value) {
         case KeyValue.Text(String text) -> take(text);
-        case KeyValue.Unusable(String why) -> unusable(why, new Trouble.Malformed("it is no text"));
+        case KeyValue.Unusable(String why) ->
+            unusable(why, new Trouble.Malformed("it is not UTF-8 text"));
         case null -> {}
       }
     }
@@ -235,7 +235,7 @@ public final class SecretWatch implements AutoCloseable {
         try {
           listener.accept(text);
         } catch (RuntimeException e) {
-          LOG.atError().setCause(e).log("the key of {} was not taken in", label);
+          LOG.atError().setCause(e).log("cannot apply the key of {}", label);
         }
       }
     }

@@ -2,9 +2,9 @@ package dev.starling.speaker.kube;
 
 import java.io.IOException;
 
-/** Nothing was heard for as long as that is still no sign of trouble. */
+/** The server sent nothing within the idle timeout. */
 final class SilentException extends IOException {
   SilentException(long millis) {
-    super("nothing heard for " + millis + " ms");
+    super("received no data for " + millis + " ms");
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The edge to a Kubernetes API server: what it knows becomes a {@link
- * dev.starling.speaker.kube.model.Snapshot} after each change that counts. Only here and in {@code
- * client} is fabric8 seen. Holds no policy: what a snapshot means is for {@code kube.model} to say.
+ * The client of the Kubernetes API server, which turns lists and watches into a {@link
+ * dev.starling.speaker.kube.model.Snapshot}. Only this package and {@code client} use fabric8.
+ * {@code kube.model} interprets the snapshots.
  */
 @NullMarked
 package dev.starling.speaker.kube;

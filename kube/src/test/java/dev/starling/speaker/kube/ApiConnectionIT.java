@@ -70,7 +70,7 @@ class ApiConnectionIT {
     Files.writeString(token, "secr\u0001et\nsecond");
     assertThatThrownBy(() -> read(PATH))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("the token has a character")
+        .hasMessageContaining("the token contains a character")
         .hasNoCause();
 
     Files.writeString(token, "good");
@@ -118,7 +118,7 @@ class ApiConnectionIT {
   @Test
   void whatIsSilentForTooLongOrTakesTooLongIsAnError() throws IOException {
     try (InputStream in = api.get(PATH + "?watch=true", 100, 0)) {
-      assertThatThrownBy(() -> in.read()).hasMessage("nothing heard for 100 ms");
+      assertThatThrownBy(() -> in.read()).hasMessage("received no data for 100 ms");
     }
     server.answer(
         PATH,

@@ -40,8 +40,8 @@ class ApiHealthTest {
 
     assertThat(lines())
         .containsExactly(
-            "no news from the Kubernetes API (services: refused); all stays",
-            "news from the Kubernetes API again after 7 ms");
+            "cannot watch the Kubernetes API (services: refused); all stays",
+            "the Kubernetes API is available again after 7 ms");
   }
 
   @Test
@@ -57,9 +57,9 @@ class ApiHealthTest {
     assertThat(lines())
         .containsExactly(
             "the Kubernetes API refuses nodes: 403 no; all stays",
-            "no news from the Kubernetes API (services: closed); all stays",
-            "news from the Kubernetes API again after 5 ms",
-            "the Kubernetes API refuses nodes no longer");
+            "cannot watch the Kubernetes API (services: closed); all stays",
+            "the Kubernetes API is available again after 5 ms",
+            "the Kubernetes API allows access to nodes again");
   }
 
   private List<String> lines() {

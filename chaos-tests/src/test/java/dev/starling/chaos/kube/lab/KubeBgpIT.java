@@ -104,7 +104,8 @@ class KubeBgpIT extends SpeakersCase {
           node + " may read " + kind,
           BgpRack.LIMIT,
           () ->
-              contentOf(lab.files().log(node).toFile()).contains("refuses " + kind + " no longer"),
+              contentOf(lab.files().log(node).toFile())
+                  .contains("allows access to " + kind + " again"),
           () -> status(node));
     }
   }

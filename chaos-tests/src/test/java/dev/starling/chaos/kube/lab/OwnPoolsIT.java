@@ -150,7 +150,9 @@ class OwnPoolsIT extends SpeakersCase {
 
     restart(List.of(owner), Posix.SIGTERM);
     Steadiness.await(lab);
-    assertThat(lab.files().log(owner)).content().contains("of the services finds no room");
+    assertThat(lab.files().log(owner))
+        .content()
+        .contains("of the services has no room in the cache");
   }
 
   private static String large(String name, int bytes) {

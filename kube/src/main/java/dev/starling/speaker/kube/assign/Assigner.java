@@ -38,7 +38,7 @@ public final class Assigner implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Assigner.class);
 
-  /** A refusal expires without an event. */
+  /** The polling interval during a refusal, because nothing signals its expiry. */
   private static final long REFUSAL_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long GATEWAYS_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -101,7 +101,7 @@ public final class Assigner implements AutoCloseable {
     status = new Allocator(options.loadBalancerClasses(), probing).status();
   }
 
-  /** Whether a reason to wait is part of every start. */
+  /** Whether a reason to wait is normal during start-up. */
   public static boolean isTransient(String reason) {
     return reason.equals(LOADING) || reason.equals(NO_SNAPSHOT);
   }
@@ -184,12 +184,12 @@ public final class Assigner implements AutoCloseable {
     }
   }
 
-  /** The life of one allocator. */
+  /** The state of one allocator, which is replaced after an exception. */
   private final class Session {
     private final Allocator allocator = new Allocator(options.loadBalancerClasses(), probing);
     private final OpenCalls calls = new OpenCalls(sender, log, wakeUps::release);
 
-    /** The counters go on from those of an allocator that has failed. */
+    /** The previous session's status, whose counters this session continues. */
     private final AllocatorStatus before = status;
 
     private Role held = Role.NONE;
@@ -202,7 +202,7 @@ public final class Assigner implements AutoCloseable {
     long turn() {
       List<Input> inputs = new ArrayList<>();
       followRole(inputs);
-      // Before the facts, because a problem ends only after the facts that it hid have been set.
+      // Read the problem before the facts: it clears only after the facts are up to date.
       String clusterProblem = watches == null ? "" : ClusterFacts.problem(kinds.get());
       ClusterFacts facts = cluster;
       inputs.add(new Input.ExternalIpsAllowed(externalIps));

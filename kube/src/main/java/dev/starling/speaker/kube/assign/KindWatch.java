@@ -61,7 +61,9 @@ final class KindWatch<T> implements ObjectSink<T> {
     kind = resource.name();
     // The store's own signal is not needed.
     store = new ObjectStore<>(kind, bytesMax, _ -> null, lock, lock.newCondition());
-    reflector = new Reflector<>(resource, this, api, new ApiHealth(() -> "assigning waits"), times);
+    reflector =
+        new Reflector<>(
+            resource, this, api, new ApiHealth(() -> "IP assignment is suspended"), times);
     reflector.onStatusChange(wakeUp);
   }
 

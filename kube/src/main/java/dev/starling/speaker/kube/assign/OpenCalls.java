@@ -105,7 +105,7 @@ final class OpenCalls {
     }
   }
 
-  /** The first text stays, so that the status does not change with each Service. */
+  /** Keeps the first refusal's message, so that the status does not change with each Service. */
   private void refused(Request request, String why, long nowNanos) {
     // IPs are assigned without Events and without the pools' status.
     boolean stops = !(request instanceof Request.Post || request instanceof Request.WriteUsage);

@@ -52,13 +52,13 @@ final class OtherBalancers {
   private static Stream<KubeResource<ObjectName>> resources(Origin origin) {
     var pods = new KubeVipPodReader();
     return switch (origin) {
-      // Its static Pods have no labels.
+      // kube-vip's static Pods have no labels.
       case KUBE_VIP ->
           Stream.concat(
               Stream.of(KubeResource.all("pods", "/api/v1/namespaces/kube-system/pods", pods)),
               KUBE_VIP_SELECTORS.stream()
                   .map(labels -> KubeResource.labelled("pods", "/api/v1/pods", labels, pods)));
-      // Its operator stays for the Pod network, but touches no Service while it has no pool.
+      // Cilium's operator keeps running as the CNI, but assigns no IP without a pool.
       case CILIUM ->
           Stream.of("v2", "v2alpha1")
               .map(version -> "/apis/cilium.io/" + version + "/" + CILIUM_POOLS)
@@ -89,7 +89,7 @@ final class OtherBalancers {
     return others.size() == watches.size();
   }
 
-  /** A watch that fails counts as one, since it cannot show that the load balancer is gone. */
+  /** Returns evidence that the load balancer runs, or an empty string. A failing watch counts. */
   private static String signOfLife(Origin origin, KindWatch<ObjectName> watch) {
     watch.takeNews();
     return watch.objects().stream()

@@ -10,7 +10,7 @@ final class Refusals {
 
   /** Whether RBAC refused, as opposed to a quota, an admission policy or a closing namespace. */
   static boolean lacksRight(String why) {
-    // The text is cut, so only the start of RBAC's sentence is certain to be there.
+    // The message may be truncated, so match only the start of RBAC's sentence.
     return why.contains("403 ") && why.contains("is forbidden: User \"");
   }
 

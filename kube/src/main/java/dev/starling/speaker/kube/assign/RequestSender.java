@@ -165,7 +165,7 @@ final class RequestSender {
     return service == null ? new Reply.NotFound() : new Reply.Found(service);
   }
 
-  /** Applies the rule of the speakers' snapshot: both of MetalLB's kinds exist, and a pool does. */
+  /** Reads the pools. As in the snapshot, IPAddressPools apply if both CRDs and a pool exist. */
   private Pools readPools() throws IOException {
     try {
       List<PoolSpec> objects = list(pools());
@@ -192,7 +192,7 @@ final class RequestSender {
       return new Reply.Done();
     }
     String namespace = aboutPool ? options.metallbNamespace() : notice.namespace();
-    // The API server refuses a second Event of one name, so the next leader repeats none.
+    // A deterministic name keeps the next leader from repeating an Event about ignored input.
     long serial =
         notice.reason().equals(Notice.IGNORED)
             ? UUID.nameUUIDFromBytes(

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of a leader or standby. It turns their news into the allocator's inputs, and suspends
- * the allocator while anything is not completely known.
+ * The watches of a leader or standby. Their events become the allocator's inputs, and the allocator
+ * is suspended while any cache is incomplete.
  */
 final class Watches {
   private static final long SERVICES_BYTES = HeapShare.of64(9);
@@ -42,12 +42,12 @@ final class Watches {
   /** Runs only while no controller of MetalLB does, so that it begins with a fresh list. */
   private @Nullable KindWatch<Service> services;
 
-  /** Runs only while the IPAddressPools count. */
+  /** Runs only while the pools come from IPAddressPools, not from the settings. */
   private @Nullable KindWatch<PoolSpec> pools;
 
   private @Nullable List<PoolSpec> settingsPoolsSent;
 
-  /** The reason that the allocator was last given; empty while it has the Services. */
+  /** Why the allocator is suspended; empty while it runs, null at first. */
   private @Nullable String suspension;
 
   private boolean waitsForMetallb;
@@ -105,7 +105,7 @@ final class Watches {
     if (watch != null && resumes) {
       watch.objects().forEach(others::saw);
     }
-    // A Service that waits for this answer could lose its requested IP to one that does not.
+    // Resume only when the other balancers are known, or their Services could lose requested IPs.
     if (!others.collect(inputs) && resumes) {
       problem = Assigner.LOADING;
     }
@@ -117,7 +117,7 @@ final class Watches {
     suspension = problem;
   }
 
-  /** Whether MetalLB's controller is the reason that the allocator was last given. */
+  /** Whether the allocator is suspended because MetalLB's controller runs. */
   boolean waitsForMetallb() {
     return waitsForMetallb;
   }
@@ -148,7 +148,7 @@ final class Watches {
       problem = firstOf(problem, watch.problem(), found);
       waitsForMetallb |= !found.isEmpty() && problem.equals(found);
     }
-    // News without a Pod means that one has come and gone, or may have.
+    // Relist the Services after any change: a controller Pod may have run briefly.
     if (services != null && (news || !problem.isEmpty())) {
       services.close();
       services = null;
@@ -208,7 +208,7 @@ final class Watches {
     }
   }
 
-  /** Returns a Service as the watch last told it, or null. */
+  /** Returns the cached Service, or null. */
   @Nullable Service service(ServiceKey key) {
     return services == null ? null : services.get(new ObjectName(key.namespace(), key.name()));
   }

@@ -15,8 +15,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Trusts the cluster's certificate authority alone, as kubectl does. fabric8 adds it to the public
- * ones of the JDK, any of which could then vouch for an API server, and that tells the key.
+ * Trusts only the cluster's CA, as kubectl does. fabric8 also trusts the JDK's public CAs, so any
+ * of them could certify a fake API server, which would then supply the cluster key.
  */
 final class ClusterTrust {
   private ClusterTrust() {}

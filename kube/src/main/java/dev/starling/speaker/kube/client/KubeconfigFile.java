@@ -113,7 +113,6 @@ public final class KubeconfigFile {
     return List.copyOf(ignored);
   }
 
-  /** Returns the client's configuration. */
   public ConfigBuilder config() {
     return config;
   }

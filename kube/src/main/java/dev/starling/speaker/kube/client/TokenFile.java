@@ -6,10 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A bearer token in a file, which the kubelet renews. While the file cannot be read the last token
- * serves.
- */
+/** A bearer token in a file that the kubelet renews. A failed read keeps the last token. */
 public final class TokenFile implements OAuthTokenProvider {
   private final Path path;
   private volatile @Nullable String last;
@@ -29,7 +26,7 @@ public final class TokenFile implements OAuthTokenProvider {
     try {
       last = Files.readString(path).strip();
     } catch (IOException _) {
-      // Without any token the server says 401, which is told.
+      // Keep the last token. If there is none, the server's 401 is logged.
     }
     return last;
   }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class MarkClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MarkClient.class);
 
-  /** Short, because a new connection may draw the dead API server too. It doubles on a retry. */
+  /** Short, because a new connection may also go to the dead API server. Retries raise it. */
   private static final long CONNECT_MILLIS = 500;
 
   private static final long IDLE_NANOS = 20_000_000_000L;
@@ -48,12 +48,10 @@ public final class MarkClient implements AutoCloseable {
     }
   }
 
-  /** Marks a Pod. */
   public Input mark(Action.Mark mark) {
     return current().mark(mark);
   }
 
-  /** Reviews the rights. */
   public Input review(Action.Review review) {
     try {
       return new Input.Reviewed(shared.denied(review.namespaces()));

@@ -92,7 +92,7 @@ public final class PodRequests {
     return everywhere ? withChoices(slices) : slices;
   }
 
-  /** The watches keep only the Services of type LoadBalancer. */
+  /** Adds each Service's choice. This needs a list, because the watch keeps only LoadBalancers. */
   private List<Slice> withChoices(List<Slice> slices) throws IOException {
     Map<ObjectName, Slice.Choice> choices = new HashMap<>();
     slices.forEach(it -> choices.put(it.service(), Slice.Choice.NONE));
@@ -159,7 +159,6 @@ public final class PodRequests {
     };
   }
 
-  /** Creates an Event. */
   public void event(Action.PodEvent event) throws IOException {
     String path = "/api/v1/namespaces/" + event.pod().namespace() + "/events";
     api.perform(

@@ -37,7 +37,7 @@ public final class FrrK8sClient implements AutoCloseable {
   private static final long STORE_BYTES = 1 << 20;
   private static final String JSON = "application/json";
 
-  /** An older CRD would otherwise drop a newer field in silence. */
+  /** Strict validation keeps an older CRD from silently dropping a newer field. */
   private static final String OPTIONS = "?fieldValidation=Strict&fieldManager=" + JsonBody.MANAGER;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -154,7 +154,7 @@ public final class FrrK8sClient implements AutoCloseable {
             new ApiRequest(method, path + OPTIONS, type, body),
             FrrK8sReaders::configuration,
             WRITE_MILLIS);
-    // A watch that is behind would look like an edit.
+    // Cache the response, or a lagging watch would look like somebody else's edit.
     configuration.store.changed(answer);
     return answer.kept();
   }

@@ -10,11 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads MetalLB's L2Advertisements (metallb.io/v1beta1). A selector of the wrong type is kept as
- * one that the model refuses: read as missing it would come to choose everything.
+ * Reads MetalLB's L2Advertisements (metallb.io/v1beta1). A selector of the wrong JSON type is kept
+ * as an invalid one, because a missing selector would match everything.
  */
 public final class AdvertisementReader implements ObjectReader<Advertisement> {
-  /** A reader. */
   public AdvertisementReader() {}
 
   @Override

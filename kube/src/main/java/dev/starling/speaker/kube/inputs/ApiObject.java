@@ -4,47 +4,47 @@ import dev.starling.speaker.kube.model.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object as the API server told it.
+ * An object as read from the API server.
  *
  * @param name empty if the object is {@link ReadFault#UNREADABLE}
  * @param version its {@code resourceVersion}
- * @param kept what is kept of it; null for an object that nobody needs, or that is left out
- * @param bytes how much memory it takes, roughly; 0 for a kind whose objects are small
- * @param fault why it is left out; null if it is not
+ * @param kept the retained fields; null if the object is irrelevant or omitted
+ * @param bytes its estimated heap size; 0 for a kind whose objects are small
+ * @param fault why it is omitted, or null
  */
 public record ApiObject<T>(
     ObjectName name, String version, @Nullable T kept, long bytes, @Nullable ReadFault fault) {
-  /** The most labels. */
+  /** The most labels that are read of one object. */
   public static final int LABELS_MAX = 1_000;
 
-  /** The place of a version that is no number. */
+  /** The result of {@link #placeOf} for a resource version that is not numeric. */
   public static final long NO_PLACE = -1;
 
   private static final int DIGITS_MAX = 18;
 
-  /** An object of a kind whose objects are small. */
+  /** Creates an object that does not count against the memory limit. */
   public ApiObject(ObjectName name, String version, @Nullable T kept) {
     this(name, version, kept, 0, null);
   }
 
-  /** One of which not even the name is known. */
+  /** Returns a placeholder for an unreadable object, whose name is unknown. */
   public static <T> ApiObject<T> unreadable() {
     return new ApiObject<>(new ObjectName("", ""), "", null, 0, ReadFault.UNREADABLE);
   }
 
-  /** The same, left out. */
+  /** Returns a copy that is marked as omitted and has no content. */
   public ApiObject<T> without(ReadFault why) {
     return new ApiObject<>(name, version, null, 0, why);
   }
 
-  /** The same, with an equal of what is kept that is held already, and takes no more memory. */
+  /** Returns a copy that reuses an equal cached value, and so counts as 0 bytes. */
   public ApiObject<T> sharing(T equal) {
     return new ApiObject<>(name, version, equal, 0, null);
   }
 
   /**
-   * The place of a {@code resourceVersion} in the history of the cluster: a larger one is later.
-   * Kubernetes promises so since 1.35, and etcd has always numbered them so.
+   * Returns a resource version as a number, or {@link #NO_PLACE}. A larger one is newer: Kubernetes
+   * guarantees this since 1.35, and it has always held with etcd.
    */
   public static long placeOf(String version) {
     boolean number =

@@ -5,20 +5,19 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 
 /**
- * Why the API server refused something: its {@code Status}.
+ * The {@code Status} of a failed request.
  *
- * @param code an HTTP status; 0 if it told none
+ * @param code the HTTP status, or 0 if it is missing
  * @param text one line of at most {@value #TEXT_LENGTH} characters
- * @param retryAfterSeconds how long it wants to be left alone; 0 if it does not say
+ * @param retryAfterSeconds the requested retry delay, or 0
  */
 public record ApiStatus(int code, String text, int retryAfterSeconds) {
-  /** The longest text. */
   public static final int TEXT_LENGTH = 200;
 
-  /** The API server does not have what was asked for. */
+  /** The object or the resource does not exist. */
   public static final int NOT_FOUND = 404;
 
-  /** The version that was asked for is no longer in the history: list again. */
+  /** The requested resource version has expired, so the client must relist. */
   public static final int GONE = 410;
 
   /** Cuts the text to one line. */
@@ -32,7 +31,7 @@ public record ApiStatus(int code, String text, int retryAfterSeconds) {
     return cut.replaceAll("[\\p{Cc}\\p{Cf}]+", " ").strip();
   }
 
-  /** What the body of a refusal says; some bodies are plain text. */
+  /** Parses the body of an error response, which is a {@code Status} or plain text. */
   public static ApiStatus ofBody(JsonFactory factory, int code, String body) {
     try (JsonParser json = factory.createParser(body)) {
       json.nextToken();

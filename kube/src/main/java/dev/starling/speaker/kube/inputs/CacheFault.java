@@ -1,17 +1,17 @@
 package dev.starling.speaker.kube.inputs;
 
-/** Why a cache file is of no use. */
+/** Why a cache file is unusable. */
 public enum CacheFault {
-  /** It is larger than the memory allows. */
+  /** The file exceeds the size limit. */
   TOO_LARGE,
-  /** It does not begin as one does. */
+  /** The file has no valid header. */
   NO_CACHE,
-  /** Another version of the program wrote it. */
+  /** The file has another format version. */
   OTHER_VERSION,
-  /** It is shorter or longer than it says. */
+  /** The length of the body differs from that in the header. */
   WRONG_LENGTH,
-  /** It is not what was written. */
+  /** The checksum of the body differs from that in the header. */
   WRONG_CHECKSUM,
-  /** What was written cannot be understood. */
+  /** The body is intact, but cannot be parsed. */
   CONTENT
 }

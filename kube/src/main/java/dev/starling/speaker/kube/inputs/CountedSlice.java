@@ -33,7 +33,7 @@ public final class CountedSlice {
   /** For each Pod, in order: its node's index in the endpoints, and its address. */
   private final byte[] pods;
 
-  /** A ready endpoint. That of the API server names no node. */
+  /** A ready endpoint. The endpoints of the API server itself have no node. */
   public record Pod(@Nullable String node, ServiceIp address) {}
 
   /** Each Pod's node must have one of the {@code endpoints}. */

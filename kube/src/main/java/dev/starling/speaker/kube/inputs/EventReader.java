@@ -37,7 +37,7 @@ final class EventReader<T> {
       }
       case "BOOKMARK" -> new WatchEvent.Bookmark<>(version(json));
       case "ERROR" -> new WatchEvent.Failed<>(ApiStatus.read(json));
-      case "" -> throw new IOException("an event that does not begin with its type");
+      case "" -> throw new IOException("a watch event does not begin with its type");
       default -> new WatchEvent.Unknown<>();
     };
   }

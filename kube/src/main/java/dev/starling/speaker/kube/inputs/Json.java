@@ -17,25 +17,24 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads JSON as it streams in. Each method is handed a parser on the first token of a value and
- * leaves it on the last one of it. A value of another type than the one asked for reads as missing.
+ * Helpers for streaming JSON. Each method takes a parser at the first token of a value, and leaves
+ * it at the last. A value of an unexpected type reads as missing.
  */
 public final class Json {
-  /** The API server takes {@code managedFields} of 10,000 levels, from whoever may write. */
+  /** Any client with write access can nest {@code managedFields} 10,000 levels deep. */
   private static final int DEPTH = 10_100;
 
   /**
-   * Of a text, and of the name of a field: {@code managedFields} has names with values in them.
-   * etcd takes no object of more than 1.5 MiB, so that none of these is too long to be read.
+   * The limit for strings and field names, which in {@code managedFields} contain values. It
+   * exceeds etcd's limit of 1.5 MiB for an object, so every stored object can be read.
    */
   private static final int TEXT_LENGTH = 2 << 20;
 
   private Json() {}
 
   /**
-   * A factory with limits for what an API server sends. Buffers are not kept for the next parser: a
-   * Secret may have been in them. Nor are the names of fields: everybody who may label an object
-   * could fill the memory with them.
+   * Returns a factory with limits for API responses. It recycles no buffers, which may have held a
+   * Secret. It interns no field names, because anyone who may set labels could fill the heap.
    */
   public static JsonFactory factory() {
     return JsonFactory.builder()
@@ -52,7 +51,7 @@ public final class Json {
         .build();
   }
 
-  /** Takes in one field of an object. What it does not read of the value is skipped. */
+  /** Reads one field of an object. An object or array that it leaves unread is skipped. */
   @FunctionalInterface
   @Internal
   public interface Field {
@@ -75,7 +74,7 @@ public final class Json {
     JsonReader.skip(json);
   }
 
-  /** Hands on each field of an object. */
+  /** Calls {@code field} for each field of an object. */
   @Internal
   public static void object(JsonParser json, Field field) throws IOException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
@@ -106,7 +105,7 @@ public final class Json {
     return list(json, element -> map(element, wanted::equals).get(wanted));
   }
 
-  /** The elements of a list that are what {@code element} wants. */
+  /** Reads an array, without the elements for which {@code element} returns null. */
   @Internal
   public static <T> List<T> list(JsonParser json, Element<T> element) throws IOException {
     if (json.currentToken() != JsonToken.START_ARRAY) {
@@ -116,7 +115,7 @@ public final class Json {
     List<T> list = new ArrayList<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       if (json.currentToken() == null) {
-        throw new IOException("a list that does not end");
+        throw new IOException("unterminated JSON array");
       }
       T read = element.read(json);
       skip(json);
@@ -127,13 +126,12 @@ public final class Json {
     return list;
   }
 
-  /** The texts of a list. */
   @Internal
   public static List<String> texts(JsonParser json) throws IOException {
     return list(json, Json::text);
   }
 
-  /** The entries of a map of texts whose key is wanted. */
+  /** Reads the string fields of an object whose names match {@code wanted}. */
   @Internal
   public static SortedMap<String, String> map(JsonParser json, Predicate<String> wanted)
       throws IOException {
@@ -168,7 +166,7 @@ public final class Json {
     };
   }
 
-  /** A whole number, or {@code otherwise} for what is none or too large. */
+  /** Reads an int; {@code otherwise} for another type or a long, and 0 for a larger integer. */
   @Internal
   public static int number(JsonParser json, int otherwise) throws IOException {
     if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) {

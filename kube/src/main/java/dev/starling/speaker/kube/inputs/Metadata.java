@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code metadata} of an object, as far as read. */
+/** Collects the {@code metadata} of an object while the object is parsed. */
 @Internal
 public final class Metadata {
   private final Predicate<String> labelWanted;
@@ -38,22 +38,21 @@ public final class Metadata {
     this.shared = shared;
   }
 
-  /** Without annotations, and of the labels just those that are wanted. */
+  /** Keeps the matching labels, and no annotations. */
   public static Metadata withLabel(Predicate<String> labelWanted) {
     return new Metadata(labelWanted, _ -> false, null);
   }
 
-  /** Without labels, and of the annotations just those that are wanted. */
+  /** Keeps the matching annotations, and no labels. */
   public static Metadata withAnnotation(Predicate<String> annotationWanted) {
     return new Metadata(_ -> false, annotationWanted, null);
   }
 
-  /** Without labels and annotations. */
   static Metadata bare() {
     return withLabel(_ -> false);
   }
 
-  /** With all labels, and those annotations that are wanted. */
+  /** Keeps all labels, and the matching annotations. */
   public static Metadata whole(Predicate<String> annotationWanted, Shared<String> shared) {
     return new Metadata(_ -> true, annotationWanted, shared);
   }
@@ -165,19 +164,19 @@ public final class Metadata {
     return annotations;
   }
 
-  /** How much memory is taken by the labels and annotations, and by the object as such. */
+  /** Returns the estimated heap size of the metadata, including the fixed cost of an object. */
   public long bytes() {
     long texts = Weight.of(namespace) + Weight.of(name) + Weight.of(uid) + Weight.of(annotations);
     long ofLabels = shared == null ? Weight.of(labels) : Weight.ofShared(labels, shared);
     return Weight.OBJECT + texts + ofLabels;
   }
 
-  /** A small object with what is kept of it, or null if it has no name. */
+  /** Like {@link #with(Object, long)}, for an object whose size is not counted. */
   <T> @Nullable ApiObject<T> with(@Nullable T kept) {
     return with(kept, 0);
   }
 
-  /** The object with what is kept of it, or null if it has no name. */
+  /** Wraps {@code kept} with this name and version. Returns null if the object has no name. */
   public <T> @Nullable ApiObject<T> with(@Nullable T kept, long bytes) {
     if (name.isEmpty()) {
       return null;

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads Nodes. The times of their heartbeats are not kept, so that a heartbeat changes nothing. */
+/** Reads Nodes. It drops the heartbeat times, so that a heartbeat causes no new snapshot. */
 public final class NodeReader implements ObjectReader<KubeNode> {
   private final Predicate<String> annotationWanted;
   private final Shared<String> shared = new Shared<>();

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param next the token of the next page; empty on the last one
  */
 public record ObjectList<T>(List<ApiObject<T>> objects, String version, String next) {
-  /** Copies the list. */
   public ObjectList {
     objects = List.copyOf(objects);
   }
@@ -30,7 +29,7 @@ public record ObjectList<T>(List<ApiObject<T>> objects, String version, String n
     Json.object(json, draft::field);
     List<ApiObject<T>> objects = draft.objects;
     if (objects == null || draft.version.isEmpty() || json.nextToken() != null) {
-      throw new IOException("the answer is no list of objects");
+      throw new IOException("the response is not a list of objects");
     }
     return new ObjectList<>(objects, draft.version, draft.next);
   }
@@ -53,7 +52,7 @@ public record ObjectList<T>(List<ApiObject<T>> objects, String version, String n
       }
     }
 
-    /** The API server writes an empty list as null here and there. */
+    /** The API server sometimes encodes an empty list as null. */
     private void items(JsonParser json) throws IOException {
       JsonToken token = json.currentToken();
       if (token == JsonToken.START_ARRAY || token == JsonToken.VALUE_NULL) {

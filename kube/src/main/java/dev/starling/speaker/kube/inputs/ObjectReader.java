@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ObjectReader<T> {
   /**
-   * The object that the parser is at the beginning of, or null if it has no name.
+   * Reads the object at the parser's current token. Returns null if it has no name.
    *
-   * @throws IOException if the stream breaks off or is no JSON
+   * @throws IOException if the input is truncated or is not JSON
    */
   @Nullable ApiObject<T> read(JsonParser json) throws IOException;
 }

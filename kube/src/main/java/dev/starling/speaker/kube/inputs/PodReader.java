@@ -7,9 +7,8 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the Pods of the speakers: where each is, and nothing of what it runs. */
+/** Reads the node, the host IPs and the phase of the speakers' Pods. */
 public final class PodReader implements ObjectReader<SpeakerPod> {
-  /** A reader. */
   public PodReader() {}
 
   @Override

@@ -1,13 +1,13 @@
 package dev.starling.speaker.kube.inputs;
 
-/** Why an object is left out that would be kept otherwise. */
+/** Why a relevant object is omitted. */
 public enum ReadFault {
-  /** It has more than {@value ApiObject#LABELS_MAX} labels. */
+  /** The object has more than {@value ApiObject#LABELS_MAX} labels. */
   TOO_MANY_LABELS("has more than " + ApiObject.LABELS_MAX + " labels"),
-  /** It cannot be read, by a mistake of ours. */
+  /** The reader failed on the object, or the object lacks required metadata. */
   UNREADABLE("cannot be read"),
-  /** Others have taken all the room that there is for objects of its kind. */
-  NO_ROOM("finds no room");
+  /** The cache for the object's kind is full. */
+  NO_ROOM("has no room in the cache");
 
   private final String text;
 
@@ -15,7 +15,7 @@ public enum ReadFault {
     this.text = text;
   }
 
-  /** What is said of the object. */
+  /** Returns the phrase that follows the object's name in a message. */
   public String text() {
     return text;
   }

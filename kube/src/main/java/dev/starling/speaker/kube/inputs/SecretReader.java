@@ -15,14 +15,12 @@ import org.jspecify.annotations.Nullable;
 public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
   private final String key;
 
-  /** A reader of the entry {@code key}. */
   public SecretReader(String key) {
     this.key = key;
   }
 
-  /** What the Secret has under the key. No text of any of them shows the value. */
+  /** The value of the entry. {@code toString} never reveals it. */
   public sealed interface KeyValue {
-    /** A text. */
     record Text(String text) implements KeyValue {
       @Override
       public String toString() {
@@ -30,7 +28,7 @@ public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
       }
     }
 
-    /** Nothing, or nothing that is a text. */
+    /** The entry is missing, or is not base64-encoded UTF-8. */
     record Unusable(String why) implements KeyValue {}
   }
 
@@ -62,7 +60,7 @@ public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
       ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
       return new KeyValue.Text(StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
     } catch (IllegalArgumentException | CharacterCodingException e) {
-      return new KeyValue.Unusable("has no text under " + key);
+      return new KeyValue.Unusable("has no UTF-8 text under the key " + key);
     }
   }
 }

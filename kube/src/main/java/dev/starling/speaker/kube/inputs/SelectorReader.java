@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * Reads the API's {@code LabelSelector}. A part of the wrong type becomes a requirement that the
- * model refuses: left out it would let the selector choose more than was meant.
+ * Reads a {@code LabelSelector}. A part of the wrong JSON type becomes an invalid requirement,
+ * because dropping it would widen the selector.
  */
 @Internal
 public final class SelectorReader {

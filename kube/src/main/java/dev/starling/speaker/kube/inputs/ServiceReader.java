@@ -91,7 +91,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
       }
     }
 
-    /** An entry with a host name alone has an empty IP, which says that it has none. */
+    /** Returns the IP of an ingress entry; empty if it has only a host name. */
     private static String ip(JsonParser json) throws IOException {
       return Json.map(json, "ip"::equals).getOrDefault("ip", "");
     }

@@ -8,10 +8,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one instance of values that come again and again: the names of nodes, labels that are the
- * same on all of them. Remembers {@value #SLOTS} values. One that has come again keeps its place
- * for as long as anything refers to it, so no more than so many are ever in use without being
- * counted.
+ * Interns repeated values, such as node names and common labels, in {@value #SLOTS} weak slots. A
+ * repeated value keeps its slot while it is referenced, which bounds the memory that {@link Weight}
+ * does not count.
  */
 @Internal
 public final class Shared<T> {
@@ -30,7 +29,7 @@ public final class Shared<T> {
 
   public Shared() {}
 
-  /** The value itself, or an equal one from before. */
+  /** Returns an equal interned instance, or else {@code value} itself. */
   public T one(T value) {
     int index = index(value);
     Slot<T> slot = slots.get(index);
@@ -45,7 +44,7 @@ public final class Shared<T> {
     return value;
   }
 
-  /** Whether the instance has come more than once, so that it costs nothing but a reference. */
+  /** Whether the instance is interned and has been reused, so that it costs only a reference. */
   boolean isShared(T instance) {
     Slot<T> slot = slots.get(index(instance));
     return slot != null && slot.again && slot.value.refersTo(instance);

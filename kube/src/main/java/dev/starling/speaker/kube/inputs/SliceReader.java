@@ -15,10 +15,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads EndpointSlices. Of the endpoints that can serve one per node is kept, and of the others
- * none: that is all that counts, and a thousand pods that come and go on the same nodes change
- * nothing. A slice of no Service is not kept. An endpoint on a node whose name is longer than the
- * API allows is on no known node.
+ * Reads EndpointSlices. By default it keeps one servable endpoint for each node, so that Pod churn
+ * on the same nodes changes nothing. It drops slices without a Service, and treats an overlong node
+ * name as missing.
  */
 public final class SliceReader implements ObjectReader<KubeEndpoints> {
   static final String SERVICE_LABEL = "kubernetes.io/service-name";
@@ -27,12 +26,11 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   private static final Comparator<Endpoint> BY_NODE =
       Comparator.comparing(Endpoint::node, Comparator.nullsFirst(Comparator.naturalOrder()));
 
-  /** Of one node for all slices: there are many slices, and a few nodes. */
+  /** Interns the endpoints, because many slices refer to the same few nodes. */
   private final Shared<Endpoint> shared = new Shared<>();
 
   private final boolean keepsUnready;
 
-  /** A reader. */
   public SliceReader() {
     this(false);
   }
@@ -113,7 +111,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
           String text = Json.text(json);
           node = text == null || text.length() > NAME_LENGTH_MAX ? null : text;
         }
-        // kube-proxy uses only the first.
+        // kube-proxy uses only the first address.
         case "addresses" ->
             address = Json.texts(json).stream().findFirst().map(ServiceIp::parse).orElse(null);
         case "conditions" -> Json.object(json, this::condition);

@@ -12,9 +12,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot as the bytes of a file: a line with the word {@code starling-kube}, the version of the
- * format, the SHA-256 and the length of what follows, then JSON whose objects look like those of
- * the API. Neither the text nor the file is ever held as a whole: there may be no memory for it.
+ * The format of the cache file. A header line has {@code starling-kube}, the format version, and
+ * the SHA-256 and length of the body. The body is JSON in the form of the API's objects. Both
+ * directions stream, because the whole file may not fit on the heap.
  */
 public final class SnapshotCodec {
   private static final String WORD = "starling-kube";
@@ -27,7 +27,7 @@ public final class SnapshotCodec {
   /** A file, which is read more than once. */
   @FunctionalInterface
   public interface Source {
-    /** The bytes of the file from its first one on. */
+    /** Opens the file at its start. */
     InputStream open() throws IOException;
   }
 
@@ -41,8 +41,7 @@ public final class SnapshotCodec {
   private SnapshotCodec() {}
 
   /**
-   * Writes a snapshot, unless it takes more than {@code bytesMax}: then nothing is written, and it
-   * returns false.
+   * Writes a snapshot. Returns false, and writes nothing, if it exceeds {@code bytesMax}.
    *
    * @throws IOException if {@code out} fails
    */
@@ -69,9 +68,9 @@ public final class SnapshotCodec {
   }
 
   /**
-   * The snapshot of a file, whatever its bytes are, if they are not more than {@code bytesMax}.
+   * Decodes a file. A corrupt or oversized one yields {@link CacheContent.Bad}.
    *
-   * @throws IOException if they cannot be read
+   * @throws IOException if the file cannot be read
    */
   public static CacheContent decode(Source file, long bytesMax) throws IOException {
     CacheFault fault = verify(WORD, file, bytesMax);
@@ -127,7 +126,7 @@ public final class SnapshotCodec {
     return words[2].equals(body.hex()) ? null : CacheFault.WRONG_CHECKSUM;
   }
 
-  /** The first line, without its end. */
+  /** Reads the first line, without its line break. */
   private static String header(InputStream in) throws IOException {
     StringBuilder line = new StringBuilder();
     int next = in.read();

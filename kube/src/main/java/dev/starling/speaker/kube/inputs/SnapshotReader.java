@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a snapshot, by the readers of its objects. */
+/** Reads the body of a cache file with the same readers as API responses. */
 final class SnapshotReader {
   private final SortedMap<ObjectName, KubeService> services = new TreeMap<>();
   private final List<KubeEndpoints> endpoints = new ArrayList<>();

@@ -39,14 +39,13 @@ final class SnapshotWriter {
 
   /** Writes to {@code out}, which stays open. */
   static void write(JsonFactory factory, Snapshot snapshot, OutputStream out) throws IOException {
-    // Not closed if it fails: that would write on.
+    // Leave the generator open after a failure, because closing it writes more output.
     JsonGenerator json = factory.createGenerator(out);
     json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
     new SnapshotWriter(json).write(snapshot);
     json.close();
   }
 
-  /** Writes one object. */
   @FunctionalInterface
   private interface One<T> {
     void write(T object) throws IOException;

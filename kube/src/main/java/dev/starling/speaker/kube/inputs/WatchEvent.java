@@ -9,16 +9,16 @@ public sealed interface WatchEvent<T> {
   /** The object is new or has changed. */
   record Changed<T>(ApiObject<T> object) implements WatchEvent<T> {}
 
-  /** The object is gone; {@code object} is as it was. */
+  /** The object was deleted; {@code object} is its last state. */
   record Deleted<T>(ApiObject<T> object) implements WatchEvent<T> {}
 
-  /** Everything up to this version has been told. */
+  /** The watch has delivered all changes up to this resource version. */
   record Bookmark<T>(String version) implements WatchEvent<T> {}
 
-  /** The watch is over. */
+  /** An {@code ERROR} event, which ends the watch. */
   record Failed<T>(ApiStatus status) implements WatchEvent<T> {}
 
-  /** Of a type that is not known, or of an object without a name. */
+  /** An event of an unknown type, or with an object that has no name. */
   record Unknown<T>() implements WatchEvent<T> {}
 
   /**
@@ -32,7 +32,7 @@ public sealed interface WatchEvent<T> {
       return null;
     }
     if (!json.isExpectedStartObjectToken()) {
-      throw new IOException("the answer is no stream of events");
+      throw new IOException("the response is not a stream of watch events");
     }
     EventReader<T> event = new EventReader<>(reader);
     Json.object(json, event::field);

@@ -5,18 +5,16 @@ import java.util.Collection;
 import java.util.SortedMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** How many bytes of memory things take, roughly. */
+/** Estimates heap sizes in bytes. */
 @Internal
 public final class Weight {
-  /** An object with its name, version and place. */
+  /** The fixed cost of a cached object. */
   public static final int OBJECT = 300;
 
-  /** A reference to something that is there anyway. */
+  /** The cost of a reference to a shared value. */
   static final int REFERENCE = 8;
 
-  /**
-   * A longer text counts though it is {@link Shared}: those that do not take a megabyte at most.
-   */
+  /** The longest {@link Shared} string that counts as free. This caps the error near a megabyte. */
   static final int FREE_LENGTH_MAX = 63;
 
   private static final int TEXT = 56;
@@ -40,7 +38,7 @@ public final class Weight {
     return sum;
   }
 
-  /** Of labels most of whose texts are the same on many objects. */
+  /** Returns the size of a map, without its short interned strings. */
   static long ofShared(SortedMap<String, String> texts, Shared<String> shared) {
     long sum = 0;
     for (var entry : texts.entrySet()) {

@@ -1,8 +1,7 @@
 /**
- * What is kept of the objects of the Kubernetes API: JSON becomes the records of the model while it
- * streams in, so that nothing else of an object is ever held. Also the text of the cache file. What
- * is missing or of another type than expected reads as missing. Pure: whoever talks to the API
- * server hands the parser in.
+ * Parses API responses into the model's records while streaming, so that unused fields are never
+ * held, and encodes the cache files. A field of an unexpected type reads as missing. Pure: the
+ * caller supplies the parser.
  */
 @NullMarked
 package dev.starling.speaker.kube.inputs;

@@ -4,18 +4,17 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * What is kept of MetalLB's IPAddressPool: all else in it is for whoever assigns IPs.
+ * The fields of MetalLB's IPAddressPool that announcing needs.
  *
  * @param labels for {@link Advertisement#poolSelectors}
- * @param annotations at least the one that {@link Rules#policyAnnotation} names
- * @param addresses as {@link AddressRange#parse} takes them
+ * @param annotations at least {@link Rules#policyAnnotation}
+ * @param addresses in the syntax of {@link AddressRange#parse}
  */
 public record AddressPool(
     String name,
     SortedMap<String, String> labels,
     SortedMap<String, String> annotations,
     List<String> addresses) {
-  /** Copies the collections. */
   public AddressPool {
     labels = Copies.map(labels);
     annotations = Copies.map(annotations);

@@ -2,12 +2,7 @@ package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
 
-/**
- * Addresses of one family that follow one another.
- *
- * @param first the lowest
- * @param last the highest, included
- */
+/** An inclusive range of addresses of one family. */
 public record AddressRange(ServiceIp first, ServiceIp last) implements RangeText {
   private static final int TEXT_LENGTH_MAX = 128;
   private static final int MAPPED_PREFIX_BITS = 96;
@@ -16,9 +11,9 @@ public record AddressRange(ServiceIp first, ServiceIp last) implements RangeText
   private static final ServiceIp BEFORE_MAPPED = ServiceIp.of("::fffe:ffff:ffff");
 
   /**
-   * Checks what {@link #parse} promises.
+   * Validates the bounds.
    *
-   * @throws IllegalArgumentException if the two are not of one family, or not in order
+   * @throws IllegalArgumentException if they differ in family, or are reversed
    */
   public AddressRange {
     if (first.isIpv6() != last.isIpv6() || first.compareTo(last) > 0) {
@@ -26,15 +21,13 @@ public record AddressRange(ServiceIp first, ServiceIp last) implements RangeText
     }
   }
 
-  /** Whether {@code ip} is one of them. */
   public boolean contains(ServiceIp ip) {
     return first.compareTo(ip) <= 0 && ip.compareTo(last) <= 0;
   }
 
   /**
-   * Reads an entry of a pool as MetalLB does: {@code address/length}, where bits of the host are of
-   * no account, or {@code first-last} with space around either address. An IPv4-mapped prefix or
-   * address is IPv4. Any text with a {@code -} is a range.
+   * Parses an entry of a pool as MetalLB does: a CIDR prefix, whose host bits are ignored, or
+   * {@code first-last} with optional spaces. An IPv4-mapped prefix or address counts as IPv4.
    */
   public static RangeText parse(String text) {
     if (text.length() > TEXT_LENGTH_MAX) {
@@ -81,7 +74,7 @@ public record AddressRange(ServiceIp first, ServiceIp last) implements RangeText
         filled(bytes, bits, false), last.isIpv6() == ip.isIpv6() ? last : BEFORE_MAPPED);
   }
 
-  /** The number that the digits spell, leading zeros and all; negative for anything else. */
+  /** Parses a decimal number below 1000, with any leading zeros. Returns -1 for other input. */
   private static int numberOf(String digits) {
     boolean plain = !digits.isEmpty() && digits.chars().allMatch(c -> c >= '0' && c <= '9');
     String significant = plain ? digits.replaceFirst("^0+(?=.)", "") : "";

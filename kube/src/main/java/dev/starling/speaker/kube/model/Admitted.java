@@ -5,9 +5,9 @@ import java.util.List;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * A Service that may have its IPs, however they are announced.
+ * A Service whose IPs have passed the checks that layer 2 and BGP share.
  *
- * @param unique whether a side without a quorum stays silent
+ * @param unique whether a partition without a quorum stays silent
  */
 @Internal
 public record Admitted(KubeService service, List<ServiceIp> ips, Pools.Pool pool, boolean unique) {}

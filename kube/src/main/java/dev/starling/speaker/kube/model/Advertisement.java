@@ -3,15 +3,14 @@ package dev.starling.speaker.kube.model;
 import java.util.List;
 
 /**
- * What is kept of MetalLB's L2Advertisement. A list of selectors matches what any of them matches.
- * An entry that a list has twice is as one, which MetalLB refuses; but two equal preferences add
- * up.
+ * The used fields of MetalLB's L2Advertisement. The selectors of a list are ORed. Duplicate
+ * entries, which MetalLB rejects, count once, but equal preferences add up.
  *
- * @param pools names of pools, those of {@code poolSelectors} besides; both empty for every pool
+ * @param pools pool names, in addition to {@code poolSelectors}; both are empty for all pools
  * @param nodeSelectors the nodes that may announce; empty for all
- * @param serviceSelectors the Services that it is for; empty for all
+ * @param serviceSelectors the Services that it applies to; empty for all
  * @param interfaces the exact names of the interfaces to announce on; empty for all
- * @param preferences nodes to be taken before others
+ * @param preferences the {@code preferredNodeSelectors}
  */
 public record Advertisement(
     String name,
@@ -21,7 +20,6 @@ public record Advertisement(
     List<LabelSelector> serviceSelectors,
     List<String> interfaces,
     List<Preference> preferences) {
-  /** Copies the lists. */
   public Advertisement {
     pools = List.copyOf(pools);
     poolSelectors = List.copyOf(poolSelectors);

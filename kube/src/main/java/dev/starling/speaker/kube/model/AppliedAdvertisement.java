@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One L2Advertisement, applied to the current nodes.
  *
- * @param services the Services that it is for
- * @param interfaces the names that can exist; null for all interfaces
- * @param scores of the nodes that it selects, by node; a node that it does not select is missing
+ * @param interfaces the valid interface names; null for all interfaces
+ * @param scores the preference score of each selected node
  */
 @Internal
 public record AppliedAdvertisement(
@@ -53,7 +52,7 @@ public record AppliedAdvertisement(
         Collections.unmodifiableSortedMap(scores));
   }
 
-  /** Whether it is for the pool: named, or selected; without names and selectors it is for all. */
+  /** Whether the advertisement names or selects the pool, or has neither names nor selectors. */
   public boolean isFor(AddressPool pool) {
     boolean all = object.pools().isEmpty() && pools.unconstrained();
     return all || object.pools().contains(pool.name()) || pools.matchesOne(pool.labels());

@@ -6,13 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node that may announce a Service, if it has a live speaker and a usable link.
  *
- * @param score the weights of the preferences that it meets; a higher one comes first
- * @param interfaces the names of the interfaces to announce on, at least one; null for all. The
- *     node needs any of them usable, or it is no candidate after all: MetalLB elects it regardless,
- *     and then nobody answers
+ * @param score the sum of the weights of its matching preferences; the highest wins
+ * @param interfaces the interfaces to announce on; null for all. At least one must be usable,
+ *     whereas MetalLB also elects a node that cannot answer
  */
 public record Candidate(long score, @Nullable SortedSet<String> interfaces) {
-  /** Copies the set. */
   public Candidate {
     interfaces = interfaces == null ? null : Copies.set(interfaces);
   }

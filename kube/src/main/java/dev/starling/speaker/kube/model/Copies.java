@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Copies that nobody can change and that iterate alike in every JVM. */
+/** Unmodifiable sorted copies, which iterate in the same order in every JVM. */
 final class Copies {
   private Copies() {}
 

@@ -12,7 +12,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 /** Where the Services have endpoints that can serve. */
 @Internal
 public final class Endpoints {
-  /** By Service, for look-ups alone: a Service without servable endpoints is missing. */
+  /** Has no entry for a Service without servable endpoints. Unordered, so do not iterate it. */
   private final Map<ObjectName, SortedSet<String>> nodesByService = new HashMap<>();
 
   public Endpoints(Collection<KubeEndpoints> slices) {

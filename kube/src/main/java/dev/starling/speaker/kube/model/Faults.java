@@ -19,7 +19,7 @@ public final class Faults {
     }
   }
 
-  /** The first {@code max} of a list of an object; the rest is a fault. */
+  /** Truncates an object's list to {@code max} entries, and records a fault if it was longer. */
   public <T> List<T> limited(List<T> list, int max, Kind kind, String name) {
     if (list.size() <= max) {
       return list;
@@ -42,7 +42,7 @@ public final class Faults {
     return new SelectorList(selectors.isEmpty(), List.copyOf(usable));
   }
 
-  /** All of them, sorted, at most {@link Limits#FAULTS}: those that sort first. */
+  /** Returns the first {@link Limits#FAULTS} faults in sort order. */
   public List<ObjectFault> list() {
     return List.copyOf(found);
   }

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  *     kubernetes.io/service-name}
  */
 public record KubeEndpoints(ObjectName service, List<Endpoint> endpoints) {
-  /** Copies the list. */
   public KubeEndpoints {
     endpoints = List.copyOf(endpoints);
   }
@@ -19,17 +18,13 @@ public record KubeEndpoints(ObjectName service, List<Endpoint> endpoints) {
   /**
    * One endpoint.
    *
-   * @param node its node, or null if none is told
-   * @param ready its condition; null means true
-   * @param serving its condition, which stays true while a pod ends but answers yet; null means
-   *     that {@code ready} alone counts
+   * @param node its {@code nodeName}, or null
+   * @param ready the condition {@code ready}; null means true
+   * @param serving the condition {@code serving}, which can stay true while the Pod terminates
    */
   public record Endpoint(
       @Nullable String node, @Nullable Boolean ready, @Nullable Boolean serving) {
-    /**
-     * Whether it can serve, as MetalLB sees it: an endpoint that is ready but not serving can, and
-     * one that ends but still serves can too.
-     */
+    /** Whether the endpoint is ready or serving, which is MetalLB's rule. */
     public boolean isServable() {
       return isReady() || (serving != null && serving);
     }

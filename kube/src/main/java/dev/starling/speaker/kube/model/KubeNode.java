@@ -29,7 +29,6 @@ public record KubeNode(
   /** The type of an address for those outside of the cluster. */
   public static final String EXTERNAL_IP = "ExternalIP";
 
-  /** Copies the collections. */
   public KubeNode {
     labels = Copies.map(labels);
     annotations = Copies.map(annotations);

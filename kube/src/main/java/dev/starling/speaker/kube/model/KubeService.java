@@ -8,19 +8,14 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of a Service. Texts are as the API spells them.
+ * The used fields of a Service, with the API's spelling.
  *
- * @param uid {@code metadata.uid}: another Service by the same name has another; may be empty
- * @param created {@code metadata.creationTimestamp}, in UTC and of whole seconds, so that the order
- *     of the texts is that of the times; may be empty
- * @param type {@code spec.type}
- * @param loadBalancerClass {@code spec.loadBalancerClass}
- * @param externalTrafficPolicy {@code spec.externalTrafficPolicy}; all but {@code Local} is as
- *     {@code Cluster}
- * @param labels all of them: an advertisement may select by any
+ * @param uid {@code metadata.uid}; may be empty
+ * @param created {@code metadata.creationTimestamp}, which sorts by time as a string; may be empty
+ * @param externalTrafficPolicy any value but {@code Local} counts as {@code Cluster}
+ * @param labels all labels, because an advertisement may select by any
  * @param annotations at least those that {@link Rules} names
- * @param ingress {@code status.loadBalancer.ingress[*].ip} in order, an empty text for an entry
- *     without an IP
+ * @param ingress {@code status.loadBalancer.ingress[*].ip}; an empty string for a missing IP
  */
 public record KubeService(
     ObjectName name,
@@ -41,17 +36,13 @@ public record KubeService(
    */
   @Internal public static final String HEALTH_CHECK_PORT = "health check port";
 
-  /**
-   * The oldest first; by the uid where one second had several. An older Service keeps what a newer
-   * one asks for as well.
-   */
+  /** Oldest first, then by UID. The older Service wins a conflict. */
   @Internal
   public static final Comparator<KubeService> BY_AGE =
       Comparator.comparing(KubeService::created)
           .thenComparing(KubeService::uid)
           .thenComparing(KubeService::name);
 
-  /** Copies the collections. */
   public KubeService {
     labels = Copies.map(labels);
     annotations = Copies.map(annotations);

@@ -5,13 +5,9 @@ import java.util.SortedMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Chooses objects by their labels, as the API's {@code LabelSelector}: every part must hold. One
- * without parts chooses every object.
- */
+/** A Kubernetes label selector. Its requirements are ANDed; an empty one matches everything. */
 public record LabelSelector(
     SortedMap<String, String> matchLabels, List<Requirement> matchExpressions) {
-  /** Copies both. */
   public LabelSelector {
     matchLabels = Copies.map(matchLabels);
     matchExpressions = List.copyOf(matchExpressions);
@@ -23,7 +19,6 @@ public record LabelSelector(
    * @param operator as the API spells it
    */
   public record Requirement(String key, String operator, List<String> values) {
-    /** Copies the list. */
     public Requirement {
       values = List.copyOf(values);
     }
@@ -78,7 +73,7 @@ public record LabelSelector(
     }
   }
 
-  /** What is wrong with it, by the rules of the API; null if nothing is. */
+  /** Returns why the selector is invalid, or null. */
   public @Nullable FaultReason fault() {
     if (matchLabels.size() + matchExpressions.size() > Limits.REQUIREMENTS_OF_SELECTOR) {
       return FaultReason.SELECTOR_TOO_LARGE;
@@ -100,7 +95,7 @@ public record LabelSelector(
     return null;
   }
 
-  /** Whether it chooses an object with these labels; it must have no {@link #fault}. */
+  /** Whether the labels match. The selector must have no {@link #fault}. */
   @Internal
   public boolean matches(SortedMap<String, String> labels) {
     for (var label : matchLabels.entrySet()) {

@@ -42,8 +42,7 @@ public final class LabelSyntax {
       if (!starts && (joins || (c != '-' && c != '.'))) {
         return false;
       }
-      // A dot must follow a letter or digit, and be followed by one; a hyphen must not be at an
-      // end.
+      // A DNS label must not end with a hyphen.
       if (c == '.' && domain.charAt(i - 1) == '-') {
         return false;
       }

@@ -2,24 +2,22 @@ package dev.starling.speaker.kube.model;
 
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** How much of each is taken. What is beyond is told as a fault or as a reason, and left out. */
+/** Limits on the input. Any excess is ignored, and usually reported as a fault or a verdict. */
 public final class Limits {
-  /** Different IPs of all announced Services together; the oldest Services have theirs first. */
+  /** Distinct IPs of all announced Services; older Services take precedence. */
   public static final int IPS = 20_000;
 
   /** IPs of one Service. */
   public static final int IPS_OF_SERVICE = 16;
 
-  /** Nodes. */
   public static final int NODES = 5_000;
 
-  /** Addresses of one Node, and of one Pod's. */
+  /** Addresses of one Node, or host IPs of one Pod. */
   public static final int ADDRESSES_OF_NODE = 16;
 
   /** Pods of speakers. */
   public static final int SPEAKER_PODS = 2 * NODES;
 
-  /** Pools. */
   public static final int POOLS = 1_000;
 
   /** Ranges of one pool. */
@@ -28,7 +26,6 @@ public final class Limits {
   /** Ranges of all pools together. */
   public static final int RANGES = 10_000;
 
-  /** Advertisements. */
   public static final int ADVERTISEMENTS = 1_000;
 
   /** Entries of one list of an advertisement. */
@@ -40,7 +37,7 @@ public final class Limits {
   /** Values of one expression. */
   public static final int VALUES_OF_REQUIREMENT = 1_000;
 
-  /** Faults that are told. */
+  /** Reported faults. */
   public static final int FAULTS = 1_000;
 
   @Internal public static final int NAME_LENGTH = 253;

@@ -1,28 +1,28 @@
 package dev.starling.speaker.kube.model;
 
 /**
- * Why a Node is no candidate for a Service. In the order of the filters: the first that applies is
- * told. That it has no live speaker or lacks a link is for the core to tell.
+ * Why a Node is not a candidate for a Service. The first reason that applies is reported. The core
+ * checks separately whether the node has a live speaker and a usable link.
  */
 public enum NodeExclusion {
-  /** A speaker's Pod is bound to it, but there is no such Node. */
+  /** A speaker's Pod is bound to a Node that does not exist. */
   NO_NODE,
-  /** Its condition {@code NetworkUnavailable} is true. */
+  /** The Node's condition {@code NetworkUnavailable} is true. */
   NETWORK_UNAVAILABLE,
-  /** It has the label {@code node.kubernetes.io/exclude-from-external-load-balancers}. */
+  /** The Node has the label {@code node.kubernetes.io/exclude-from-external-load-balancers}. */
   EXCLUDE_LABEL,
-  /** Its condition {@code Ready} is other than true; only if asked for. */
+  /** The Node is not ready, and {@link NodeRules#notReady} is set. */
   NOT_READY,
-  /** It has the taint {@code node.kubernetes.io/out-of-service}; only if asked for. */
+  /** The Node has the out-of-service taint, and {@link NodeRules#outOfService} is set. */
   OUT_OF_SERVICE,
-  /** It is cordoned; only if asked for. */
+  /** The Node is cordoned, and {@link NodeRules#cordoned} is set. */
   CORDONED,
-  /** It has the annotation that drains; only if one is named. */
+  /** The Node has the annotation {@link NodeRules#drainAnnotation}. */
   DRAIN_ANNOTATION,
-  /** No advertisement for the Service selects it. */
+  /** No advertisement of the Service selects the Node. */
   NO_MATCHING_ADVERTISEMENT,
-  /** The advertisements that select it name interfaces, and none of the names can exist. */
+  /** The advertisements that select the Node list only invalid interface names. */
   NO_INTERFACE,
-  /** The Service's traffic policy is local, and none of its servable endpoints is there. */
+  /** The traffic policy is {@code Local}, and the Node has no servable endpoint. */
   NO_LOCAL_ENDPOINT
 }

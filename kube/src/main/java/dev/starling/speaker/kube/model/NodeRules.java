@@ -3,17 +3,15 @@ package dev.starling.speaker.kube.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which states of a Node keep it from announcing, beyond those that always do.
+ * The optional rules that exclude a Node from announcing.
  *
- * @param ignoreExcludeLabel whether the label {@code
- *     node.kubernetes.io/exclude-from-external-load-balancers} is of no account; it counts with
- *     MetalLB's defaults
- * @param notReady whether a {@code Ready} condition other than true does; MetalLB does not look
- * @param outOfService whether the taint {@code node.kubernetes.io/out-of-service} does; MetalLB
- *     does not look
- * @param cordoned whether a cordon does. MetalLB 0.14.9 took it so and 0.15.0 no more: a cluster of
- *     one node, cordoned for an upgrade, went silent
- * @param drainAnnotation an annotation that does, unless its value is {@code false}; null for none
+ * @param ignoreExcludeLabel whether to ignore the label {@code
+ *     node.kubernetes.io/exclude-from-external-load-balancers}, which MetalLB honours by default
+ * @param notReady whether to exclude a Node that is not ready; MetalLB does not
+ * @param outOfService whether to exclude a Node with the out-of-service taint; MetalLB does not
+ * @param cordoned whether to exclude a cordoned Node. MetalLB 0.15.0 dropped this rule, because it
+ *     silenced single-node clusters during upgrades
+ * @param drainAnnotation an annotation that excludes a Node unless it is {@code false}, or null
  */
 public record NodeRules(
     boolean ignoreExcludeLabel,
@@ -29,10 +27,7 @@ public record NodeRules(
   private static final String OUT_OF_SERVICE_TAINT = "node.kubernetes.io/out-of-service";
   private static final String TRUE = "True";
 
-  /**
-   * The first of the reasons that applies to the node by itself, whatever the Service; or null. A
-   * condition that is missing excludes nobody: nothing has been said against the node.
-   */
+  /** Returns why the Node is excluded for all Services, or null. Missing conditions are ignored. */
   @Nullable NodeExclusion exclusionOf(KubeNode node) {
     if (TRUE.equals(node.conditions().get("NetworkUnavailable"))) {
       return NodeExclusion.NETWORK_UNAVAILABLE;

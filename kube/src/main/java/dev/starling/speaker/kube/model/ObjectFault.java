@@ -3,13 +3,11 @@ package dev.starling.speaker.kube.model;
 import java.util.Comparator;
 
 /**
- * Something in an object that could not be taken. It costs that part, never the rest of the
- * configuration; MetalLB keeps the last valid configuration as a whole instead.
+ * An invalid part of an object. Only that part is ignored, whereas MetalLB rejects the whole
+ * configuration and keeps the last valid one.
  *
- * @param name the object's, without its namespace unless it is a Service; empty if all of the kind
- *     are meant
- * @param text the part of it that is meant, cut to {@value #TEXT_LENGTH_MAX} characters; may be
- *     empty
+ * @param name the object's name, with a namespace only for a Service; empty for the whole kind
+ * @param text the invalid part, truncated to {@value #TEXT_LENGTH_MAX} characters; may be empty
  */
 public record ObjectFault(Kind kind, String name, FaultReason reason, String text)
     implements Comparable<ObjectFault> {
@@ -22,13 +20,11 @@ public record ObjectFault(Kind kind, String name, FaultReason reason, String tex
           .thenComparing(ObjectFault::reason)
           .thenComparing(ObjectFault::text);
 
-  /** Cuts the texts. */
   public ObjectFault {
     name = cut(name);
     text = cut(text);
   }
 
-  /** What kind of object it is. */
   public enum Kind {
     POOL,
     ADVERTISEMENT,

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the speakers that ought to exist. */
+/** Derives the expected speakers from their Pods. */
 final class Peers {
   private final Faults faults;
   private final SortedMap<String, Peer> byNode = new TreeMap<>();
@@ -19,10 +19,8 @@ final class Peers {
   }
 
   /**
-   * One for each node that has a Pod, whatever is known of its address: while a Pod is replaced
-   * there are two, and the new one has none yet. Should two not agree on the address, which one
-   * node's do, the lower one is taken. Where no Pod tells it, the Node does: the kubelet takes it
-   * from there.
+   * Returns one peer for each node that has a speaker Pod. During a rollout a node may have two
+   * Pods; if their host IPs differ, the lower one wins. The fallback is the Node's InternalIP.
    */
   static List<Peer> of(
       SortedMap<String, SpeakerPod> pods, Collection<KubeNode> nodes, Faults faults) {
@@ -71,7 +69,7 @@ final class Peers {
     byNode.put(node.name(), peer);
   }
 
-  /** A link-local IPv6 address would need a link; an IPv4 one is good for nodes on one segment. */
+  /** Parses a peer's address, or returns null. An IPv6 link-local address would need a scope. */
   private static @Nullable ServiceIp reachable(String text) {
     ServiceIp host = ServiceIp.parse(text);
     if (host == null) {

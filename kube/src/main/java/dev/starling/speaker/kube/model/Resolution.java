@@ -5,13 +5,13 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Snapshot} comes to.
+ * The result of resolving a {@link Snapshot}.
  *
  * @param services one verdict for each Service
- * @param shared the IPs that several announced Services have, by IP
- * @param peers the speakers that ought to exist, the asking node's among them, by node
- * @param ownExclusion why the asking node is to hand its IPs over, or null
- * @param faults what could not be taken, sorted
+ * @param shared the IPs that several announced Services have, sorted by IP
+ * @param peers the expected speakers, including this one, sorted by node
+ * @param ownExclusion why this node must hand its IPs over, or null
+ * @param faults the ignored parts of objects, sorted
  */
 public record Resolution(
     SortedMap<ObjectName, Verdict> services,
@@ -19,7 +19,6 @@ public record Resolution(
     List<Peer> peers,
     @Nullable NodeExclusion ownExclusion,
     List<ObjectFault> faults) {
-  /** Copies the collections. */
   public Resolution {
     services = Copies.map(services);
     shared = List.copyOf(shared);

@@ -25,21 +25,16 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what is known of a cluster into a verdict on each Service, as MetalLB's speaker would.
- * Every speaker that has the same snapshot and rules gets the same.
+ * Derives a verdict on each Service from a snapshot, deterministically and by MetalLB's rules.
  *
- * <p>Odd, and kept: neither readiness of a node, nor a cordon, nor load, nor history counts, unless
- * {@link NodeRules} says so. A node's interfaces are the union over all advertisements that select
- * it, so that one advertisement without interfaces undoes the choice of all others. And Services
- * that share an IP each decide for themselves, see {@link SharedIp}.
+ * <p>As in MetalLB, a Node's readiness and cordon are ignored unless {@link NodeRules} says
+ * otherwise, and Services that share an IP are resolved separately (see {@link SharedIp}). A node's
+ * interfaces are the union over its advertisements, so one without interfaces selects all.
  *
- * <p>Different, since MetalLB would take everything away or answer wrongly: a faulty object loses
- * only its faulty part, where MetalLB keeps the last valid configuration as a whole, and has none
- * after a restart; an IP that no host may answer for is withheld, and one that an older Service has
- * and does not share; and interfaces are handed on by node, for the core to pass over a node that
- * has none of them. Different too, since the same snapshot must mean the same to a speaker that has
- * just started: a Service whose pool is removed is withheld, where a MetalLB speaker goes on with
- * what it had until it restarts.
+ * <p>Unlike MetalLB, the resolver ignores only the invalid part of an object, not the whole
+ * configuration. It withholds unusable IPs, and those that an older Service has and does not share.
+ * It passes each node's interfaces on, so that the core can skip a node that has none of them. It
+ * also withholds a Service whose pool was deleted, so that running and restarted speakers agree.
  */
 public final class Resolver {
   private static final String UNIQUE = "unique";
@@ -94,9 +89,9 @@ public final class Resolver {
   }
 
   /**
-   * The verdict on every Service of {@code snapshot}, as {@code self} acts by it. A state of its
-   * Node that excludes it is no exclusion here, but told in {@link Resolution#ownExclusion}: it is
-   * to hand its IPs over as in a drain, and until then goes on. All others exclude it.
+   * Resolves all Services for the node {@code self}. If its Node is excluded, it stays a candidate
+   * in its own result and gets {@link Resolution#ownExclusion}, so that it answers until it has
+   * handed its IPs over. The other speakers exclude it at once.
    */
   public static Resolution resolve(Snapshot snapshot, Rules rules, String self) {
     return new Resolver(snapshot, rules, self, _ -> true).resolution(snapshot);
@@ -127,7 +122,7 @@ public final class Resolver {
         verdicts, SharedIps.in(byAge, verdicts), peers, ownExclusion, faults.list());
   }
 
-  /** The addresses that hosts answer for themselves. */
+  /** Collects the nodes' own addresses, which must not be announced. */
   private void findHosts(List<KubeNode> known) {
     for (Peer peer : peers) {
       addHost(peer.ipv4());
@@ -175,7 +170,7 @@ public final class Resolver {
     return Collections.unmodifiableSortedMap(all);
   }
 
-  /** Each pool with an advertisement of its own, for every Service and on every node. */
+  /** Converts each configured pool to a pool object and, on layer 2, an advertisement for it. */
   private MetalLb fromOwnPools(Predicate<String> onLayer2) {
     SortedMap<String, AddressPool> own = new TreeMap<>();
     SortedMap<String, Advertisement> ads = new TreeMap<>();
@@ -266,7 +261,7 @@ public final class Resolver {
     return new Announced(pool.name(), ips, reach.candidates(), reach.excluded(), unique);
   }
 
-  /** One for all Services that are alike: there are many, and each has a map of all nodes. */
+  /** Returns the Service's scope. Scopes are cached, because each has a map of all nodes. */
   private ServiceScope reachOf(KubeService service, List<AppliedAdvertisement> ads) {
     List<String> names = ads.stream().map(ad -> ad.object().name()).toList();
     ServiceScope reach = reachByAds.computeIfAbsent(names, _ -> ServiceScope.of(ads, nodes));
@@ -308,9 +303,8 @@ public final class Resolver {
   }
 
   /**
-   * Takes the IPs for a Service, unless an older one has one of them for itself: a newcomer takes
-   * nothing from who is there. Whether the older one is announced at the moment is of no account,
-   * or the IP would go to and fro with its endpoints.
+   * Reserves the IPs for a Service, unless an older Service has one and does not share it. The
+   * older Service wins even while it is not announced, or the IP would flap with its endpoints.
    */
   private @Nullable Withheld take(KubeService service, List<ServiceIp> ips) {
     for (ServiceIp ip : ips) {

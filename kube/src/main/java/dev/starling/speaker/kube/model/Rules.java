@@ -7,15 +7,13 @@ import java.util.TreeSet;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * The speaker's own settings for Kubernetes, the same on every speaker or they elect differently.
+ * The speaker's Kubernetes settings. They must match on all speakers, or the elections differ.
  *
- * @param loadBalancerClass the class of the Services that are announced; empty for those without
- *     one
- * @param nodes which states of a Node count
- * @param policyAnnotation the annotation of a Service, or of a pool for all of its Services that
- *     lack it, whose value {@code unique} keeps a side without a majority silent; {@code available}
- *     is the default
- * @param pools for a cluster without MetalLB's kinds of objects, in any order, each name once
+ * @param loadBalancerClass the class of the announced Services; empty for those without a class
+ * @param nodes which states exclude a Node
+ * @param policyAnnotation the annotation that sets the policy of a Service, or the default of a
+ *     pool: {@code unique} silences a partition without a majority, {@code available} does not
+ * @param pools the pools for a cluster without IPAddressPools, with distinct names
  */
 public record Rules(
     String loadBalancerClass, NodeRules nodes, String policyAnnotation, List<OwnPool> pools) {
@@ -43,14 +41,11 @@ public record Rules(
   /** The annotation of a balanced Service that chooses its hash. */
   @Internal public static final String BALANCE_HASH_ANNOTATION = "starling.dev/balance-hash";
 
-  /** Copies the list. */
   public Rules {
     pools = List.copyOf(pools);
   }
 
-  /**
-   * Returns a value of {@link #loadBalancerClass} that stands for several; none has a line break.
-   */
+  /** Joins several classes into one {@link #loadBalancerClass}. No class contains a line break. */
   @Internal
   public static String anyOf(List<String> classes) {
     return String.join("\n", classes);
@@ -60,7 +55,7 @@ public record Rules(
     return List.of(loadBalancerClass.split("\n", -1));
   }
 
-  /** The names of all annotations that count, on whatever kind of object. */
+  /** Returns the annotation keys that the readers must keep, for all kinds. */
   public SortedSet<String> annotations() {
     SortedSet<String> names = new TreeSet<>(SharedIps.KEYS);
     names.addAll(SharedIps.KUBE_VIP);

@@ -5,15 +5,13 @@ import java.util.SortedMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * A list of selectors of which any may match.
+ * A list of selectors that are ORed.
  *
- * @param unconstrained whether the list was empty, which means everything
- * @param selectors those without a fault. If none is left the list still matches nothing: a bad
- *     selector must not come to choose everything
+ * @param unconstrained whether the list was empty, and so matches everything
+ * @param selectors the valid selectors. If all were invalid, the list matches nothing
  */
 @Internal
 public record SelectorList(boolean unconstrained, List<LabelSelector> selectors) {
-  /** Whether an object with these labels is chosen. */
   public boolean matches(SortedMap<String, String> labels) {
     return unconstrained || matchesOne(labels);
   }

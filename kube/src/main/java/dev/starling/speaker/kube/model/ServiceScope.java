@@ -52,7 +52,7 @@ public record ServiceScope(
         selectsNode);
   }
 
-  /** What is left of it for a Service with a local traffic policy. */
+  /** Restricts the scope to the nodes with an endpoint, for the traffic policy {@code Local}. */
   public ServiceScope local(SortedSet<String> nodesWithEndpoint) {
     SortedMap<String, Candidate> left = new TreeMap<>(candidates);
     SortedMap<String, NodeExclusion> more = new TreeMap<>(excluded);

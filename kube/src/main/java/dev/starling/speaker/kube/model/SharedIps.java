@@ -14,27 +14,27 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 /** Which Services may share an IP, and which do. */
 @Internal
 public final class SharedIps {
-  /** The annotations by which MetalLB's controller allows it. */
+  /** The annotations with which MetalLB's controller lets Services share an IP. */
   private static final List<String> ALLOWING =
       List.of("metallb.io/allow-shared-ip", "metallb.universe.tf/allow-shared-ip");
 
   private static final List<String> CILIUM =
       List.of("lbipam.cilium.io/sharing-key", "io.cilium/lb-ipam-sharing-key");
 
-  /** All whose value is a key that Services have to have in common. */
+  /** All annotations whose value is a sharing key. */
   public static final List<String> KEYS =
       Stream.concat(ALLOWING.stream(), CILIUM.stream()).toList();
 
-  /** The annotations that show a Service of kube-vip, which has no key. */
+  /** The annotations that identify a Service of kube-vip, which shares IPs without a key. */
   static final List<String> KUBE_VIP =
       List.of("kube-vip.io/loadbalancerIPs", "kube-vip.io/vipHost");
 
-  /** The allocator's record of the same, which outlasts those. */
+  /** The allocator's record of the previous load balancer. It outlasts {@link #KUBE_VIP}. */
   static final String ORIGIN = "starling.dev/origin";
 
   private SharedIps() {}
 
-  /** Whether the Service has the annotation, with MetalLB's prefix or its old one; any value. */
+  /** Whether the Service has either of MetalLB's sharing annotations, with any value. */
   public static boolean isAllowed(KubeService service) {
     return ALLOWING.stream().anyMatch(key -> service.annotations().containsKey(key));
   }
@@ -66,11 +66,7 @@ public final class SharedIps {
     return "";
   }
 
-  /**
-   * Those that announced Services have, by IP.
-   *
-   * @param byAge all Services, the oldest first
-   */
+  /** Returns the shared IPs of announced Services, sorted. {@code byAge} has the oldest first. */
   public static List<SharedIp> in(
       List<KubeService> byAge, SortedMap<ObjectName, Verdict> verdicts) {
     SortedMap<ServiceIp, Map<ObjectName, Decision>> byIp = new TreeMap<>();

@@ -8,12 +8,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is known of a cluster at one moment. The order of what is handed in is of no
- * account.
+ * The known state of a cluster at one moment.
  *
- * @param endpoints of all Services, a Service's together or apart
- * @param metalLb MetalLB's objects of its own namespace, or null if the cluster has no such kinds
- *     or no pool among them: then {@link Rules#pools} counts
+ * @param endpoints the slices of all Services, in any order
+ * @param metalLb the objects in MetalLB's namespace; null if a CRD is missing or there is no
+ *     IPAddressPool, in which case {@link Rules#pools} applies
  */
 public record Snapshot(
     SortedMap<ObjectName, KubeService> services,
@@ -21,7 +20,6 @@ public record Snapshot(
     SortedMap<String, KubeNode> nodes,
     SortedMap<String, SpeakerPod> speakers,
     @Nullable MetalLb metalLb) {
-  /** Copies the collections. */
   public Snapshot {
     services = Copies.map(services);
     endpoints = List.copyOf(endpoints);
@@ -34,7 +32,7 @@ public record Snapshot(
     return speakers.values().stream().anyMatch(SpeakerPod::isBound);
   }
 
-  /** The same with the speakers' Pods of another one. */
+  /** Returns a copy with the speaker Pods of {@code other}. */
   public Snapshot withSpeakersOf(Snapshot other) {
     return new Snapshot(services, endpoints, nodes, other.speakers, metalLb);
   }
@@ -42,7 +40,6 @@ public record Snapshot(
   /** MetalLB's objects, by name. */
   public record MetalLb(
       SortedMap<String, AddressPool> pools, SortedMap<String, Advertisement> advertisements) {
-    /** Copies both. */
     public MetalLb {
       pools = Copies.map(pools);
       advertisements = Copies.map(advertisements);
@@ -50,9 +47,9 @@ public record Snapshot(
   }
 
   /**
-   * The objects by name.
+   * Indexes objects by name.
    *
-   * @throws IllegalArgumentException if two have the same one, which no API server lets happen
+   * @throws IllegalArgumentException if two have the same name
    */
   public static <K extends Comparable<K>, T> SortedMap<K, T> byName(
       Iterable<T> objects, Function<T, K> name) {

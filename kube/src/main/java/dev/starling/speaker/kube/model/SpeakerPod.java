@@ -6,12 +6,12 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of the Pod of a speaker, which is on its node's network.
+ * The used fields of a speaker's Pod, which runs in the host network.
  *
- * @param node the node that it is bound to, or null
- * @param hostIp the node's address, or null as long as the kubelet has not told it
- * @param hostIps {@code status.hostIPs[*].ip}: of a node of both families one of each
- * @param phase {@code status.phase}; one that has {@code Failed} or {@code Succeeded} is no peer
+ * @param node {@code spec.nodeName}, or null
+ * @param hostIp {@code status.hostIP}, or null until the kubelet reports it
+ * @param hostIps {@code status.hostIPs[*].ip}; a dual-stack node has one of each family
+ * @param phase {@code status.phase}; a {@code Failed} or {@code Succeeded} Pod is not a peer
  */
 public record SpeakerPod(
     String name,
@@ -19,17 +19,16 @@ public record SpeakerPod(
     @Nullable String hostIp,
     List<String> hostIps,
     String phase) {
-  /** Copies the list. */
   public SpeakerPod {
     hostIps = List.copyOf(hostIps);
   }
 
-  /** One of a node that has one address at most. */
+  /** Creates a Pod without {@code status.hostIPs}. */
   public SpeakerPod(String name, @Nullable String node, @Nullable String hostIp, String phase) {
     this(name, node, hostIp, List.of(), phase);
   }
 
-  /** Whether there is, or is about to be, a process of it on a node. */
+  /** Whether the Pod is scheduled and has not terminated. */
   boolean isBound() {
     return node != null && !isOver();
   }
@@ -39,7 +38,7 @@ public record SpeakerPod(
     return phase.equals("Failed") || phase.equals("Succeeded");
   }
 
-  /** All that is told of the node's addresses. */
+  /** Returns {@code hostIp}, followed by the other {@code hostIps}. */
   @Internal
   public List<String> addresses() {
     List<String> all = new ArrayList<>();

@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/** What becomes of a Service. */
+/** Whether a Service is announced, and by which candidates, or why it is not. */
 public sealed interface Verdict {
   /** The nodes that are excluded, each with the first reason that applies. */
   SortedMap<String, NodeExclusion> excluded();
 
   /**
-   * It is to be announced.
+   * The Service is to be announced.
    *
    * @param pool the pool that has its IPs
-   * @param ips in the order of its status, each once
+   * @param ips the distinct IPs, in the order of its status
    * @param candidates by node, at least one
-   * @param unique whether a side without a majority stays silent
+   * @param unique whether a partition without a majority stays silent
    */
   record Announced(
       String pool,
@@ -26,27 +26,23 @@ public sealed interface Verdict {
       SortedMap<String, NodeExclusion> excluded,
       boolean unique)
       implements Verdict {
-    /** Copies the list; the maps are shared by many Services, and nobody may change them. */
+    /** Does not copy the maps, because many Services share them. Callers must not modify them. */
     public Announced {
       ips = List.copyOf(ips);
     }
 
     /**
-     * The IP whose text decides the owner of all {@code ips}: the first of the status, as with
-     * MetalLB, so that a Service of both families has one owner.
-     *
-     * <p>This is odd where Services share an IP: one with both families and one with IPv6 alone
-     * decide by different texts, so that two nodes may own the IPv6 address. {@link
-     * Resolution#shared} tells.
+     * Returns the IP that is hashed to elect the owner of all {@code ips}. As in MetalLB it is the
+     * first one, so a dual-stack Service has one owner. Services that share an IP may thus elect
+     * different owners; {@link Resolution#shared} reports that.
      */
     public ServiceIp decidingIp() {
       return ips.getFirst();
     }
 
     /**
-     * The candidates, best claim first, as every MetalLB speaker would have them if all were
-     * members: by score, then by {@link Rendezvous#order} of {@link #decidingIp}. Hashes once for
-     * each candidate.
+     * Returns the candidates in MetalLB's election order: by score, then by {@link
+     * Rendezvous#order} of {@link #decidingIp}. Each call hashes every candidate.
      */
     public List<String> order() {
       List<String> order = new ArrayList<>(Rendezvous.order(decidingIp(), candidates.keySet()));
@@ -61,10 +57,10 @@ public sealed interface Verdict {
   }
 
   /**
-   * Nobody announces it.
+   * No node announces the Service.
    *
-   * @param text the part of the Service that is meant, such as the IP; may be empty
-   * @param excluded empty unless it came to looking at the nodes
+   * @param text the offending value, such as the IP; may be empty
+   * @param excluded empty if the Service was withheld before the nodes were checked
    */
   record Withheld(WithheldReason reason, String text, SortedMap<String, NodeExclusion> excluded)
       implements Verdict {}

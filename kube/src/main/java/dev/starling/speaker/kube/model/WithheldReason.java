@@ -1,13 +1,13 @@
 package dev.starling.speaker.kube.model;
 
 /**
- * Why a Service is not announced by anybody. In the order of the checks: the first that applies is
- * told. Where MetalLB's speaker has a word for it, {@link #word} is that word.
+ * Why no node announces a Service. The first reason that applies is reported. {@link #word} is
+ * MetalLB's name for the reason, where MetalLB has one.
  */
 public enum WithheldReason {
-  /** Its type is another. */
+  /** The Service's type is not {@code LoadBalancer}. */
   NOT_LOAD_BALANCER("notLoadBalancer"),
-  /** Its class is for another speaker. MetalLB passes over such a Service in silence. */
+  /** The Service has another {@code loadBalancerClass}. MetalLB skips it silently. */
   OTHER_CLASS("otherLoadBalancerClass"),
   /** Its namespace or name is longer than the API allows. */
   NAME_TOO_LONG("nameTooLong"),
@@ -15,7 +15,7 @@ public enum WithheldReason {
   NO_IP_ALLOCATED("noIPAllocated"),
   /** It has more IPs than {@link Limits#IPS_OF_SERVICE}. */
   TOO_MANY_IPS("tooManyIPs"),
-  /** An entry of its status is no IP; one that has just a hostname is none. */
+  /** An ingress entry has a malformed IP, or only a hostname. */
   INVALID_IP("invalidIP"),
   /** No pool has all of its IPs. */
   IP_NOT_ALLOWED("ipNotAllowed"),
@@ -23,25 +23,22 @@ public enum WithheldReason {
   UNUSABLE_IP("unusableIP"),
   /** An IP is the address of a node, which answers itself. MetalLB announces those. */
   IP_OF_NODE("ipOfNode"),
-  /**
-   * An older Service has an IP of it, and does not name the same sharing key. MetalLB's controller
-   * assigns no such IP; its speaker announces it for both.
-   */
+  /** An older Service has one of the IPs, without a common sharing key. MetalLB announces both. */
   IP_TAKEN("ipTaken", true),
-  /** No endpoint is servable. MetalLB's word is {@code notOwner}, as on a node that has lost. */
+  /** No endpoint is ready or serving. MetalLB reports {@code notOwner}. */
   NO_SERVABLE_ENDPOINT("noServableEndpoint"),
   /**
-   * The IP may be shared, and an advertisement for the Service selects by Services: the Services on
-   * one IP could have different candidates.
+   * The Service allows sharing, and one of its advertisements has {@code serviceSelectors}, so the
+   * Services of one IP could get different candidates.
    */
   SHARED_IP_WITH_SERVICE_SELECTOR("sharedIPWithServiceSelector"),
   /** No advertisement is for this Service, or those that are select no Node. */
   NO_MATCHING_ADVERTISEMENT("noMatchingAdvertisement"),
-  /** Every node is excluded. MetalLB's word is {@code notOwner}, as on a node that has lost. */
+  /** Every node is excluded. MetalLB reports {@code notOwner}. */
   NO_CANDIDATE("noCandidate"),
-  /** The older Services leave too few of {@link Limits#IPS}. */
+  /** The Service's IPs and those of older Services would exceed {@link Limits#IPS}. */
   TOO_MANY_SERVICES("tooManyServices", true),
-  /** It is unique, and {@code detection.observers} is too low for a quorum lease. */
+  /** The Service is unique, and {@code detection.observers} is too low for a quorum lease. */
   UNIQUE_NEEDS_OBSERVERS("uniqueNeedsObservers", true);
 
   private final String word;
@@ -57,8 +54,7 @@ public enum WithheldReason {
   }
 
   /**
-   * Whether the Service itself is as it should be, and somebody has to mend something, so that it
-   * is told as a failure.
+   * Whether the reason is reported as a failure: the Service is valid, and an operator must act.
    */
   public boolean isFault() {
     return fault;

@@ -1,9 +1,8 @@
 /**
- * What a Kubernetes cluster wants announced: the parts of its objects that are used, and {@link
- * dev.starling.speaker.kube.model.Resolver}, which turns all of them into an announcement or a
- * named reason for each Service. The rules are those of MetalLB's speaker, so that a cluster can
- * change speakers without moving an IP. Pure: whoever watches the API server hands the objects in,
- * and who is alive or has which link is the core's to know.
+ * The used fields of Kubernetes objects, and {@link dev.starling.speaker.kube.model.Resolver},
+ * which derives a verdict on each Service from them. The rules are MetalLB's, so that a cluster can
+ * change speakers without moving an IP. Pure: the caller supplies the objects, and the core tracks
+ * liveness and links.
  */
 @NullMarked
 package dev.starling.speaker.kube.model;

@@ -1,13 +1,10 @@
 package dev.starling.speaker.kube.plan;
 
-/**
- * Why this node is none of the speakers by what the cluster says, so that it must claim nothing:
- * the others do not count it, and it would be alone.
- */
+/** Why this node is not an expected speaker. Its peers ignore it, so it must claim no IP. */
 public enum Absence {
-  /** No Pod of a speaker is bound to it: the selector, the namespace, the labels or the Pod. */
+  /** No speaker Pod is bound to this node. The selector, namespace or labels may be wrong. */
   NO_POD("noOwnPod"),
-  /** Its name sorts behind the speakers that a group may have. */
+  /** There are more than {@link Planner#SPEAKERS} speakers, and this node sorts after the limit. */
   TOO_MANY_SPEAKERS("tooManySpeakers");
 
   private final String word;

@@ -32,7 +32,7 @@ final class BalancePlanner {
   private final AnnotationValues values;
   private final Map<ObjectName, List<KubeEndpoints>> slices = new HashMap<>();
 
-  /** The default of {@code balance} is that of Local Services. */
+  /** The default of {@code balance} applies only to Services with the traffic policy Local. */
   BalancePlanner(
       Setting<Boolean> balance,
       Parser<Boolean> hashesClient,
@@ -84,7 +84,7 @@ final class BalancePlanner {
     return groups.isEmpty() ? null : new Balance(groups, shared);
   }
 
-  /** A group without ports would take all ports of the IP. */
+  /** Returns why the ports cannot be balanced, or null. An empty group would match all ports. */
   private static @Nullable String refusalOf(
       List<BalanceFacts.Port> ports, Set<Balance.Port> taken) {
     if (ports.isEmpty()) {

@@ -48,7 +48,7 @@ public final class ConnectionPlanner {
   @Internal
   @FunctionalInterface
   public interface Parser<T> {
-    /** Returns the value; or null, after {@code refusal} has got the problem. */
+    /** Returns the value, or passes the error to {@code refusal} and returns null. */
     @Nullable T parse(String text, Consumer<String> refusal);
   }
 
@@ -76,7 +76,7 @@ public final class ConnectionPlanner {
     }
   }
 
-  /** The default of {@code balance} is that of Local Services. */
+  /** The default of {@code balance} applies only to Services with the traffic policy Local. */
   public ConnectionPlanner(
       Setting<Duration> drain,
       Setting<Boolean> reset,
@@ -88,7 +88,7 @@ public final class ConnectionPlanner {
     this.hashesClient = hashesClient;
   }
 
-  /** Whether the settings or an annotation ask for anything. */
+  /** Whether the settings or an annotation may enable draining, resetting or balancing. */
   public boolean isNeeded(Snapshot snapshot) {
     return drain.otherwise.isPositive()
         || reset.otherwise

@@ -18,16 +18,15 @@ import java.util.TreeMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
-/** Puts who owns which IP into the terms of what is written to the API server. */
+/** Converts the owners of IPs into the {@link Ownership} for status objects and Events. */
 public final class OwnershipRecord {
   private OwnershipRecord() {}
 
   /**
-   * Who announces which Service, or why nobody does.
+   * Returns the owner of each Service, or why it has none.
    *
-   * @param verdicts what becomes of each Service
-   * @param uids of the Services; one without is left out
-   * @param before the last of these, to tell who owned a Service before
+   * @param uids the Services' UIDs; a Service without one is omitted
+   * @param before the previous result, which supplies the previous owners
    */
   public static Ownership of(
       SortedMap<ObjectName, Verdict> verdicts,
@@ -80,7 +79,7 @@ public final class OwnershipRecord {
     return new Ownership(services);
   }
 
-  /** The Services that are announced with {@code ip}, which is a text as the election has it. */
+  /** Returns the announced Services that have {@code ip}, which must be in canonical form. */
   public static List<ObjectName> having(SortedMap<ObjectName, Verdict> verdicts, String ip) {
     List<ObjectName> names = new ArrayList<>();
     verdicts.forEach(
@@ -102,13 +101,13 @@ public final class OwnershipRecord {
       boolean linkless = owners.linkless().contains(key);
       String why =
           linkless
-              ? "none of its nodes has a usable interface of those that are named"
+              ? "none of the listed interfaces is usable on any eligible node"
               : "no node may announce it now";
       return new OwnedService(
           uid, ips, Collections.emptySortedSet(), new Owner.Nobody(why, linkless));
     }
     String previous = last instanceof Owner.Node(String name, _, _) ? name : "";
-    // Who stays the owner keeps what was told of how it became it.
+    // An unchanged owner keeps its recorded cause and predecessor.
     Owner now =
         last instanceof Owner.Node node && node.name().equals(owner)
             ? node

@@ -47,7 +47,7 @@ public final class PlacementPlanner {
   @Internal
   @FunctionalInterface
   public interface FailbackParser {
-    /** Returns the duration; or null, after {@code refusal} has got the problem. */
+    /** Returns the duration, or passes the error to {@code refusal} and returns null. */
     @Nullable Duration parse(String text, Consumer<String> refusal);
   }
 

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cluster comes to for one speaker.
+ * The result of planning for one speaker.
  *
- * @param plan for the core
- * @param peers the other speakers that can be reached, by node
- * @param verdicts what becomes of each Service in the end
- * @param unplanned what is not announced, sorted; Services that are not for us are no part of it
+ * @param plan the plan for the core
+ * @param peers the other speakers that have a usable address, sorted by node
+ * @param verdicts the final verdict on each Service
+ * @param unplanned what is not announced, sorted, without Services of another type or class
  * @param absence why this speaker must claim nothing, or null
  */
 public record Planned(
@@ -25,14 +25,13 @@ public record Planned(
     SortedMap<ObjectName, Verdict> verdicts,
     List<Unplanned> unplanned,
     @Nullable Absence absence) {
-  /** Copies the collections. */
   public Planned {
     peers = List.copyOf(peers);
     verdicts = Collections.unmodifiableSortedMap(new TreeMap<>(verdicts));
     unplanned = List.copyOf(unplanned);
   }
 
-  /** An equal one, whose plan shares with that of {@code before} all that has not changed. */
+  /** Returns an equal result that reuses the unchanged instances of the previous plan. */
   public Planned after(Planned before) {
     return new Planned(Unchanged.keep(before.plan, plan), peers, verdicts, unplanned, absence);
   }

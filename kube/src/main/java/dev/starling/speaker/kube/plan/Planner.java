@@ -27,15 +27,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the core's plan of a {@link Resolution}. Where MetalLB's speakers would elect two owners
- * for an IP that Services share, the oldest of them decides, and whoever may announce all of them
- * goes before whoever may announce that one alone.
+ * Builds the core's plan from a {@link Resolution}. A shared IP gets one owner, where MetalLB may
+ * elect two: the oldest Service decides, among the candidates common to the Services if any.
  */
 public final class Planner {
-  /** The most names of links in a plan: what a speaker can tell of itself, less the general one. */
+  /** The most interface names in a plan: as many as a speaker can report, less the wildcard. */
   static final int LINKS = 63;
 
-  /** The most speakers: those that the membership takes, and this one. */
+  /** The most speakers: the membership's limit on peers, plus this speaker. */
   static final int SPEAKERS = 1_025;
 
   private static final Eligibility NOBODY = new Eligibility.Listed(new TreeMap<>());
@@ -60,7 +59,6 @@ public final class Planner {
     this.self = self;
   }
 
-  /** The plan of {@code self}. */
   public static Planned plan(Resolution resolution, Self self) {
     return new Planner(resolution, self).plan();
   }
@@ -95,7 +93,7 @@ public final class Planner {
     return new Planned(new Plan(expected, services, drain), peers, verdicts, unplanned, absence);
   }
 
-  /** The speakers that count, the same on each of them: this one is not let in before others. */
+  /** Returns the first {@link #SPEAKERS} by node name, so that all speakers count the same set. */
   private List<Peer> counted() {
     List<Peer> all = resolution.peers();
     if (all.size() <= SPEAKERS) {
@@ -122,7 +120,7 @@ public final class Planner {
     return peer.node().equals(self.node());
   }
 
-  /** Those of the others that have an address which this one can speak to. */
+  /** Returns the other speakers that have an address of this speaker's family. */
   private List<Peer> reachable(List<Peer> counted) {
     List<Peer> others = new ArrayList<>();
     for (Peer peer : counted) {
@@ -163,7 +161,7 @@ public final class Planner {
     }
   }
 
-  /** A Service's IPs in as many plans as there are different sets of Services that have them. */
+  /** Adds the IPs for which this Service is the oldest, in one plan for each set of sharers. */
   private void add(
       ObjectName name,
       Verdict.Announced service,

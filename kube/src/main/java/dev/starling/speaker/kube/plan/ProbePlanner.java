@@ -59,9 +59,7 @@ public final class ProbePlanner {
     return plan;
   }
 
-  /**
-   * Two nodes probe each other from different addresses, which such a Service treats differently.
-   */
+  /** Whether the Service treats clients by source address, so that probes are not comparable. */
   private static boolean dependsOnSource(KubeService service) {
     return service.annotations().containsKey(BalanceFacts.SOURCE_RANGES)
         || service.annotations().containsKey(BalanceFacts.AFFINITY);

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class ProxyWaits {
-  /** For a proxy that serves no health check. kube-proxy applies changes once a second. */
+  /** The wait if the proxy serves no health check. kube-proxy syncs once a second. */
   static final long UNANSWERED_NANOS = 2_000_000_000L;
 
-  /** For a proxy that answers, and goes on saying that it has no endpoint. */
+  /** The wait if the proxy keeps reporting that it has no local endpoint. */
   static final long REFUSED_NANOS = 30_000_000_000L;
 
   /**
@@ -64,7 +64,7 @@ public final class ProxyWaits {
   private final Map<ObjectName, Wait> waits = new HashMap<>();
   private final Map<ObjectName, ClusterDemotion> waiting = new HashMap<>();
 
-  /** Takes the announced Local Services of a plan. A new one has no owner to wait beside. */
+  /** Records the announced Local Services. A new one does not wait, because it has no owner yet. */
   void update(Map<ObjectName, Pods> services, long nowNanos) {
     Map<ObjectName, ClusterDemotion> next = new HashMap<>();
     waiting.keySet().retainAll(services.keySet());

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param services the oldest first
  */
 record SharingGroup(List<KubeService> services, Set<ServiceIp> ips) {
-  /** Such a Service keeps its IPs. It counts, or a shared IP would move with its endpoints. */
+  /** The reasons with which a Service stays in its group, so that a shared IP does not flap. */
   private static final Set<WithheldReason> HOLDING =
       EnumSet.of(
           WithheldReason.NO_SERVABLE_ENDPOINT,

@@ -9,16 +9,15 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Makes a plan of the objects of the one before, where they are equal. Plans are compared many
- * times, by the loop too: that would otherwise go through every node for every service. And what is
- * kept anew for each change fills the heap.
+ * Reuses the equal instances of the previous plan. That saves heap, and lets the frequent
+ * comparisons of plans succeed by identity instead of visiting every node of every Service.
  */
 final class Unchanged {
   private final Map<String, ServicePlan> services = new HashMap<>();
   private final Instances<Eligibility> eligibilities = new Instances<>();
   private final Instances<SortedMap<String, String>> whys = new Instances<>();
 
-  /** The first of all that are equal. Reads each instance once, however often it comes. */
+  /** Interns values. Each instance is hashed by value only once. */
   private static final class Instances<T> {
     private final Map<T, T> byValue = new HashMap<>();
     private final IdentityHashMap<T, T> byInstance = new IdentityHashMap<>();
@@ -30,7 +29,7 @@ final class Unchanged {
 
   private Unchanged() {}
 
-  /** A plan that equals {@code next}. */
+  /** Returns a plan equal to {@code next} that reuses instances of {@code before}. */
   static Plan keep(Plan before, Plan next) {
     Unchanged known = new Unchanged();
     before.services().forEach(known::remember);

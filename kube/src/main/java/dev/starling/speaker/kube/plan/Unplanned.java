@@ -4,12 +4,12 @@ import java.util.Comparator;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * Something that Kubernetes has, and that is not announced as it asks.
+ * A Kubernetes object that is not announced or applied as specified.
  *
  * @param what the object
- * @param reason in one word, for logs, metrics and events
- * @param detail the part of it that is meant; may be empty
- * @param fault whether the object is as it should be, and somebody has to mend something
+ * @param reason one word, for logs, metrics and Events
+ * @param detail the offending value; may be empty
+ * @param fault whether this is a failure that an operator must fix
  */
 public record Unplanned(String what, String reason, String detail, boolean fault)
     implements Comparable<Unplanned> {
@@ -19,12 +19,12 @@ public record Unplanned(String what, String reason, String detail, boolean fault
           .thenComparing(Unplanned::detail)
           .thenComparing(Unplanned::fault);
 
-  /** One by what the object itself says. */
+  /** Creates an entry that is not reported as a failure. */
   public Unplanned(String what, String reason, String detail) {
     this(what, reason, detail, false);
   }
 
-  /** Whether {@code what} is a whole Service. Any other object comes after its kind. */
+  /** Whether {@code what} names a whole Service. Other names begin with a kind and a space. */
   @Internal
   public static boolean isService(String what) {
     return what.contains("/") && !what.contains(" ");
@@ -35,7 +35,6 @@ public record Unplanned(String what, String reason, String detail, boolean fault
     return ORDER.compare(this, other);
   }
 
-  /** As a line for people. */
   @Override
   public String toString() {
     return what + ": " + reason + (detail.isEmpty() ? "" : " (" + detail + ")");

@@ -1,7 +1,4 @@
-/**
- * Turns what a Kubernetes cluster wants announced into the core's plan. Pure: uses the core, the
- * election and {@code kube.model}, and nothing of the surroundings.
- */
+/** Turns the verdicts of {@code kube.model} into the core's plan. Pure. */
 @NullMarked
 package dev.starling.speaker.kube.plan;
 

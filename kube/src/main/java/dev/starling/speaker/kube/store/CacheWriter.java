@@ -44,12 +44,11 @@ public final class CacheWriter<T> implements AutoCloseable {
     writer = Thread.ofVirtual().name("kube-cache").unstarted(this::run);
   }
 
-  /** Begins to write. */
   public void start() {
     writer.start();
   }
 
-  /** The newest content. Does not wait. */
+  /** Queues the content in place of any pending one. Does not block. */
   public synchronized void offer(T content) {
     pending = content;
     notifyAll();
@@ -66,7 +65,7 @@ public final class CacheWriter<T> implements AutoCloseable {
     }
   }
 
-  /** Waits for content; null if none will come. */
+  /** Waits for content. Returns null once the writer is closed and nothing is pending. */
   private synchronized @Nullable T next() throws InterruptedException {
     while (pending == null && !closed) {
       wait();
@@ -76,7 +75,7 @@ public final class CacheWriter<T> implements AutoCloseable {
     return next;
   }
 
-  /** Lets time pass, but not after the end. */
+  /** Waits between two writes, unless the writer is closed. */
   private synchronized void pause() throws InterruptedException {
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
     while (!closed && endNanos - System.nanoTime() > 0) {
@@ -89,12 +88,12 @@ public final class CacheWriter<T> implements AutoCloseable {
       replace(content);
       if (failing) {
         failing = false;
-        log.info("{} is written again", file);
+        log.info("writing {} works again", file);
       }
     } catch (IOException e) {
       if (!failing) {
         failing = true;
-        log.warn("{} cannot be written: {}; it stays as it is", file, reason(e));
+        log.warn("{} cannot be written: {}; the file is unchanged", file, reason(e));
       }
     }
   }
@@ -124,7 +123,7 @@ public final class CacheWriter<T> implements AutoCloseable {
     return ApiStatus.oneLine(why.toString());
   }
 
-  /** Writes what is pending, and ends. */
+  /** Writes the pending content, and stops the thread. */
   @Override
   public void close() {
     synchronized (this) {

@@ -8,51 +8,49 @@ import java.util.BitSet;
  * watch does not send them again. Not thread-safe.
  */
 final class CapacityShortage {
-  /** 32 KB. Where 10,000 are left out, one new user in 25 is taken for theirs: a list too many. */
+  /** A 32 KB filter. With 10,000 entries, 1 in 25 new users causes a needless relist. */
   private static final int USER_BITS = 1 << 18;
 
   private Missing missing = new Missing();
 
-  /** The same since the last list began, whole or not. */
+  /** The omissions since the last list began. They replace {@link #missing} when it completes. */
   private Missing sinceListBegan = missing;
 
   private boolean relieved;
 
   private static final class Missing {
-    /** The hashes of those who would use what was left out, and were not there. */
+    /** The name hashes of the absent users of omitted objects, such as the Service of a slice. */
     private final BitSet users = new BitSet();
 
-    /** Whether one that was in use is left out. */
+    /** Whether an object that is in use was omitted. */
     private boolean cramped;
 
-    /** Whether one of those users has come. */
+    /** Whether one of {@link #users} has appeared. */
     private boolean needed;
   }
 
-  /** A list begins, which tells anew of all that there are. */
   void listBegins() {
     sinceListBegan = new Missing();
   }
 
-  /** The list has come to its end. */
   void listEnds() {
     missing = sinceListBegan;
     relieved = false;
   }
 
-  /** An object that is in use has found no room. */
+  /** Records that an object in use was omitted. */
   void leftOut() {
     missing.cramped = true;
     sinceListBegan.cramped = true;
   }
 
-  /** An object has found no room that is of no use without {@code user}. */
+  /** Records that an object was omitted which is unused until {@code user} appears. */
   void leftOutUntil(ObjectName user) {
     missing.users.set(bit(user));
     sinceListBegan.users.set(bit(user));
   }
 
-  /** {@code user} is there from now on; true if that is what makes a list needed. */
+  /** Records that {@code user} has appeared, and returns whether that newly requires a relist. */
   boolean arrived(ObjectName user) {
     boolean before = missing.needed;
     missing.needed |= missing.users.get(bit(user));
@@ -60,17 +58,17 @@ final class CapacityShortage {
     return missing.needed && !before;
   }
 
-  /** An object has gone, or shrunk. */
+  /** Records that the store has freed memory. */
   void shrunk() {
     relieved |= missing.cramped;
   }
 
-  /** Whether there may be room now for one that is in use. */
+  /** Whether memory was freed since an object in use was omitted. */
   boolean isRelieved() {
     return relieved;
   }
 
-  /** Whether one that was left out may have come into use. */
+  /** Whether an omitted object may have come into use. */
   boolean isNeeded() {
     return missing.needed;
   }

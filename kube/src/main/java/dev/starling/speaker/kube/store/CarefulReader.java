@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads as another reader does. An object on which that one fails, which is a mistake of ours, is
- * passed over: it would be read by every speaker at once.
+ * Wraps a reader, and skips any object on which it throws an unchecked exception. Otherwise one
+ * object that triggers a bug would break the watches of all speakers at once.
  */
 public final class CarefulReader<T> implements ObjectReader<T> {
   private static final Logger LOG = LoggerFactory.getLogger(CarefulReader.class);
@@ -46,7 +46,7 @@ public final class CarefulReader<T> implements ObjectReader<T> {
   private static void leave(int depth, JsonParser json) throws IOException {
     while (json.getParsingContext().getNestingDepth() >= depth) {
       if (json.nextToken() == null) {
-        throw new IOException("an object that does not end");
+        throw new IOException("unterminated JSON object");
       }
     }
   }

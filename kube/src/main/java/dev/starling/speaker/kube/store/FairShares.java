@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * Unused objects have no share and are evicted first. Not thread-safe.
  */
 public final class FairShares<V> {
-  /** More LoadBalancers than there may be IPs, and slices for a large cluster. */
+  /** Exceeds the limit on service IPs, and suffices for the EndpointSlices of a large cluster. */
   public static final int OBJECTS_MAX = 50_000;
 
   private final ToLongFunction<V> weight;
   private final Predicate<V> inUse;
   private final NavigableMap<ObjectName, V> objects = new TreeMap<>();
 
-  /** Those that were not in use when last asked. */
+  /** The objects that were unused when last checked. */
   private final NavigableSet<ObjectName> spare = new TreeSet<>();
 
   private final Map<String, Long> byNamespace = new HashMap<>();
@@ -40,9 +40,9 @@ public final class FairShares<V> {
   private record Share(long bytes, String namespace) {}
 
   /**
-   * An empty room.
+   * Creates an empty collection.
    *
-   * @param weight the bytes of an object, the same each time
+   * @param weight returns an object's size in bytes, which must not change
    * @param inUse whether anything depends on an object now
    */
   FairShares(ToLongFunction<V> weight, Predicate<V> inUse) {
@@ -50,17 +50,17 @@ public final class FairShares<V> {
     this.inUse = inUse;
   }
 
-  /** A view of all that it has. */
+  /** Returns a read-only view of the objects. */
   SortedMap<ObjectName, V> all() {
     return Collections.unmodifiableSortedMap(objects);
   }
 
   /**
-   * Puts an object in the place of that of its name, and tells whether there was room. If not, that
-   * one is gone all the same, and no other.
+   * Adds or replaces an object, and returns whether it fits. If it does not, its old version is
+   * still removed, but nothing is evicted.
    *
-   * @param bytesMax beyond which it may not make all together grow
-   * @param displaced hears of those that have given way
+   * @param bytesMax the total size beyond which the collection must not grow
+   * @param displaced receives the evicted objects
    */
   boolean put(ObjectName name, V object, long bytesMax, BiConsumer<ObjectName, V> displaced) {
     long limit = Math.max(bytesMax, bytes);
@@ -82,7 +82,7 @@ public final class FairShares<V> {
     return true;
   }
 
-  /** A spare one, or else the last by name of a namespace that takes more than {@code share}. */
+  /** Picks an unused object to evict, else one of the largest namespace above {@code share}. */
   private @Nullable ObjectName nextToYield(long share) {
     for (ObjectName name = spare.pollLast(); name != null; name = spare.pollLast()) {
       if (!inUse.test(Objects.requireNonNull(objects.get(name)))) {
@@ -102,12 +102,11 @@ public final class FairShares<V> {
     charge(name.namespace(), weight.applyAsLong(object));
   }
 
-  /** What all together take. */
+  /** Returns the total size of the objects. */
   long bytes() {
     return bytes;
   }
 
-  /** Takes out the object of that name, if there is one. */
   void remove(ObjectName name) {
     V old = objects.remove(name);
     if (old != null) {

@@ -6,7 +6,7 @@ public final class HeapShare {
 
   private HeapShare() {}
 
-  /** So many MiB in a heap of 64 MiB, the default; in another one in proportion. */
+  /** Returns {@code parts}/64 of the heap in bytes, so one part is 1 MiB at the default size. */
   public static long of64(int parts) {
     return Runtime.getRuntime().maxMemory() / PARTS * parts;
   }

@@ -10,42 +10,42 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives the results of a list and watch. One thread calls it. */
 public interface ObjectSink<T> {
-  /** The doubt about a list whose version is behind what was known. */
+  /** The result of {@link #doubt} for a list older than the last known resource version. */
   String OLDER = "the API server is back at an older state, as after a restore of etcd";
 
   /**
-   * What is kept of a list until it is whole.
+   * Collects the objects of a list until it is complete.
    *
-   * @param add takes each object as it is read
-   * @param kept tells those that were not left out
+   * @param add receives each object as it is read
+   * @param kept returns the objects that were not omitted
    */
   record Draft<T>(Consumer<ApiObject<T>> add, Supplier<List<ApiObject<T>>> kept) {}
 
-  /** A list is being read from now on; {@link #replaced} tells if it was read to its end. */
+  /** Begins a list. {@link #replaced} follows only if the list completes and is accepted. */
   default Draft<T> listing() {
     List<ApiObject<T>> all = new ArrayList<>();
     return new Draft<>(all::add, () -> all.stream().filter(it -> it.fault() == null).toList());
   }
 
-  /** Whether a list might bring what was left out: no watch tells of it again. */
+  /** Whether a relist might recover omitted objects, which a watch does not resend. */
   default boolean wantsList() {
     return false;
   }
 
-  /** Whether that is so likely that a watch is worth ending for it. */
+  /** Whether to end the watch and list again, to recover omitted objects. */
   default boolean wantsListSoon() {
     return false;
   }
 
-  /** Why a list is unlikely to be true, or null if it may well be. */
+  /** Returns why a list is implausible, or null. */
   default @Nullable String doubt(ObjectList<T> list) {
     return null;
   }
 
-  /** These are all objects that there are. */
+  /** Replaces all objects with the result of a list. */
   void replaced(List<ApiObject<T>> objects, String version);
 
-  /** The server does not know the kind. */
+  /** Records that the API server does not serve the resource. */
   void absent();
 
   /** The object is new, or has changed. */
@@ -54,15 +54,14 @@ public interface ObjectSink<T> {
   /** The object is gone. */
   void deleted(ApiObject<T> object);
 
-  /** How many are held. */
   int count();
 
-  /** How often one was left out. */
+  /** Returns how often an object has been omitted. */
   default long dropped() {
     return 0;
   }
 
-  /** How many are left out now. */
+  /** Returns the number of objects that are omitted now. */
   default int leftOut() {
     return 0;
   }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * of a snapshot share.
  */
 public final class ObjectStore<T> implements ObjectSink<T> {
-  /** What a newcomer must leave of the bytes, for those that are held to change. */
+  /** New objects must leave 1/RESERVE of the capacity free, so that cached objects can grow. */
   private static final int RESERVE = 4;
 
   private final long bytesMax;
@@ -40,7 +40,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
   private final CapacityShortage shortage = new CapacityShortage();
   private Consumer<ObjectName> arrived = _ -> {};
 
-  /** The place of the newest that was heard of. */
+  /** The highest resource version seen since the last list, inclusive. */
   private long newest = ApiObject.NO_PLACE;
 
   private interface Kept<T> {
@@ -54,10 +54,10 @@ public final class ObjectStore<T> implements ObjectSink<T> {
   private record Read<T>(ApiObject<T> told, T object, long bytes) implements Kept<T> {}
 
   /**
-   * A store that knows nothing yet, of objects that take {@code bytesMax} together.
+   * Creates an empty store with a capacity of {@code bytesMax}.
    *
-   * @param lackingUser without which other object this one is of no use, if that is not there; null
-   *     if it is in use. Asked with the lock held
+   * @param lackingUser returns the absent object that would use this one, such as the Service of a
+   *     slice, or null if this one is in use. Called with the lock held
    */
   public ObjectStore(
       String kind,
@@ -77,12 +77,12 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     return new FairShares<>(Kept::bytes, kept -> lackingUser.apply(kept.object()) == null);
   }
 
-  /** Whether it is known which objects there are, or that there can be none. */
+  /** Whether a list has completed, or the resource is known to be absent. */
   public boolean isListed() {
     return listed;
   }
 
-  /** Whether the server does not know the kind. */
+  /** Whether the API server does not serve the resource. */
   public boolean isAbsent() {
     return absent;
   }
@@ -91,7 +91,6 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     return objects.all().isEmpty();
   }
 
-  /** Returns the object of that name, or null. */
   public @Nullable T get(ObjectName name) {
     Held<T> held = objects.all().get(name);
     return held == null ? null : held.object;
@@ -101,12 +100,12 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     return objects.all().containsKey(name);
   }
 
-  /** {@code listener} hears of each name that is held and was not, with the lock held. */
+  /** Sets the listener for the names of newly cached objects. It runs with the lock held. */
   public void onArrival(Consumer<ObjectName> listener) {
     arrived = listener;
   }
 
-  /** What has lacked {@code user} is in use from now on. */
+  /** Records that {@code user} has appeared. It may need omitted objects, and so a relist. */
   public void userArrived(ObjectName user) {
     if (shortage.arrived(user)) {
       leftOut.logMissedBy(user);
@@ -176,7 +175,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     }
   }
 
-  /** Only what differs from what is held takes memory of its own, and needs room. */
+  /** Collects a list. Unchanged objects reuse the cached instance, and need no capacity. */
   private final class Gathered {
     private final Map<ObjectName, ApiObject<T>> same = new TreeMap<>();
     private final FairShares<Read<T>> other = emptyRoom();
@@ -294,7 +293,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
         arrived.accept(object.name());
       }
       Held<T> now = objects.all().get(object.name());
-      // Each Pod of the cluster changes a slice, and no snapshot has those that lack their user.
+      // Ignore changes of unused slices: Pod churn causes many, and no snapshot contains them.
       boolean matters = !isSame(old, now) && !(isUnused(old) && isUnused(now));
       if (matters || objects.all().size() != count) {
         signal();
@@ -328,7 +327,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     }
   }
 
-  /** A server tells the changes in order, so that what is not the newest was told before. */
+  /** Whether an event is a repeat. A watch delivers events in the order of their versions. */
   private boolean isOld(ObjectName name, long place) {
     if (place == ApiObject.NO_PLACE) {
       return false;
@@ -338,8 +337,8 @@ public final class ObjectStore<T> implements ObjectSink<T> {
   }
 
   /**
-   * What is held already takes its place first, then what of it has grown, then what is new. Small
-   * namespaces come before large ones, lest these give up what they held to keep what is new.
+   * Orders a list for admission: cached objects, then those that have grown, then new ones. Small
+   * namespaces come first, so that a large one does not lose cached objects while keeping new ones.
    */
   private List<ApiObject<T>> inOrderOfAdmission(List<ApiObject<T>> list) {
     Map<String, Long> bytes = new HashMap<>();
@@ -362,7 +361,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     return Objects.equals(one == null ? null : one.object, other == null ? null : other.object);
   }
 
-  /** What is to be held of an object in place of {@code old}, if anything. */
+  /** Returns the cache entry that replaces {@code old}, or null if the object is not kept. */
   private static <T> @Nullable Held<T> held(ApiObject<T> object, @Nullable Held<T> old) {
     T value = object.kept();
     long place = ApiObject.placeOf(object.version());
@@ -372,7 +371,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     return value == null ? null : new Held<>(place, value, object.bytes());
   }
 
-  /** Puts what is {@code kept} of an object into {@code room}, or counts why it is left out. */
+  /** Stores {@code kept} in {@code room}, or records why the object is omitted. */
   private <V extends Kept<T>> void admit(
       FairShares<V> room, ApiObject<T> object, @Nullable V kept, @Nullable Held<T> old) {
     leftOut.forget(object.name());
@@ -394,7 +393,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     return object.bytes() <= old.bytes ? Long.MAX_VALUE : bytesMax;
   }
 
-  /** One that nobody uses is not missed, and not told of. */
+  /** Records an object that did not fit. An unused one is neither counted nor logged. */
   private void crowdOut(ObjectName name, Kept<T> kept) {
     ObjectName user = lackingUser.apply(kept.object());
     if (user == null) {

@@ -13,7 +13,7 @@ final class OmittedObjects {
   private static final Logger LOG = LoggerFactory.getLogger(OmittedObjects.class);
   private static final int TOLD_MAX = 20;
 
-  /** As many are known by name: what has found no room must not take it by its names. */
+  /** Bounds the stored names, so that omitted objects cannot fill the heap with them. */
   static final int NAMES_MAX = 2_000;
 
   private final String kind;
@@ -21,42 +21,40 @@ final class OmittedObjects {
   private long count;
   private SortedSet<ObjectName> names = new TreeSet<>();
 
-  /** The same, or those of a list that is being read. */
+  /** The names for the list in progress; otherwise the same set as {@link #names}. */
   private SortedSet<ObjectName> coming = names;
 
   OmittedObjects(String kind) {
     this.kind = kind;
   }
 
-  /** How often one was left out. */
+  /** Returns how often an object has been omitted. */
   long count() {
     return count;
   }
 
-  /** How many are left out now, of those that have a name. */
+  /** Returns the number of objects that are omitted now, without unreadable ones. */
   int size() {
     return names.size();
   }
 
-  /** A list begins, which tells anew of all that there are. */
   void begin() {
     coming = new TreeSet<>();
   }
 
-  /** The list has come to its end. */
   void end() {
     names = coming;
   }
 
-  /** The object is not left out, or is no more. */
+  /** Removes an object that has been cached or deleted. */
   void forget(ObjectName name) {
     coming.remove(name);
   }
 
-  /** What was left out without a word, since nobody used it, may be of use to {@code user}. */
+  /** Warns that {@code user} may need objects that were silently omitted while unused. */
   void logMissedBy(ObjectName user) {
     LOG.warn(
-        "{} may need {} for which there was no room: they are read again",
+        "{} may need {} for which the cache had no room; listing them again",
         ApiStatus.oneLine(user.toString()),
         kind);
   }
@@ -66,7 +64,7 @@ final class OmittedObjects {
     if (why != ReadFault.UNREADABLE && coming.size() < NAMES_MAX) {
       coming.add(name);
     }
-    // One of ours that cannot be read was told with its cause.
+    // CarefulReader logs an unreadable object, with the exception.
     if (why != ReadFault.UNREADABLE && told.size() < TOLD_MAX && told.add(name + " " + why)) {
       boolean last = told.size() == TOLD_MAX;
       LOG.warn(
@@ -74,7 +72,7 @@ final class OmittedObjects {
           ApiStatus.oneLine(name.toString()),
           kind,
           why.text(),
-          last ? "; others are counted and not named" : "");
+          last ? "; further omissions are counted but not logged" : "");
     }
   }
 }

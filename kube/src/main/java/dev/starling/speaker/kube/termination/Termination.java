@@ -41,7 +41,7 @@ public record Termination(boolean restart, boolean uninstalled, String reason) {
     }
     // A kubelet reports the node as not ready before a graceful shutdown ends any Pod.
     if (condition(node, "Ready").isEmpty()) {
-      return Optional.of("the node is not ready, or shuts down");
+      return Optional.of("the node is not ready, or is shutting down");
     }
     return condition(pod, "DisruptionTarget")
         .map(disruption -> "the Pod is evicted (" + disruption.text("reason") + ")");

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Decides from the watches. If they show no cause for the signal, it also asks the API server, and
- * takes whichever tells first. Lists by name need no right beyond those of the watches.
+ * Decides between restart and stop from the watches. If they show no cause for SIGTERM, it also
+ * queries the API server, and takes the first result. It lists by name, so needs no {@code get}.
  */
 final class TerminationQuery {
   /** Leaves time for a handover within the Pod's termination grace period of 10 s. */
@@ -100,7 +100,7 @@ final class TerminationQuery {
             failure == null
                 ? "the API server did not answer in " + limit.toMillis() + " ms"
                 : "cannot ask the API server: " + ApiConnection.reason(failure));
-    // An uninstall takes the speaker's rights, so a refusal outdates what was last known.
+    // An uninstall removes the RBAC rules, so after a refusal the cached state is not trusted.
     return failure instanceof RefusedException refusal && refusal.isFinal()
         ? stop
         : watched.lastKnown(pod.uid()).orElse(stop);

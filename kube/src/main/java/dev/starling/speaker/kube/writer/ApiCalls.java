@@ -2,13 +2,13 @@ package dev.starling.speaker.kube.writer;
 
 import java.io.IOException;
 
-/** The way to the API server. */
+/** Sends requests to the API server. */
 @FunctionalInterface
 public interface ApiCalls {
   /**
-   * Sends a request once and waits for its answer, for a bounded time.
+   * Sends a request once, and waits a bounded time for the response.
    *
-   * @throws IOException if there is none, or the thread is interrupted, which stays so
+   * @throws IOException if none arrives, or the thread is interrupted; the interrupt flag stays set
    */
   ApiReply send(ApiRequest request) throws IOException;
 }

@@ -11,7 +11,7 @@ public record ApiReply(int code, String retryAfter, String body) {
   /** The most that is read of a body, in bytes. */
   public static final int BODY_BYTES_MAX = 64 << 10;
 
-  /** Without the body. */
+  /** Omits the body, which may contain a Secret. */
   @Override
   public String toString() {
     return Integer.toString(code);

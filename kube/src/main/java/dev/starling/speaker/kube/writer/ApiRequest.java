@@ -1,15 +1,8 @@
 package dev.starling.speaker.kube.writer;
 
-/**
- * A request to the API server.
- *
- * @param method of HTTP
- * @param path with its query
- * @param contentType of the body
- * @param body JSON
- */
+/** A request to the API server. {@code path} includes the query, and {@code body} is JSON. */
 public record ApiRequest(String method, String path, String contentType, String body) {
-  /** Without the body, which may be a key. */
+  /** Omits the body, which may contain the cluster key. */
   @Override
   public String toString() {
     return method + " " + path;

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become known since the writer looked last. Of each thing only the newest is kept, so
- * that it does not grow while a request takes its time, and whoever puts something in never waits.
+ * The updates that the writer has not processed yet. Only the latest value of each input is kept,
+ * so the inbox stays bounded during a slow request, and producers never wait for one.
  */
 final class Inbox {
   private static final int CONFLICTS_MAX = 1_000;
@@ -29,7 +29,6 @@ final class Inbox {
   private boolean closing;
   private long lost;
 
-  /** Everything new. */
   private static final class News {
     private @Nullable OwnerPod pod;
     private @Nullable Members members;
@@ -45,7 +44,7 @@ final class Inbox {
     private boolean any;
   }
 
-  /** The state of an object, or null where it is gone. */
+  /** An update of a status object; {@code seen} is null after a deletion. */
   private record Status(String uid, @Nullable SeenStatus seen) {}
 
   private record Heard(ObjectName service, Conflict conflict) {}
@@ -108,7 +107,7 @@ final class Inbox {
         });
   }
 
-  /** Nothing more is to be expected. */
+  /** Signals the writer to shut down. */
   synchronized void close() {
     closing = true;
     notifyAll();
@@ -118,7 +117,7 @@ final class Inbox {
     return closing;
   }
 
-  /** What found no room. */
+  /** Returns the number of updates that were dropped because the inbox was full. */
   synchronized long lost() {
     return lost;
   }
@@ -130,10 +129,9 @@ final class Inbox {
   }
 
   /**
-   * Waits for something new, until {@code dueNanos} at the latest, and tells it to {@code
-   * registrar}: who lives before who owns.
+   * Waits for updates, and passes them to {@code registrar}, the members before the owners.
    *
-   * @param dueNanos {@link Long#MAX_VALUE} for as long as it takes
+   * @param dueNanos the deadline; {@link Long#MAX_VALUE} for none
    */
   void drain(Registrar registrar, long dueNanos) throws InterruptedException {
     tell(take(dueNanos), registrar, System.nanoTime());

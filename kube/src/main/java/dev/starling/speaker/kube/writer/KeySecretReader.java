@@ -12,9 +12,8 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Reads how old a Secret is, and nothing of what is in it. */
+/** Reads a Secret's version and timestamps, but not its data. */
 public final class KeySecretReader implements ObjectReader<KeySecret> {
-  /** A reader. */
   public KeySecretReader() {}
 
   @Override

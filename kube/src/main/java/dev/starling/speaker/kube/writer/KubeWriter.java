@@ -21,10 +21,7 @@ import java.util.function.Consumer;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes to the API server on a thread of its own. Whatever is told to it is taken at once; nobody
- * ever waits for the server but that thread. Of any thread.
- */
+/** Writes to the API server on its own thread, so that updates never block. Thread-safe. */
 public final class KubeWriter implements AutoCloseable {
   private static final long CLOSE_MILLIS = 1_000;
   private static final long LAST_WRITES_MILLIS = 800;
@@ -37,9 +34,9 @@ public final class KubeWriter implements AutoCloseable {
   private volatile WriterStatus status;
 
   /**
-   * A writer that does nothing before {@link #start}.
+   * Creates a writer that has not started.
    *
-   * @param tell hears what a person may want to know, on the writer's thread
+   * @param tell receives the log messages, on the writer's thread
    */
   public KubeWriter(WriterRules rules, WriteExchange exchange, Consumer<WriteNote> tell) {
     long nowNanos = System.nanoTime();
@@ -51,22 +48,22 @@ public final class KubeWriter implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().name("kube-writer").unstarted(this::run);
   }
 
-  /** Begins. Call once. */
+  /** Starts the writer's thread. Call it once. */
   public void start() {
     thread.start();
   }
 
-  /** The Pod that this speaker is. */
+  /** Sets this speaker's Pod, which owns its status objects. */
   public void pod(OwnerPod pod) {
     inbox.pod(pod);
   }
 
-  /** Who lives, by the view in force; to be told before the owners by that view. */
+  /** Records a view. Call it before {@link #owners} with the owners from that view. */
   public void members(Members members) {
     inbox.members(members);
   }
 
-  /** Who announces which Service. */
+  /** Records the current owners of all Services. */
   public void owners(Ownership owners) {
     inbox.owners(owners);
   }
@@ -77,58 +74,51 @@ public final class KubeWriter implements AutoCloseable {
     inbox.ignored(annotations);
   }
 
-  /** A stranger claims an IP of {@code service}. */
+  /** Records that a foreign host claims an IP of {@code service}. */
   public void conflict(ObjectName service, Conflict conflict) {
     inbox.conflict(service, conflict);
   }
 
-  /**
-   * Whether every member holds exactly the key in the Secret as its newest one. Who is expected and
-   * not there counts as well, unless it reads the Secret before it joins.
-   */
+  /** See {@link Registrar#keysSettled}. */
   public void keysSettled(boolean settled) {
     inbox.keysSettled(settled);
   }
 
-  /** The Secret with the key as it is now, or null where there is none. */
+  /** Records the Secret with the key; null if it does not exist. */
   public void secret(@Nullable KeySecret secret) {
     inbox.secret(secret);
   }
 
-  /** The API server has this status object, new or changed. */
+  /** Records a new or changed status object. */
   public void statusSeen(SeenStatus seen) {
     inbox.status(seen.name(), seen.uid(), seen);
   }
 
-  /** The API server has that status object no more. */
+  /** Records the deletion of a status object. */
   public void statusGone(String name, String uid) {
     inbox.status(name, uid, null);
   }
 
-  /** All status objects that there are have been told. */
+  /** Records the end of a list of the status objects. */
   public void statusesListed() {
     inbox.statusesListed();
   }
 
-  /** The API server does not know status objects. */
+  /** Records that the CRD of the status objects is missing. */
   public void statusesNotServed() {
     inbox.statusesNotServed();
   }
 
-  /** How the writes do. */
   public WriterStatus status() {
     return status;
   }
 
-  /** How much was told that found no room. */
+  /** Returns the number of updates that were dropped because the inbox was full. */
   public long lost() {
     return inbox.lost();
   }
 
-  /**
-   * Removes this speaker's status objects as far as that goes within 800 ms, and ends within a
-   * second. One that was not started has nothing to remove.
-   */
+  /** Spends up to 800 ms deleting this speaker's status objects, and stops within a second. */
   @Override
   public void close() {
     inbox.close();
@@ -152,7 +142,7 @@ public final class KubeWriter implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      // The record at the API server is no reason to stop answering for the IPs.
+      // A bug in the writer must not stop the speaker from announcing its IPs.
       WriteNote ended = new WriteNote.WriterEnded(e.toString());
       status = status.ended(ended.text());
       tell.accept(ended);

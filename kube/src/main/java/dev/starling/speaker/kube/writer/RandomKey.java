@@ -10,7 +10,6 @@ public final class RandomKey implements Supplier<String> {
 
   private final SecureRandom random = new SecureRandom();
 
-  /** A source of keys. */
   public RandomKey() {}
 
   @Override

@@ -9,7 +9,7 @@ import dev.starling.speaker.kube.writes.Outcome;
 import java.io.IOException;
 import java.util.List;
 
-/** What the answers of an API server mean for a write. */
+/** Maps the API server's responses to the outcomes of writes. */
 final class Replies {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
@@ -23,15 +23,10 @@ final class Replies {
 
   private Replies() {}
 
-  /** What a refusal means where something is missing or in the way. */
+  /** The outcomes of a request for 404 Not Found and 409 Conflict. */
   record Meaning(Outcome ifMissing, Outcome ifThere) {}
 
-  /**
-   * The outcome of a request.
-   *
-   * @param rule what the role needs for it
-   * @param meaning of 404 and of 409
-   */
+  /** Returns the outcome of a request. {@code rule} names the RBAC permission that it needs. */
   static Outcome outcome(ApiReply reply, String rule, Meaning meaning) {
     JsonTree body = fields(reply);
     int code = reply.code();
@@ -64,7 +59,7 @@ final class Replies {
     return reply.code() == CONFLICT && fields(reply).text("reason").equals("AlreadyExists");
   }
 
-  /** Nothing may be made in a namespace that is going; that is no lack of rights. */
+  /** Whether a 403 is due to a terminating namespace, not to a missing permission. */
   private static boolean isTerminating(JsonTree body) {
     List<JsonTree> causes = body.objects("details", "causes");
     return causes.stream().anyMatch(cause -> cause.text("reason").equals("NamespaceTerminating"));

@@ -32,7 +32,7 @@ final class Requests {
     this.place = place;
   }
 
-  /** Makes the object be there, with its labels and its owner, which the status does not have. */
+  /** Applies the object with its labels and owner, which the status subresource cannot set. */
   ApiRequest applyObject(StatusContent content) {
     var labels =
         JsonBody.of(StatusReader.NODE, content.nodeLabel())
@@ -47,7 +47,7 @@ final class Requests {
     return apply(content, "", object(metadata));
   }
 
-  /** Makes the status of the object say what it should. */
+  /** Applies the status subresource. */
   ApiRequest applyStatus(StatusContent content) {
     var status =
         JsonBody.of("node", content.node())
@@ -75,7 +75,7 @@ final class Requests {
     return new ApiRequest("PATCH", path, APPLY, body.text());
   }
 
-  /** Deletes the one object, and not another by its name. */
+  /** Deletes an object with a UID precondition, which spares a recreated one. */
   ApiRequest deleteObject(String name, String uid) {
     var body =
         JsonBody.ofKind("v1", "DeleteOptions").with("preconditions", JsonBody.of("uid", uid));

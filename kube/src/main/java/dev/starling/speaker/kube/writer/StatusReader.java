@@ -17,7 +17,6 @@ public final class StatusReader implements ObjectReader<SeenStatus> {
   static final String SERVICE_NAME = "metallb.io/service-name";
   static final String SERVICE_NAMESPACE = "metallb.io/service-namespace";
 
-  /** A reader. */
   public StatusReader() {}
 
   @Override

@@ -29,10 +29,10 @@ public final class WriteExchange {
   private final Supplier<String> newKey;
 
   /**
-   * An exchange that sends nothing yet.
+   * Creates an exchange for layer 2.
    *
    * @param node this speaker's node
-   * @param newKey makes a key, another one each time; asked only when one is written
+   * @param newKey generates a new key for each write to the Secret
    */
   public WriteExchange(
       String node, WriterPlace place, ApiCalls api, InstantSource clock, Supplier<String> newKey) {
@@ -61,12 +61,12 @@ public final class WriteExchange {
     return protocol;
   }
 
-  /** The time of day. */
+  /** Returns the wall-clock time. */
   Instant now() {
     return clock.instant();
   }
 
-  /** Performs a write once and says how it went. */
+  /** Attempts a write once, without retrying. */
   public Outcome perform(Write write, long nowNanos) {
     try {
       return switch (write) {

@@ -1,7 +1,6 @@
 /**
- * Performs the writes of {@code kube.writes}: one thread that nobody waits for, one request after
- * the other, and what its answer means. How a request reaches the server is for {@link
- * dev.starling.speaker.kube.writer.ApiCalls} to say, so that fabric8 is not seen here. Edge.
+ * Performs the writes of {@code kube.writes}, one at a time on a background thread, and interprets
+ * the responses. {@link dev.starling.speaker.kube.writer.ApiCalls} keeps fabric8 out of it.
  */
 @NullMarked
 package dev.starling.speaker.kube.writer;

@@ -77,14 +77,14 @@ public sealed interface WriteNote {
   default String text() {
     return switch (this) {
       case WritesFailing(String why) ->
-          "writes to the Kubernetes API fail (" + why + "); only their last state is kept";
+          "writes to the Kubernetes API fail (" + why + "); the latest state will be retried";
       case WritesWorking(long failedMillis) ->
           "writes to the Kubernetes API work again after " + failedMillis + " ms";
       case WritesForbidden(WriteKind kind, String rule) ->
           "no " + kind.text() + " is written: the role lacks " + rule;
       case KindNotServed(WriteKind kind, String why) ->
           "no " + kind.text() + " is written: the API server does not know the kind (" + why + ")";
-      case WritesAllowed(WriteKind kind) -> kind.text() + " is written from now on";
+      case WritesAllowed(WriteKind kind) -> kind.text() + " writes succeed again";
       case WriteRefused(WriteKind kind, String key, String why) ->
           "the API server refuses a " + kind.text() + " (" + key + "): " + why;
       case OrphansSwept(String node, int objects, long absentMillis) ->
@@ -100,12 +100,13 @@ public sealed interface WriteNote {
               + service
               + " was changed by another program "
               + times
-              + " times; it is mended less and less often";
+              + " times; repairs are backing off";
       case KeyRotated(String resourceVersion) ->
           "a new key is in the Secret, version " + resourceVersion;
-      case KeyRotationOvertaken() -> "the Secret has changed just before a new key was written";
+      case KeyRotationOvertaken() ->
+          "skipped the key rotation: the Secret was changed concurrently";
       case WriterEnded(String why) ->
-          "nothing is written to the Kubernetes API any more, by a fault of the program: " + why;
+          "an internal error has stopped all writes to the Kubernetes API: " + why;
     };
   }
 }

@@ -27,11 +27,11 @@ class AnswersTest {
   void aListWithoutItemsIsEmptyOnlyIfItSaysSo() throws IOException {
     assertThat(list("{'metadata':{'resourceVersion':'7'},'items':null}").objects()).isEmpty();
     assertThatThrownBy(() -> list("{'metadata':{'resourceVersion':'7'}}"))
-        .hasMessageContaining("no list");
-    assertThatThrownBy(() -> list("{'items':[]}")).hasMessageContaining("no list");
-    assertThatThrownBy(() -> list("{}")).hasMessageContaining("no list");
-    assertThatThrownBy(() -> list("[]")).hasMessageContaining("no list");
-    assertThatThrownBy(() -> list("")).hasMessageContaining("no list");
+        .hasMessageContaining("not a list");
+    assertThatThrownBy(() -> list("{'items':[]}")).hasMessageContaining("not a list");
+    assertThatThrownBy(() -> list("{}")).hasMessageContaining("not a list");
+    assertThatThrownBy(() -> list("[]")).hasMessageContaining("not a list");
+    assertThatThrownBy(() -> list("")).hasMessageContaining("not a list");
     assertThatThrownBy(() -> list("<html>")).isInstanceOf(IOException.class);
   }
 

@@ -233,9 +233,9 @@ class ObjectReadersTest {
     assertThat(secret("{'metadata':{'name':'m'}}"))
         .isEqualTo(new KeyValue.Unusable("has no key secretkey"));
     assertThat(secret("{'metadata':{'name':'m'},'data':{'secretkey':'%%'}}"))
-        .isEqualTo(new KeyValue.Unusable("has no text under secretkey"));
+        .isEqualTo(new KeyValue.Unusable("has no UTF-8 text under the key secretkey"));
     assertThat(secret("{'metadata':{'name':'m'},'data':{'secretkey':'//79'}}"))
-        .isEqualTo(new KeyValue.Unusable("has no text under secretkey"));
+        .isEqualTo(new KeyValue.Unusable("has no UTF-8 text under the key secretkey"));
   }
 
   @Test

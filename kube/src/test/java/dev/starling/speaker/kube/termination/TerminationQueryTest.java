@@ -67,7 +67,7 @@ class TerminationQueryTest {
   void aGracefulShutdownIsAStopByEitherOfItsSigns() throws InterruptedException {
     String ready = node;
     node = node.replace("True", "False");
-    assertStop("shuts down");
+    assertStop("is shutting down");
     node = ready;
     String evicted = "{'type':'DisruptionTarget','status':'True','reason':'TerminationByKubelet'}";
     pod = pod.replace("'conditions':[", "'conditions':[" + evicted);
@@ -180,7 +180,7 @@ class TerminationQueryTest {
     watched = new Watched(open(pod), open(node), open(daemonSet));
     assertThat(ask()).isEqualTo(RESTART);
     watched = new Watched(open(pod), open(node.replace("True", "False")), open(daemonSet));
-    assertStop("shuts down");
+    assertStop("is shutting down");
     assertThat(paths).isEmpty();
   }
 

@@ -19,7 +19,7 @@ public final class ClaimFormat {
   public static final String LABEL = "starling.dev/claim";
   public static final String HOLDERS = "starling.dev/holders";
 
-  /** For people only. */
+  /** An informational annotation that the speakers do not read. */
   static final String IP = "starling.dev/ip";
 
   private static final String PREFIX = "starling-ip-";

@@ -96,7 +96,7 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
           || metadata.labels().values().stream().anyMatch(name -> name.contains("metallb"));
     }
 
-    /** An evicted Pod stays for long, and never runs again. A terminating one may still write. */
+    /** Whether the Pod may still write. A terminating Pod may; an evicted one never runs again. */
     boolean mayRun() {
       return !phase.equals("Succeeded") && !phase.equals("Failed");
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoadBalancerReader implements ObjectReader<Service> {
   private static final String PURELB = "purelb.io/allocated-by";
 
-  /** The spec, and the allocator's own entries for a Service. */
+  /** The estimated size of a Service's spec and of the allocator's entries for it. */
   private static final int EXTRA_BYTES = 500;
 
   /** Without a limit, one Service could fill the memory and stop assigning for the cluster. */

@@ -84,7 +84,7 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
       return Json.list(json, element);
     }
 
-    /** A field that read as missing would open the pool to more Services than the user meant. */
+    /** Records a malformed field. Ignoring it could open the pool to unintended Services. */
     private void expect(String name, boolean wellFormed) {
       if (!wellFormed && malformed.isEmpty()) {
         malformed = name;

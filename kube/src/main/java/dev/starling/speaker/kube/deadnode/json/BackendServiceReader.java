@@ -13,9 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads whether a Service wants marks as a backend. A headless one, as of a database, must opt in.
- */
+/** Reads whether a backend Service's Pods may be marked. A headless Service must opt in. */
 public final class BackendServiceReader
     implements ObjectReader<Map.Entry<ObjectName, Slice.Choice>> {
   @Override

@@ -44,7 +44,7 @@ public final class MarkBodies {
         .text();
   }
 
-  /** Returns the question whether this account may mark Pods in a namespace. */
+  /** Returns a SelfSubjectAccessReview for patching {@code pods/status} in a namespace. */
   public static String review(String namespace) {
     var attributes =
         JsonBody.of("verb", "patch")

@@ -73,7 +73,7 @@ public final class AvoidedPods {
     return nodes;
   }
 
-  /** Whether some Service has no living Pod beside this one, which must then keep its flows. */
+  /** Whether one of the Pod's Services has no live Pod, so that this one must keep its flows. */
   public boolean isLast(ServiceIp pod) {
     return last.contains(pod);
   }

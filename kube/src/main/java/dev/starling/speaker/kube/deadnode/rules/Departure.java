@@ -17,7 +17,7 @@ final class Departure {
   /** How long a host is watched while it answers, as it does during a slow shutdown. */
   private static final long WATCH_MILLIS = 600_000;
 
-  /** A guard that holds for less is part of a normal failover, and is not reported. */
+  /** A guard that holds for less time is part of a normal failover, and is not reported. */
   private static final long PATIENCE_MILLIS = 3_000;
 
   private static final long ASK_AGAIN_MILLIS = 40;
@@ -134,7 +134,7 @@ final class Departure {
   void waitFor(Set<Guard> held, long nowNanos, Outbox out) {
     heldSince.keySet().retainAll(held);
     held.forEach(guard -> heldSince.putIfAbsent(guard, nowNanos));
-    // Without the authority to act, this speaker has gathered no evidence.
+    // Prefer the other guards: missing evidence may only be their consequence.
     heldSince.entrySet().stream()
         .min(Comparator.comparing(each -> isAboutEvidence(each.getKey())))
         .filter(each -> Instants.millisBetween(each.getValue(), nowNanos) >= PATIENCE_MILLIS)

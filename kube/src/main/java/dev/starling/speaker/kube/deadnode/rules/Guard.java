@@ -33,7 +33,7 @@ public enum Guard {
     return text;
   }
 
-  /** Whether the guard holds until the node's speaker has been back. */
+  /** Whether the guard ends the handling of this departure. */
   boolean isFinal() {
     return switch (this) {
       case TOO_LATE, PAUSED -> true;

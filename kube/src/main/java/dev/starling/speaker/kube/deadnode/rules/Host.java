@@ -14,25 +14,24 @@ final class Host {
   static final long EVIDENCE_MILLIS = 2_000;
 
   /**
-   * How long after the first sign of silence the probe starts whose silence counts. Its last
-   * request leaves over a second after the host fell silent, so a switch that pauses for that long
-   * causes no mark.
+   * The delay from the first sign of silence to the decisive probe. That probe ends over a second
+   * after the host fell silent, so a one-second stall of a switch causes no mark.
    */
   private static final long PATIENCE_MILLIS = 800;
 
-  /** Two signs of silence that are further apart belong to two silences. */
+  /** The longest gap between two signs of silence that belong to the same outage. */
   private static final long QUIET_MILLIS = 3_000;
 
   /** Between the probes of a host that answers without its speaker. */
   static final long WATCH_MILLIS = 200;
 
-  /** How long before a departure a closed port explains it. */
+  /** A departure this soon after a closed port counts as a crash of the speaker. */
   private static final long CLOSED_MILLIS = 10_000;
 
   private static final long BASELINE_MILLIS = 600_000;
   private static final long BASELINE_RETRY_MILLIS = 5_000;
 
-  /** One miss may be the host's death, which the view does not show yet. */
+  /** The misses that show a host to ignore probes. A single miss may mean that it has just died. */
   private static final int MISSES_MAX = 2;
 
   private final String node;
@@ -54,7 +53,7 @@ final class Host {
   private boolean crashed;
   private boolean answered;
 
-  /** Whether the latest probe began so early that only its answer counts. */
+  /** Whether the latest probe began too early for its silence to count. */
   private boolean early;
 
   Host(String node) {
@@ -105,7 +104,7 @@ final class Host {
     crashed |= !member;
   }
 
-  /** Keeps the evidence fresh for a while. */
+  /** Requests probes of this host for the next second. */
   void want(long nowNanos) {
     wanted.start(nowNanos, EVIDENCE_MILLIS / 2);
   }

@@ -47,9 +47,7 @@ final class Hosts {
     hosts.forEach(this::address);
   }
 
-  /**
-   * A graceful shutdown ends the speaker's Pod first, so a host outlasts it while it is watched.
-   */
+  /** Forgets unneeded hosts. Watched ones stay, because a graceful shutdown ends the Pod first. */
   void forgetExcept(Set<String> watched) {
     hosts.keySet().removeIf(it -> !view.contains(it) && !isExpected(it) && !watched.contains(it));
   }
@@ -93,7 +91,7 @@ final class Hosts {
     return missing().size() > Math.max(1, scope.nodes().size() / 3);
   }
 
-  /** Returns the members that only their silence to probes keeps from being covered. */
+  /** Returns the members whose Pods could never be marked, because their hosts ignore probes. */
   List<String> ignoringProbes() {
     if (scope.nodes().size() < NODES_MIN) {
       return List.of();

@@ -57,7 +57,7 @@ final class MarkLedger {
     }
     Entry entry = entries.computeIfAbsent(marks.node(), Entry::new);
     if (entry.own && !entry.marks.pods().isEmpty()) {
-      // Both speakers follow marks on this node, so only the pause is news.
+      // Both speakers track marks on this node, so keep the local marks and copy only the pause.
       List<PodRef> own = List.copyOf(entry.marks.pods());
       entry.marks.copy(new NodeMarks(marks.node(), marks.pauseMillis(), own), nowNanos);
       return;
@@ -135,7 +135,7 @@ final class MarkLedger {
     }
   }
 
-  /** Shares, adopts, expires and polls. */
+  /** Shares own records, adopts orphaned ones, drops expired ones, and polls the slices. */
   void advance(boolean leads, long nowNanos, Outbox out) {
     Set<String> nodes = new TreeSet<>();
     Set<String> namespaces = new TreeSet<>();

@@ -13,13 +13,13 @@ import java.util.Set;
 final class MarkedNode {
   static final int PAUSE_MILLIS = 300_000;
 
-  /** More marks are written, but not followed. */
+  /** The most marks that are tracked. Further Pods are still marked. */
   static final int MARKS_MAX = 500;
 
   /** The most that the EndpointSlice controller is expected to lag while the node is absent. */
   private static final long LAG_MAX_MILLIS = 60_000;
 
-  /** The same once the node is back, where a wrong guess costs only a pause. */
+  /** The expected lag once the node is back. An underestimate only pauses its marking. */
   private static final long LAG_MILLIS = 2_000;
 
   /** A living kubelet takes its marks back within 10 s. */
@@ -87,7 +87,7 @@ final class MarkedNode {
     return recent.isRunning(nowNanos);
   }
 
-  /** A host that was only cut off still has its speaker, so these marks were right. */
+  /** Cancels the pause: a new speaker suggests a reboot, so the marks were right. */
   void speakerIsNew() {
     rebooted = true;
     pause.stop();

@@ -38,14 +38,13 @@ public final class Marker {
     this(self, writes, EnumSet.allOf(Guard.class));
   }
 
-  /** The simulation leaves out one guard at a time, to show that it notices. */
+  /** Lets the simulation disable one guard at a time, to prove that it detects the harm. */
   Marker(String self, boolean writes, Set<Guard> guards) {
     this.writes = writes;
     this.guards = guards;
     hosts = new Hosts(self);
   }
 
-  /** Records an input. */
   public void accept(Input input, long nowNanos) {
     switch (input) {
       case Input.ScopeChanged(Scope scope) -> hosts.scope(scope);
@@ -183,7 +182,7 @@ public final class Marker {
     if (responsible && departure.hostAnswers()) {
       return !departure.watch(nowNanos, out);
     }
-    // This speaker may yet have to testify.
+    // Keep the departure, because the leader may still ask this speaker about the host.
     if (!responsible) {
       return !departure.isWatched(nowNanos);
     }

@@ -8,7 +8,6 @@ import java.util.List;
  * @param pauseMillis how much longer the node is left alone
  */
 public record NodeMarks(String node, int pauseMillis, List<PodRef> pods) {
-  /** Copies the list. */
   public NodeMarks {
     pods = List.copyOf(pods);
   }

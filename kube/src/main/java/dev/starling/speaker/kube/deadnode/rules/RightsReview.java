@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a missing right before a node dies. */
+/** Checks the RBAC permission to mark Pods, so that its lack is reported before a node dies. */
 final class RightsReview {
   private static final long PERIOD_MILLIS = 300_000;
   private static final long RETRY_MILLIS = 10_000;

@@ -112,7 +112,6 @@ public record Scope(
     return nodes;
   }
 
-  /** Tests the annotation. */
   public static boolean optsIn(KubeService service) {
     return value(service).equalsIgnoreCase("true");
   }

@@ -22,13 +22,13 @@ public final class SilentHosts {
   /** How long a probe waits for its answer. */
   public static final long PROBE_MILLIS = 100;
 
-  /** The same as for the connections of a dead owner. */
+  /** The silence after which connections are reset, as for a dead owner. */
   private static final long DEAD_MILLIS = 2_000;
 
   /** Between any two probes, whose replies share a rate limit with the link checks. */
   private static final long GAP_MILLIS = 20;
 
-  /** For each member and absent host, so that all nodes together send about 100 probes a second. */
+  /** The probe interval per member and absent host, for about 100 probes a second in total. */
   private static final long SHARE_MILLIS = 10;
 
   private static final long PAUSE_MAX_MILLIS = 5_000;
@@ -39,7 +39,7 @@ public final class SilentHosts {
   /** A firewall may begin to drop the TCP probes at any time. */
   private static final long BASELINE_MILLIS = 600_000;
 
-  /** After so many answers, about ten minutes, the host is not in a shutdown. */
+  /** After this many answers (about ten minutes) a shutdown is unlikely, and probing slows down. */
   private static final int ANSWERS_MAX = 6_000;
 
   /** How long a host is watched after its speaker's Pod has gone, as in a graceful shutdown. */
@@ -49,7 +49,7 @@ public final class SilentHosts {
   public enum Stage {
     /** New flows avoid the host's Pods. That costs nothing if it is wrong. */
     AVOID,
-    /** UDP flows and unanswered SYNs are drawn again. */
+    /** UDP flows and unanswered SYNs get a new backend. */
     REDRAW,
     /** Open connections end. */
     RESET
@@ -172,7 +172,7 @@ public final class SilentHosts {
             .contains(Objects.requireNonNullElse(peer.baseline, ProbeResult.Way.NEIGHBOUR));
   }
 
-  /** Misses count as well as time, so that a pause of this process proves nothing. */
+  /** Escalates by both misses and time, so that a pause of this process alone resets nothing. */
   private static void missed(Peer peer, boolean conclusive, long sentNanos) {
     peer.sinceNanos = peer.misses == 0 ? sentNanos : peer.sinceNanos;
     peer.misses = conclusive ? Math.min(peer.misses + 1, 3) : 0;

@@ -34,7 +34,6 @@ public record Slice(ObjectName service, String family, List<Endpoint> endpoints,
    */
   public record Endpoint(String node, @Nullable PodRef pod, boolean ready) {}
 
-  /** Copies the list. */
   public Slice {
     endpoints = List.copyOf(endpoints);
   }

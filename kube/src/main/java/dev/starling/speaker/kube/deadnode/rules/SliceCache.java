@@ -49,13 +49,13 @@ final class SliceCache {
     pending = false;
     if (failures == 0) {
       String node = String.join(", ", new TreeSet<>(failure.request().nodes()));
-      String text = "cannot list the endpoints of " + node + ", trying on: " + failure.why();
+      String text = "cannot list the endpoints of " + node + ", retrying: " + failure.why();
       out.log("dead-node-request-failed", true, node, text);
     }
     backOff(nowNanos);
   }
 
-  /** Drops the list, and with it the connection. */
+  /** Drops the list, and delays the next one, which opens a new connection. */
   void backOff(long nowNanos) {
     last = null;
     retry.start(nowNanos, Instants.doubled(RETRY_MILLIS, failures++, RETRY_MAX_MILLIS));

@@ -26,7 +26,7 @@ public enum Testimony {
     return word;
   }
 
-  /** Reads the form on the wire. A word of a later release confirms nothing. */
+  /** Parses the wire form. A value from a later release reads as {@link #UNKNOWN}. */
   public static Testimony of(String word) {
     return Stream.of(values()).filter(each -> each.word.equals(word)).findAny().orElse(UNKNOWN);
   }

@@ -2,7 +2,7 @@ package dev.starling.speaker.kube.deadnode.rules;
 
 import dev.starling.speaker.core.time.Instants;
 
-/** A period that is running or has ended. It has ended at first. */
+/** A countdown that is initially expired. */
 final class Timer {
   private long endNanos = Instants.NEVER;
 

@@ -66,7 +66,7 @@ final class Assessment {
         String state = session.bfd().toLowerCase(Locale.ROOT);
         bfd.put(address, new FrrState.BfdState(state, 0, "", 0, 0, 0, 0, peer.multihop(), false));
       }
-      // The core takes a session as proof that the node is not cut off, which an old report is not.
+      // Skip stale reports, because the core takes a session as proof of connectivity.
       if (up && seen.current()) {
         working.add(peer.name());
       }

@@ -14,7 +14,7 @@ public record Desired(BgpStatus status, @Nullable ServiceIp routerId, Phase phas
   public enum Phase {
     SETTLING,
     RUNNING,
-    /** Another speaker follows, so the routes without one owner stay. */
+    /** Another speaker will start, so all routes but the owner-only ones stay. */
     RESTARTING,
     STOPPING;
 

@@ -18,7 +18,7 @@ final class RouteRetention {
   /** frr-k8s collects changes for 3 s, so the next owner's route may come that much later. */
   static final long OVERLAP_NANOS = 5_000_000_000L;
 
-  /** The routes of the last call that have one owner. */
+  /** The owner-only routes of the last call. */
   private Map<ServiceIp, RoutedService> owned = Map.of();
 
   private Map<ServiceIp, Long> releasedNanos = Map.of();

@@ -25,7 +25,7 @@ final class LastValid<T> {
     return get(key, attempt, _ -> true, what, rejections);
   }
 
-  /** The same, with a test of whether the last result is still usable. */
+  /** Like the other {@code get}, but falls back only to a result that is still {@code usable}. */
   @Nullable T get(
       String key, Supplier<T> attempt, Predicate<T> usable, String what, Rejections rejections) {
     T value;

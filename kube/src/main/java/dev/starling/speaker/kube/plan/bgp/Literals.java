@@ -36,7 +36,7 @@ final class Literals {
       end = part.end();
     }
     if (end == 0 || end < text.length()) {
-      throw new IllegalArgumentException(quoted(text) + " is no duration such as 9s or 1m30s");
+      throw new IllegalArgumentException(quoted(text) + " is not a duration such as 9s or 1m30s");
     }
     if (sum.compareTo(BigDecimal.valueOf(UNSIGNED_16_MAX)) > 0) {
       throw new IllegalArgumentException(text + " is longer than " + UNSIGNED_16_MAX + "s");
@@ -55,7 +55,7 @@ final class Literals {
   static long positive(String text, long max) {
     long number = isNumber(text) ? Long.parseLong(text) : 0;
     if (number < 1 || number > max) {
-      throw new IllegalArgumentException(quoted(text) + " is no number from 1 to " + max);
+      throw new IllegalArgumentException(quoted(text) + " is not a number from 1 to " + max);
     }
     return number;
   }
@@ -63,7 +63,7 @@ final class Literals {
   static ServiceIp ip(String text) {
     ServiceIp ip = ServiceIp.parse(text);
     if (ip == null) {
-      throw new IllegalArgumentException(quoted(text) + " is no IP address");
+      throw new IllegalArgumentException(quoted(text) + " is not an IP address");
     }
     return ip;
   }

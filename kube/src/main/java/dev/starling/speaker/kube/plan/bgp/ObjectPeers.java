@@ -47,7 +47,7 @@ final class ObjectPeers {
     return found;
   }
 
-  /** Such a peer is neither validated here nor is its Secret read. */
+  /** Whether the BGPPeer selects only other nodes, so that its spec and Secret are skipped. */
   private static boolean isForOtherNodes(BgpObject object, Round round) {
     try {
       return !Spec.of(object).selectors("nodeSelectors").matches(round.labels());

@@ -191,7 +191,7 @@ final class PeerSpec {
       throw invalid(spec.pathOf("password"), "excludes passwordSecret");
     }
     if (!SECRET_NAME.matcher(secretName).matches()) {
-      throw invalid(reference.pathOf("name"), "is no name of a Secret");
+      throw invalid(reference.pathOf("name"), "is not a valid Secret name");
     }
     if (reference.has("namespace") && !reference.text("namespace").equals(namespace)) {
       throw invalid(reference.pathOf("namespace"), "must be the BGPPeer's own, " + namespace);

@@ -25,7 +25,7 @@ final class Rejections {
     fault(what, "unknownName", detail);
   }
 
-  /** Adds something that has no effect, and may be meant so. */
+  /** Adds a notice about something that has no effect, which may be intended. */
   void note(String what, String reason, String detail) {
     add(what, reason, detail, false);
   }

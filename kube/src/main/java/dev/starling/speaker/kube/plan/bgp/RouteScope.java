@@ -75,7 +75,7 @@ final class RouteScope {
     return !own.isEmpty();
   }
 
-  /** Returns those of this node. */
+  /** Returns the advertisements that select this node. */
   List<Advertisement> advertisements() {
     return advertisements;
   }
@@ -96,7 +96,7 @@ final class RouteScope {
     return false;
   }
 
-  /** Names each rule whose local preference loses. Its routes stay: they are needed either way. */
+  /** Reports each rule whose local preference is overridden. Its routes are still announced. */
   void reportConflicts(Pools.Pool pool, Rejections rejections) {
     for (RouteRule rule : own) {
       own.stream()

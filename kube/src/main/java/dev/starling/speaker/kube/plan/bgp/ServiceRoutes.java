@@ -250,7 +250,7 @@ final class ServiceRoutes {
     return all;
   }
 
-  /** Adds to the report of a Service that nothing advertises where the speaker has looked. */
+  /** Adds the searched namespace to the report of a Service without an advertisement. */
   Unplanned explained(Unplanned report) {
     if (!report.reason().equals(UNADVERTISED)
         || !report.detail().isEmpty()

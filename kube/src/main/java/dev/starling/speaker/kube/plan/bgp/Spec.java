@@ -79,7 +79,7 @@ final class Spec {
     if (value instanceof String text) {
       return text;
     }
-    throw invalid(path, "must be a text");
+    throw invalid(path, "must be a string");
   }
 
   /** Returns the parsed text, or null if it is missing. */
@@ -165,8 +165,8 @@ final class Spec {
     return switch (fault) {
       case SELECTOR_OPERATOR -> "an operator is none of In, NotIn, Exists and DoesNotExist";
       case SELECTOR_VALUES -> "In and NotIn need values, and the other operators take none";
-      case SELECTOR_KEY -> "a key is no valid label key";
-      case SELECTOR_VALUE -> "a value is no valid label value";
+      case SELECTOR_KEY -> "a key is not a valid label key";
+      case SELECTOR_VALUE -> "a value is not a valid label value";
       default -> "the selector is too large";
     };
   }

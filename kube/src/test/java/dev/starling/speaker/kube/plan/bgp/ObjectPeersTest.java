@@ -94,7 +94,7 @@ class ObjectPeersTest {
       'vrf':'red'                                   | unsupportedField: spec.vrf is not supported
       'toReceive':{}                                | unsupportedField: spec.toReceive is not
       'nodeSelectors':[{'matchFields':[]}]          | spec.nodeSelectors[0].matchFields is not
-      'nodeSelectors':[{'matchLabels':{'a b':'c'}}] | spec.nodeSelectors[0]: a key is no valid
+      'nodeSelectors':[{'matchLabels':{'a b':'c'}}] | spec.nodeSelectors[0]: a key is not a valid
       'myASN':0                                     | missingField: spec.myASN is missing
       'myASN':'65001'                               | spec.myASN: must be a number
       'peerASN':4294967296                          | spec.peerASN: must be a number
@@ -108,14 +108,14 @@ class ObjectPeersTest {
       'routerID':'::1'                              | spec.routerID: the router ID
       'holdTime':'2s'                               | spec.holdTime: the hold time
       'holdTime':'500ms'                            | spec.holdTime: 500ms is shorter than 1s
-      'holdTime':'9'                                | is no duration
+      'holdTime':'9'                                | is not a duration
       'holdTime':'9s','keepaliveTime':'10s'         | spec.keepaliveTime: the keepalive time
       'connectTime':'19h'                           | spec.connectTime: 19h is longer
       'peerASN':65001,'ebgpMultiHop':true           | spec.ebgpMultiHop: is for eBGP
       'peerASN':65001,'localASN':7                  | spec.localASN: is for eBGP
       'password':'a\\nrouter bgp'                   | spec.password: the password has a blank
       'password':'a','passwordSecret':{'name':'b'}  | spec.password: excludes passwordSecret
-      'passwordSecret':{'name':'../b'}              | spec.passwordSecret.name: is no name
+      'passwordSecret':{'name':'../b'}              | spec.passwordSecret.name: is not a valid
       'passwordSecret':{'name':'b','namespace':'x'} | spec.passwordSecret.namespace: must be
       'bfdProfile':'none'                           | missingReference: spec.bfdProfile
       'disableMP':true,'dualStackAddressFamily':true | spec.disableMP: contradicts
