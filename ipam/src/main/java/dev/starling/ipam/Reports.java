@@ -98,7 +98,7 @@ final class Reports {
 
   void assignedInUse(Service service, ServiceIp ip, String host) {
     String text =
-        "The Service has got %s on request, but another host answers for it: %s."
+        "The Service was assigned %s on request, but another host answers for it: %s."
                 .formatted(ip, host)
             + " Remove the address from that host, or request another IP";
     post(Notice.about(service, true, "AddressInUse", text));

@@ -112,7 +112,7 @@ public final class TcpSockets implements AutoCloseable {
       int errno = netlink.attempt(dump(family, WAITING), reader);
       if (errno != 0) {
         throw new IOException(
-            "the kernel does not list its sockets, which needs the module tcp_diag: "
+            "cannot list sockets; the kernel needs the module tcp_diag: "
                 + NetlinkSocket.failure(errno).getMessage());
       }
     }

@@ -15,11 +15,11 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether any IP address of the host has changed, by a netlink subscription. Asking costs one
- * system call, whereas the JDK lists every interface to find the addresses of one. The socket needs
- * no capability. For one thread, except {@link #wake}.
+ * Detects changes to the host's IP addresses through a netlink subscription. A check costs one
+ * system call, whereas the JDK lists every interface. Needs no capability. Only {@link #wake} is
+ * thread-safe.
  *
- * <p>A speaker renews the lifetime of its own addresses each second. That is no change.
+ * <p>The speaker's periodic renewal of its own addresses does not count as a change.
  */
 @Internal
 public final class AddressEvents implements AutoCloseable {
@@ -31,14 +31,14 @@ public final class AddressEvents implements AutoCloseable {
   /** Messages that one call reads; the next call takes the rest. */
   private static final int MESSAGES_MAX = 256;
 
-  /** Enough for the message of an address. A longer one counts as a change. */
+  /** Fits an address notification. A longer message counts as a change. */
   private static final int MESSAGE_BYTES = 256;
 
   private record Place(InetAddress ip, int prefixLength, int device) {}
 
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(MESSAGE_BYTES);
 
-  /** The speaker's addresses that were reported since the last other event, so all exist. */
+  /** Managed addresses seen since the last event of another kind; a repeat is a renewal. */
   private final Set<Place> reported = new HashSet<>();
 
   private final @Nullable NetlinkSocket socket;
@@ -80,7 +80,7 @@ public final class AddressEvents implements AutoCloseable {
         changed |= !isRenewal(length);
       }
     } catch (IOException e) {
-      // An overflow may have cost a message.
+      // The socket buffer may have overflowed and dropped a notification.
       reported.clear();
       return true;
     }
@@ -122,7 +122,7 @@ public final class AddressEvents implements AutoCloseable {
     return false;
   }
 
-  /** Ends a wait as a change would: the kernel acknowledges an empty request. For any thread. */
+  /** Wakes {@link #await} from any thread, by making the kernel acknowledge an empty request. */
   synchronized void wake() {
     if (socket == null || closed) {
       return;
@@ -130,7 +130,7 @@ public final class AddressEvents implements AutoCloseable {
     try {
       socket.send(new Request().message(NLMSG_NOOP, Request.ACK, Request.struct(0)));
     } catch (NetlinkException _) {
-      // The wait has a limit.
+      // The wait still ends at its timeout.
     }
   }
 

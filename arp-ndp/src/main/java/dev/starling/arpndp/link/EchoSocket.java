@@ -95,8 +95,8 @@ public final class EchoSocket implements AutoCloseable {
   }
 
   /**
-   * Passes on the number of each reply that waits. Returns whether the socket is empty, so that no
-   * other reply had come before this call.
+   * Passes the number of each queued reply to {@code replied}. Returns whether the socket was
+   * drained, so that no earlier reply remains unread.
    */
   public synchronized boolean read(LongConsumer replied) {
     for (int i = 0; i < READS_MAX && !closed; i++) {

@@ -15,7 +15,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  */
 @Internal
 public final class HostChanges implements AutoCloseable {
-  /** Only ends the thread if the wake-up of {@link #close} fails. */
+  /** A fallback that ends the thread if {@link #close} fails to wake it. */
   private static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
   private final AddressEvents events = AddressEvents.withLinks();

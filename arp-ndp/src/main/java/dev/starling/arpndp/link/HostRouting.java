@@ -46,13 +46,13 @@ public interface HostRouting {
   boolean isolatesVrfs(boolean ipv6) throws IOException;
 
   /**
-   * Looks up a route. IPv4 has none from a source that the host lacks.
+   * Looks up a route. An IPv4 lookup finds none if the source is not a local address.
    *
    * @param vrf the index of a VRF, or 0
    */
   Route route(InetAddress destination, @Nullable InetAddress source, int vrf) throws IOException;
 
-  /** Whether the same lookup ends at a route of the {@link RouteTable}. */
+  /** Whether {@link #route} would match an entry of the {@link RouteTable}. */
   default boolean takesOwnRoute(InetAddress destination, @Nullable InetAddress source, int vrf)
       throws IOException {
     return false;

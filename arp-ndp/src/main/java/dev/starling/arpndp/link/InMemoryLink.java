@@ -6,10 +6,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
-/**
- * A link without a wire, for tests: remembers what was sent, and hands frames to the handler on the
- * caller's thread.
- */
+/** A fake link that records sent frames and delivers frames on the caller's thread. */
 public final class InMemoryLink implements Link {
   /** How many sent frames are remembered; the oldest are forgotten first. */
   public static final int REMEMBERED = 100_000;
@@ -23,7 +20,6 @@ public final class InMemoryLink implements Link {
   private long sentCount;
   private long sendFailures;
 
-  /** A link that carries frames until it is closed or told otherwise. */
   public InMemoryLink(LinkInfo info, FrameHandler handler) {
     this.info = info;
     this.handler = handler;
@@ -34,7 +30,7 @@ public final class InMemoryLink implements Link {
     return info;
   }
 
-  /** A frame comes in; the answer, if any, is sent. Nothing happens once the link has ended. */
+  /** Passes a frame to the handler and sends any answer, unless the link is closed. */
   public synchronized void deliver(byte[] frame) {
     if (!alive) {
       return;
@@ -47,7 +43,7 @@ public final class InMemoryLink implements Link {
     }
   }
 
-  /** What becomes of frames from now on. */
+  /** Sets the result of all later sends. */
   public synchronized void sendingEndsWith(SendResult next) {
     result = next;
   }

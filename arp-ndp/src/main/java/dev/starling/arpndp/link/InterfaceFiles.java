@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the kernel tells of an interface under /sys/class/net: some 0.1 ms for one, unlike libpcap's
- * list, which takes a second and misses some.
- */
+/** Reads an interface from sysfs in 0.1 ms. libpcap's list takes 1 s and is incomplete. */
 final class InterfaceFiles {
   private static final int IFF_UP = 0x1;
   private static final int IFF_NOARP = 0x80;
@@ -23,9 +20,7 @@ final class InterfaceFiles {
   private final Path root;
   private final Content content;
 
-  /** Reads a file. */
   interface Content {
-    /** The whole file as text. */
     String of(Path file) throws IOException;
   }
 
@@ -33,15 +28,14 @@ final class InterfaceFiles {
     this(root, Files::readString);
   }
 
-  /** For interfaces whose files are read by {@code content}. */
   InterfaceFiles(Path root, Content content) {
     this.root = root;
     this.content = content;
   }
 
   /**
-   * Whether the interface is what {@code known} says, but for its MTU and its own IP addresses; for
-   * half the cost of {@link #read}.
+   * Whether the interface still matches {@code known}, ignoring the MTU and the IP addresses. Costs
+   * half as much as {@link #read}.
    */
   boolean looksLike(LinkInfo known) {
     Path files = root.resolve(known.name());
@@ -66,7 +60,7 @@ final class InterfaceFiles {
         || number(root.resolve(known.name()), "carrier_changes", 10) == known.carrierChanges();
   }
 
-  /** The interface now, with the addresses that the caller knows. */
+  /** Reads the interface's current state. The caller supplies its addresses. */
   LinkInfo read(String name, List<LinkInfo.Assigned> addresses) {
     Path files = root.resolve(name);
     int index = number(files, "ifindex", 10);
@@ -74,8 +68,7 @@ final class InterfaceFiles {
       return LinkInfo.absent(name);
     }
     int flags = number(files, "flags", 16);
-    // Before the carrier: if that changes in between, looksLike finds another count, and it is read
-    // again. The other way round the new count would vouch for the old carrier.
+    // Read the counter before the carrier, so that the next poll detects a change in between.
     int carrierChanges = number(files, "carrier_changes", 10);
     return new LinkInfo(
         name,
@@ -100,14 +93,12 @@ final class InterfaceFiles {
   }
 
   /**
-   * The bond or bridge that speaks for the interface with these files, or empty. A VRF speaks for
-   * nobody: it only gives its interfaces routes of their own. The kernel does not name a VRF here
-   * (there is no DEVTYPE); it is known by its flags, a master without ARP.
+   * Returns the interface's bond or bridge, or an empty string. A VRF does not count, because it
+   * only affects routing. A VRF has no DEVTYPE, so it is recognised as a master without ARP.
    */
   String portOf(Path files) {
     Path master = files.resolve("master");
-    // Not isSymbolicLink: within the JDK each "no" of that one is an exception with its stack
-    // trace.
+    // Avoid isSymbolicLink, which throws and catches an exception for each missing file.
     if (!Files.exists(master)) {
       return "";
     }
@@ -118,7 +109,7 @@ final class InterfaceFiles {
     try {
       return String.valueOf(Files.readSymbolicLink(master).getFileName());
     } catch (IOException e) {
-      // It has just been let go.
+      // The interface has just left its master.
       return "";
     }
   }
@@ -127,7 +118,7 @@ final class InterfaceFiles {
     return MacAddress.parse(text(files, "address")).filter(MacAddress::isUnicast).orElse(null);
   }
 
-  /** The interface's own IP addresses, in the order of their text; empty if it has none. */
+  /** Returns the interface's IP addresses, sorted as strings. */
   static List<LinkInfo.Assigned> addresses(String name) {
     try {
       NetworkInterface networkInterface = NetworkInterface.getByName(name);
@@ -143,9 +134,7 @@ final class InterfaceFiles {
     }
   }
 
-  /**
-   * 0 where the file is missing or, as for the carrier of an interface that is down, unreadable.
-   */
+  /** Returns 0 for a missing or unreadable file, such as the carrier of a link that is down. */
   private int number(Path files, String file, int radix) {
     String text = text(files, file);
     try {

@@ -19,9 +19,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** The interfaces that this host has. */
 public final class Interfaces {
-  /** Interfaces looked at, at most: a node of a hundred pods has a hundred of theirs. */
+  /** The maximum number of interfaces to scan. Each Pod on a node adds one. */
   private static final int LIMIT = 4_096;
 
   private static final Path SYSFS = Path.of("/sys/class/net");
@@ -29,10 +28,7 @@ public final class Interfaces {
 
   private Interfaces() {}
 
-  /**
-   * The names of the Ethernet interfaces that speak for themselves: not of the ports of a bond or a
-   * bridge. Up or down. Some 0.1 ms for each.
-   */
+  /** Lists the Ethernet interfaces, up or down, except bond and bridge ports; 0.1 ms each. */
   public static SortedSet<String> ethernet() {
     return ethernet(SYSFS);
   }
@@ -48,15 +44,15 @@ public final class Interfaces {
         }
       }
     } catch (IOException e) {
-      // Without a sysfs there is nothing that could be watched, either.
+      // Without sysfs no interface could be watched anyway.
       return names;
     }
     return names;
   }
 
   /**
-   * The same names, the likelier to lead to a segment of hosts the earlier: with an IP address that
-   * is no link-local one, then with a carrier, then the others. A tenth of a millisecond for each.
+   * Sorts interfaces by how likely they are to face clients: first those with an address that is
+   * not link-local, then those with a carrier, then the rest. Takes about 0.1 ms for each.
    */
   public static List<String> likeliestFirst(SortedSet<String> names) {
     return likeliestFirst(SYSFS, names, addressed());
@@ -72,7 +68,7 @@ public final class Interfaces {
     return ranks.values().stream().flatMap(List::stream).toList();
   }
 
-  /* All at one go: the JDK looks through all of them for each that it is asked for. */
+  /* List all interfaces once, because each JDK lookup by name scans them all. */
   private static Set<String> addressed() {
     try {
       return NetworkInterface.networkInterfaces()
@@ -88,20 +84,19 @@ public final class Interfaces {
     try {
       return Files.readString(files.resolve("carrier")).strip().equals("1");
     } catch (IOException e) {
-      // That of an interface that is down cannot be read.
+      // The carrier file is unreadable while the interface is down.
       return false;
     }
   }
 
   /**
-   * What is wrong with all that is read of interfaces here, seen at the one that has {@code
-   * address}; empty if nothing is. A process that has entered a network namespace may still have
-   * the /sys of another one. With the hardware addresses from there its frames would mislead the
-   * whole segment.
+   * Returns an error if no interface has an address, or if sysfs shows the wrong MAC address for
+   * the interface with {@code address}. A process that enters a network namespace may keep the /sys
+   * of another one, and would then announce wrong MAC addresses.
    */
   public static Optional<String> fault(InetAddress address) {
     if (!anyHasAnAddress()) {
-      // JGroups cannot load its classes then.
+      // JGroups fails to load its classes on such a host.
       return Optional.of(
           "no network interface has an address; run 'ip link set lo up', and start again");
     }
@@ -112,7 +107,7 @@ public final class Interfaces {
           ? Optional.empty()
           : fault(SYSFS, found.getName(), MacAddress.read(octets, 0));
     } catch (SocketException e) {
-      // It has just gone; whoever watches it tells.
+      // The interface has just vanished; the link watcher reports that.
       return Optional.empty();
     }
   }
@@ -130,7 +125,7 @@ public final class Interfaces {
     String read;
     try {
       if (!type(files).equals(ETHERNET)) {
-        // Java tells six bytes of every hardware address, whatever its length.
+        // Java reports six bytes for any hardware address, so only Ethernet can be compared.
         return Optional.empty();
       }
       read = Files.readString(files.resolve("address")).strip();
@@ -149,7 +144,7 @@ public final class Interfaces {
     try {
       return type(files).equals(ETHERNET);
     } catch (IOException e) {
-      // It went away while it was looked at, or is a file that is no interface: bonding_masters.
+      // The interface has just vanished, or the entry is a plain file such as bonding_masters.
       return false;
     }
   }

@@ -1,9 +1,6 @@
 package dev.starling.arpndp.link;
 
-/**
- * An open link. Opened once; after its end a new one takes its place. {@link #send} and all
- * questions may be asked on any thread.
- */
+/** An open link, which cannot be reopened after it ends. Any thread may send and query. */
 public interface Link extends AutoCloseable {
   /** The interface as it was when the link was opened. */
   LinkInfo info();
@@ -11,20 +8,18 @@ public interface Link extends AutoCloseable {
   /** Sends the first {@code length} bytes of {@code frame}. */
   SendResult send(byte[] frame, int length);
 
-  /** Whether frames are still captured; false from the end on. */
+  /** Whether the capture is still running. */
   boolean isAlive();
 
   /**
-   * Since when, on {@link System#nanoTime}'s clock, the capture thread has been busy with one
-   * frame; 0 while it waits for the next one, however long. A thread that is busy for a second is
-   * stuck.
+   * The {@link System#nanoTime} at which the capture thread began handling its current frame, or 0
+   * while it is idle. Used to detect a stuck thread.
    */
   long busySinceNanos();
 
-  /** What has happened so far. */
   LinkStats stats();
 
-  /** Ends the link, within about two seconds; not for a hot thread. Harmless the second time. */
+  /** Closes the link, which may block for about two seconds. Idempotent. */
   @Override
   void close();
 }

@@ -6,6 +6,6 @@ public enum LinkEnd {
   CLOSED,
   /** The interface was deleted or moved away. */
   GONE,
-  /** The capture broke off for another reason; to be opened again after a pause. */
+  /** The capture failed for another reason; the owner should reopen the link after a delay. */
   FAILED
 }

@@ -6,18 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network interface at one moment. Two that are not equal are a change worth an event.
+ * A snapshot of a network interface. Any difference between two snapshots counts as a change.
  *
- * @param name the interface's name
- * @param present false if there is none of that name; then all else is zero, false or empty
- * @param index the kernel's number; another number is another interface, also under the same name
- * @param up whether the administrator has it up (IFF_UP)
- * @param carrier whether there is something at the other end of the cable
- * @param carrierChanges how often the carrier came or went: tells a flap shorter than a poll
+ * @param present whether the interface exists; if not, all but the name is zero, null or empty
+ * @param index the kernel's ifindex, which distinguishes a recreated interface of the same name
+ * @param up whether it is administratively up (IFF_UP)
+ * @param carrierChanges the kernel's count of carrier changes, which reveals flaps between polls
  * @param mac its Ethernet address, or null if it has none
  * @param noArp whether ARP is off (IFF_NOARP), as on tunnels
- * @param portOf the bond or bridge that it is a port of, and that speaks for it; or empty
- * @param mtu the longest packet, in bytes without the Ethernet header
+ * @param portOf its bond or bridge, or empty
+ * @param mtu in bytes, without the Ethernet header
  * @param assigned its own IP addresses
  */
 public record LinkInfo(
@@ -32,10 +30,9 @@ public record LinkInfo(
     String portOf,
     int mtu,
     List<Assigned> assigned) {
-  /** What the kernel calls the master of each port of Open vSwitch; always down, and no bridge. */
+  /** The master of all Open vSwitch ports. It is always down, and is not a real bridge. */
   private static final String OPEN_VSWITCH = "ovs-system";
 
-  /** Copies the list. */
   public LinkInfo {
     assigned = List.copyOf(assigned);
   }
@@ -48,7 +45,7 @@ public record LinkInfo(
     return assigned.stream().map(Assigned::address).toList();
   }
 
-  /** There is no interface of this name. */
+  /** Returns the snapshot of an interface that does not exist. */
   public static LinkInfo absent(String name) {
     return new LinkInfo(name, false, 0, false, false, 0, null, false, "", 0, List.of());
   }
@@ -58,15 +55,12 @@ public record LinkInfo(
     return canBeOpened() && carrier;
   }
 
-  /**
-   * Whether frames can be captured and sent here, be it into a cable that ends nowhere: a link
-   * stays open while its carrier is gone.
-   */
+  /** Whether a capture can be opened on the interface. No carrier is required. */
   public boolean canBeOpened() {
     return present && up && obstacle().isEmpty();
   }
 
-  /** What it is or lacks that keeps it from being opened, up or not, for people; or empty. */
+  /** Tells the user why the interface cannot be opened even when it is up; otherwise empty. */
   public String obstacle() {
     if (!present) {
       return "";

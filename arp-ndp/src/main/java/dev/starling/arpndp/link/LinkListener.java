@@ -1,13 +1,12 @@
 package dev.starling.arpndp.link;
 
-/** Hears of the end of a link. */
+/** Is notified when a link ends. */
 @FunctionalInterface
 public interface LinkListener {
   /**
-   * {@code link} carries no frames any more and has freed what it held. Called once, as the last
-   * act of its capture thread; must only hand over.
+   * Called once on the capture thread, after {@code link} has freed its resources. Must not block.
    *
-   * @param detail for people: what the kernel said, or empty
+   * @param detail the error message, or empty
    */
   void linkEnded(Link link, LinkEnd end, String detail);
 }

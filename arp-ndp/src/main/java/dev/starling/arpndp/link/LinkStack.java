@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** Reads which links lie below which, and how they queue. Needs no capability. For one thread. */
+/** Reads each link's parent and queueing discipline. Needs no capability. Not thread-safe. */
 @Internal
 public final class LinkStack {
   private static final int RTM_GETQDISC = 38;
@@ -64,7 +64,7 @@ public final class LinkStack {
     List<Layer> layers = new ArrayList<>();
     links.cards.forEach(
         (index, card) -> {
-          // A veth names its other end instead.
+          // For a veth, IFLA_LINK is its peer and not a parent.
           int parent = card.kind().equals("veth") ? 0 : parents.getOrDefault(index, 0);
           layers.add(new Layer(card, parent, fq.contains(index)));
         });

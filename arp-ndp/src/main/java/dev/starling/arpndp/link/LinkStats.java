@@ -1,13 +1,13 @@
 package dev.starling.arpndp.link;
 
 /**
- * What a link has done since it was opened.
+ * A link's counters since it was opened.
  *
- * @param received frames that passed the kernel's filter and were judged
- * @param sent frames that the kernel took
- * @param sendFailures frames that it did not take
- * @param handlerFaults frames whose handling threw: mistakes of ours
- * @param kernelDrops frames that the kernel dropped since the capture was too slow
+ * @param received frames that passed the capture filter
+ * @param sent frames that the kernel accepted
+ * @param sendFailures frames that could not be sent
+ * @param handlerFaults frames whose handler threw, which indicates a bug
+ * @param kernelDrops frames that the kernel dropped because the capture was too slow
  */
 public record LinkStats(
     long received, long sent, long sendFailures, long handlerFaults, long kernelDrops) {}

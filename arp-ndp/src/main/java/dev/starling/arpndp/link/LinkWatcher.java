@@ -31,7 +31,7 @@ public final class LinkWatcher implements AutoCloseable {
 
   private static final Duration SAFETY_INTERVAL = Duration.ofMillis(250);
 
-  /** An event often has others behind it, as when a DHCP client replaces an address. */
+  /** Waits out a burst of events, as when a DHCP client replaces an address. */
   private static final long SETTLE_NANOS = 20_000_000;
 
   /** A full read includes the MTU and the addresses. */
@@ -57,16 +57,15 @@ public final class LinkWatcher implements AutoCloseable {
   private volatile long lastPollNanos = System.nanoTime();
 
   /**
-   * Watches nothing yet.
+   * Starts a watcher with no interfaces.
    *
-   * @param linkChanged called on the watcher's thread; must only hand over. Should it throw, the
-   *     change is told again
+   * @param linkChanged runs on the watcher's thread and must not block; retried if it throws
    */
   public LinkWatcher(Consumer<LinkInfo> linkChanged) {
     this(linkChanged, () -> {});
   }
 
-  /** The same; {@code hostChanged} runs whenever any interface or address may have changed. */
+  /** Also runs {@code hostChanged} whenever any interface or address may have changed. */
   @Internal
   public LinkWatcher(Consumer<LinkInfo> linkChanged, Runnable hostChanged) {
     this(SYSFS, AddressEvents::withLinks, linkChanged, hostChanged);
@@ -85,10 +84,7 @@ public final class LinkWatcher implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("link-watcher").start(() -> run(subscribe));
   }
 
-  /**
-   * Watches exactly {@code interfaces}, new ones at once. One that was watched before and still is
-   * will not be reported again unless it changes.
-   */
+  /** Replaces the watched set. New interfaces are reported at once, others when they change. */
   public void watch(Collection<String> interfaces) {
     if (interfaces.size() > LIMIT) {
       throw new IllegalArgumentException("at most " + LIMIT + " interfaces");
@@ -105,7 +101,7 @@ public final class LinkWatcher implements AutoCloseable {
     return lastPollNanos;
   }
 
-  /** How many polls a mistake has broken off. */
+  /** The number of polls that threw an exception. */
   public long faults() {
     return faults.get();
   }
@@ -114,7 +110,6 @@ public final class LinkWatcher implements AutoCloseable {
     return polls.get();
   }
 
-  /** Ends the watch. */
   @Override
   public void close() {
     closed = true;
@@ -180,7 +175,7 @@ public final class LinkWatcher implements AutoCloseable {
       if (!full && before != null && unchanged.test(before)) {
         continue;
       }
-      // An open file follows its interface, and the name may be another one's by now.
+      // Reopen the files, because the name may now belong to another interface.
       open.closeAll();
       LinkInfo now = files.read(name, InterfaceFiles.addresses(name));
       if (!now.equals(before)) {

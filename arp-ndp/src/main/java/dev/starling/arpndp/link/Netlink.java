@@ -57,14 +57,14 @@ public final class Netlink implements HostNetwork {
     try {
       return sysctl("ipv6/conf/lo/disable_ipv6") == 0;
     } catch (IOException e) {
-      // Where all sysctls are hidden, the attempt to add an address tells.
+      // If /proc/sys/net is hidden, assume IPv6; adding an address will fail if it is off.
       return !Files.isDirectory(SYSCTLS);
     }
   }
 
   private static int sysctl(String name) throws IOException {
     Path file = SYSCTLS.resolve(name);
-    // A sysctl reports the size 0, and ends after the first read, however short that is.
+    // Use a buffered read: a sysctl reports size 0, and returns EOF after the first read.
     try (var reader = Files.newBufferedReader(file)) {
       return Integer.parseInt(String.valueOf(reader.readLine()));
     } catch (IOException | NumberFormatException e) {
@@ -87,7 +87,7 @@ public final class Netlink implements HostNetwork {
     return exchange(NetlinkRequests.route(destination, source)).egress;
   }
 
-  /** The kernel checks the capability before it finds that no link has the index 0. */
+  /** Tries to add an address to the invalid link 0; the kernel checks the capability first. */
   @Override
   public boolean mayChange() throws IOException {
     return exchange(NetlinkRequests.add(new ManagedAddress(PROBE, 32, 0, false), 1, false)).errno()
@@ -127,7 +127,7 @@ public final class Netlink implements HostNetwork {
     change(NetlinkRequests.remove(address), NetlinkException.EADDRNOTAVAIL);
   }
 
-  /* Otherwise the end of a subnet's first address deletes all later ones, the host's own too. */
+  /* Without this, removing a primary address deletes its secondaries, even the host's own. */
   private void promoteSecondaries(ManagedAddress address) throws IOException {
     if (address.device() != LOOPBACK && address.ip() instanceof Inet4Address) {
       change(NetlinkRequests.promoteSecondaries(address.device()), 0);
@@ -151,14 +151,14 @@ public final class Netlink implements HostNetwork {
   }
 
   /**
-   * The kernel writes its reply during the system calls, so there is nothing to wait for. A socket
-   * for each request cannot hold the rest of an earlier reply.
+   * Sends a request and reads the reply, which the kernel produces synchronously. Each request uses
+   * a new socket, so that it cannot read the remainder of an earlier reply.
    */
   NetlinkReply exchange(Request request) throws IOException {
     return exchange(request, /* filtered= */ false);
   }
 
-  /** With {@code filtered}, a dump skips what differs from the request's header. */
+  /** With {@code filtered}, the kernel dumps only entries that match the request's header. */
   NetlinkReply exchange(Request request, boolean filtered) throws IOException {
     NetlinkReply reply = new NetlinkReply(buffer);
     try (NetlinkSocket socket = NetlinkSocket.route()) {

@@ -128,7 +128,7 @@ final class NetlinkRequests {
     Request out = address(RTM_NEWADDR, flags, address);
     int noDad = address.ip() instanceof Inet6Address ? IFA_F_NODAD : 0;
     boolean onCard = address.device() != HostNetwork.LOOPBACK;
-    // The route of a single IPv6 address would outlive it.
+    // The prefix route of a /128 would outlive the address.
     boolean routed = onCard && address.prefixLength() < 128;
     out.hostInt(IFA_FLAGS, (routed ? 0 : IFA_F_NOPREFIXROUTE) | noDad);
     if (onCard) {

@@ -33,7 +33,7 @@ public final class NetlinkRoutes implements RouteTable {
         ipv6 ? 0 : NetlinkException.EEXIST);
   }
 
-  /** The kernel takes the new lifetime, and reports a duplicate. A replace might hit any route. */
+  /** Adding again renews the lifetime despite EEXIST. A replace could hit a foreign route. */
   @Override
   public void renew(Entry route, int seconds) throws IOException {
     require(

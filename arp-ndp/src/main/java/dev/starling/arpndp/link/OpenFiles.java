@@ -9,21 +9,21 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Files of a sysfs that are read again and again, kept open: to open one costs several times what
- * reading it does. The kernel makes the content anew for each read from the start, and fails it
- * once the device is gone (Linux, Documentation/filesystems/sysfs.rst). Of one thread.
+ * Keeps polled sysfs files open, because opening costs several times as much as reading. The kernel
+ * regenerates the content for each read at offset 0, and fails the read once the device is gone
+ * (Linux, Documentation/filesystems/sysfs.rst). Not thread-safe.
  */
 final class OpenFiles {
-  /** More than a number or a hardware address of Ethernet takes; the rest of a file is not read. */
+  /** Fits a number or a MAC address. Longer content is truncated. */
   private static final int BYTES_MAX = 64;
 
   private final Map<Path, RandomAccessFile> open = new HashMap<>();
   private final byte[] buffer = new byte[BYTES_MAX];
 
   /**
-   * What {@code path} says now. It stays open until {@link #closeAll}.
+   * Returns the file's current content, and keeps it open until {@link #closeAll}.
    *
-   * @throws IOException if it cannot be opened or read; the next call opens it anew
+   * @throws IOException if it cannot be opened or read; the next call reopens it
    */
   String read(Path path) throws IOException {
     RandomAccessFile file = open.get(path);
@@ -41,7 +41,6 @@ final class OpenFiles {
     }
   }
 
-  /** Closes what is open; it is opened again when it is read. */
   void closeAll() {
     open.values().forEach(OpenFiles::close);
     open.clear();

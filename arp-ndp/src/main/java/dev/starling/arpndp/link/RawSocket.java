@@ -64,7 +64,7 @@ public final class RawSocket implements AutoCloseable {
     return code.array();
   }
 
-  /** Sets an option that the socket also works without. */
+  /** Sets an optional socket option, and ignores a failure. */
   public void prefer(int level, int name, int value) {
     Libc.setsockopt(descriptor, level, name, struct(4).putInt(value).array(), 4);
   }

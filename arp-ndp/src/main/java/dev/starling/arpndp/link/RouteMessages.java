@@ -57,7 +57,7 @@ final class RouteMessages {
     return isIpv6(route) ? out.hostInt(RTA_EXPIRES, seconds) : out;
   }
 
-  /** The kernel compares the protocol too. */
+  /** The kernel also matches the protocol, so only Starling's routes can be removed. */
   static Request remove(Entry route) {
     return route(RTM_DELROUTE, Request.ACK, route, RT_SCOPE_NOWHERE);
   }

@@ -1,8 +1,8 @@
 package dev.starling.arpndp.link;
 
-/** What became of a frame that was to be sent. */
+/** The outcome of sending a frame. */
 public enum SendResult {
-  /** The kernel took it; whether a cable carried it is not known. */
+  /** The kernel accepted the frame, which does not prove that it was transmitted. */
   SENT,
   /** The interface is down. */
   DOWN,

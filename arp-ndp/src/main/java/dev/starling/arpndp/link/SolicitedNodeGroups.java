@@ -18,18 +18,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one link a member of the solicited-node groups of its service IPs, owned or not, so that a
- * takeover waits for no multicast report. The membership must be a real one: a switch that snoops
- * on multicast listener reports (RFC 4541) delivers solicitations to nobody else, promiscuous or
- * not.
+ * Joins the solicited-node groups of all service IPs of a link, owned or not, so that a takeover
+ * need not wait for an MLD report. Promiscuous mode would not do, because a switch with MLD
+ * snooping (RFC 4541) delivers solicitations only to members.
  *
- * <p>Addresses that share their last 24 bits share a group. The kernel bounds the groups of one
- * socket (net.core.optmem_max), so that there may be several. Membership ends with the interface; a
- * new one is joined anew. Joins take 0.1 ms each, more when there are thousands: not for a hot
- * thread. One caller at a time.
+ * <p>Addresses with the same last 24 bits share a group. Several sockets may be needed, because
+ * net.core.optmem_max limits the groups of each. A recreated interface joins again. A join takes
+ * 0.1 ms or more, so latency-critical threads must not call this class.
  */
 public final class SolicitedNodeGroups implements AutoCloseable {
-  /** How many groups a link joins at most, and how many sockets it takes for them. */
+  /** The maximum number of groups that a link joins. */
   public static final int LIMIT = 100_000;
 
   private static final int SOCKET_LIMIT = 512;
@@ -39,11 +37,11 @@ public final class SolicitedNodeGroups implements AutoCloseable {
   private int index;
 
   /**
-   * What a call of {@link #update} has come to.
+   * The outcome of {@link #update}.
    *
    * @param joined groups that the link is a member of now
    * @param missing groups that could not be joined; another call tries again
-   * @param fault what the kernel said to the first of these, or null
+   * @param fault the first error message, or null
    */
   public record Result(int joined, int missing, @Nullable String fault) {}
 
@@ -129,7 +127,7 @@ public final class SolicitedNodeGroups implements AutoCloseable {
       } catch (IOException e) {
         refusal = e.getMessage();
       } catch (IllegalArgumentException | UnsupportedOperationException e) {
-        // Java looks for IPv6 once. Where it finds none, all its sockets are for IPv4 alone.
+        // The JDK tests for IPv6 only once, and without it creates only IPv4 sockets.
         refusal = "the host had no IPv6 when this process started";
       }
       if (fresh) {

@@ -1,7 +1,6 @@
 /**
- * Links: what they are, what they send, when they change, and which groups they listen to. Reads
- * /sys/class/net and opens sockets for multicast membership, but captures and sends no frame
- * itself.
+ * The host's links, addresses, routes and multicast groups, accessed through sysfs, netlink and
+ * sockets. Frame capture is in the {@code pcap} package.
  */
 @NullMarked
 package dev.starling.arpndp.link;

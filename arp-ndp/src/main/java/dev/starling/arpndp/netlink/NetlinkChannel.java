@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * open, because closing one can hold the lock of nf_tables for tens of milliseconds.
  */
 public final class NetlinkChannel implements AutoCloseable {
-  /** With real-time priority, a long listing would keep the heartbeats off its core for 100 ms. */
+  /** Yield this often: at real-time priority a long dump would delay heartbeats by 100 ms. */
   private static final int DATAGRAMS_PER_TURN = 16;
 
   private final Opener opener;
@@ -34,16 +34,16 @@ public final class NetlinkChannel implements AutoCloseable {
   }
 
   /**
-   * Returns a channel for any request: an error quotes its request, whose attributes have up to 64
-   * KiB. A reply may have over ten million conntrack entries.
+   * Returns a channel whose buffer fits an error that quotes a request of 64 KiB. It accepts dumps
+   * of over ten million conntrack entries.
    */
   public static NetlinkChannel large(Opener opener) {
     return new NetlinkChannel(opener, 66 * 1_024, 1 << 17);
   }
 
   /**
-   * Returns a channel for short requests. The kernel fills no datagram beyond 8 KiB, unless a
-   * reader has offered more. A reply may have over ten million sockets.
+   * Returns a channel for short requests. The kernel keeps its datagrams within 8 KiB unless the
+   * reader offers a larger buffer. The channel accepts dumps of over ten million sockets.
    */
   public static NetlinkChannel small(Opener opener) {
     return new NetlinkChannel(opener, 8 * 1_024, 1 << 18);
@@ -96,7 +96,7 @@ public final class NetlinkChannel implements AutoCloseable {
       }
     } finally {
       if (!empty) {
-        // The rest of this reply must not answer the next request.
+        // Discard the unread datagrams, which would be mistaken for the next reply.
         close();
       }
     }

@@ -92,7 +92,7 @@ public final class NetlinkSocket implements AutoCloseable {
     return new NetlinkException(Libc.strerror(errno));
   }
 
-  /** Before Linux 4.20 this fails, and a dump has all entries. */
+  /** Enables dump filtering in the kernel. Has no effect before Linux 4.20. */
   public void filterDumps() {
     Libc.setsockopt(socket, SOL_NETLINK, NETLINK_GET_STRICT_CHK, new int[] {1}, Integer.BYTES);
   }

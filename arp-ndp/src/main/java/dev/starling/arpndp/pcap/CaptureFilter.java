@@ -12,15 +12,14 @@ import java.util.TreeSet;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * Which frames the kernel hands to a capture: ARP, and neighbour solicitations and advertisements,
- * that name an address of interest as target or as sender. On a busy segment this saves a wake-up
- * for each foreign broadcast. It only ever lets too much through, never too little.
+ * A kernel filter for ARP and NDP frames whose target or sender is an address of interest. It saves
+ * a wake-up for each unrelated broadcast. It may pass extra frames, but drops no wanted one.
  *
- * <p>An address counts by its last 32 bits. Where there are more than {@link #LIMIT}, they are
- * covered by that many prefixes; where the prefixes would become shorter than 8 bits, all pass. A
- * VLAN tag is the responder's to judge: a test for it here would shift all later offsets.
+ * <p>Only the last 32 bits of an address are matched. More than {@link #LIMIT} addresses are
+ * aggregated into prefixes; if those would be shorter than 8 bits, the whole family passes. The
+ * responder checks VLAN tags, because a test here would shift all later offsets.
  *
- * @param expression in libpcap's language
+ * @param expression in pcap-filter syntax
  */
 public record CaptureFilter(String expression) {
   /** How many prefixes a filter names for each family. */
@@ -63,7 +62,7 @@ public record CaptureFilter(String expression) {
   }
 
   private static String join(List<String> branches) {
-    // No frame has a length of 0: libpcap has no shorter word for none.
+    // "less 0" matches no frame; libpcap has no literal for false.
     return branches.isEmpty() ? "less 0" : "(" + String.join(") or (", branches) + ")";
   }
 

@@ -1,15 +1,10 @@
 package dev.starling.arpndp.pcap;
 
-/** What an attempt to open a link has come to. */
+/** The outcome of opening a link. */
 public sealed interface OpenResult {
-  /** The link captures. */
   record Opened(PcapLink link) implements OpenResult {}
 
-  /**
-   * It does not.
-   *
-   * @param detail for people: what libpcap or the kernel said
-   */
+  /** The link could not be opened; {@code detail} is the error message. */
   record Refused(Reason reason, String detail) implements OpenResult {}
 
   /** Why a link could not be opened. */
@@ -20,9 +15,8 @@ public sealed interface OpenResult {
     NOT_PERMITTED,
     /** libpcap is missing or cannot be loaded. */
     NO_LIBRARY,
-    /** Not Ethernet. */
     NOT_ETHERNET,
-    /** Anything else, for which to try again after a pause. */
+    /** Any other failure; the caller should retry after a delay. */
     FAILED
   }
 }

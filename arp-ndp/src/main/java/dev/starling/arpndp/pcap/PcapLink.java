@@ -23,36 +23,33 @@ import org.pcap4j.core.RawPacketListener;
 import org.pcap4j.packet.namednumber.DataLinkType;
 
 /**
- * A link on a real interface. Needs CAP_NET_RAW; opening and closing take tens of milliseconds, so
- * they are not for a hot thread. Open-once: it ends when it is closed, when the interface goes
- * away, or when the capture breaks; the owner then opens another one, after a pause if it failed,
- * because a failed opening loses a kilobyte of native memory in pcap4j 1.8.2.
+ * A libpcap capture on a real interface. Needs CAP_NET_RAW. Opening and closing block for tens of
+ * milliseconds. The link ends for good when it is closed, the interface vanishes or the capture
+ * fails. Retry a failed open only after a delay: each leaks 1 KB of native memory in pcap4j 1.8.2.
  *
- * <p>A lost carrier ends nothing: frames that are sent vanish, and are captured again when it is
- * back. An interface that is down ends nothing either, but libpcap then polls every millisecond, so
- * that its owner had better close it until it is up.
+ * <p>The link survives a lost carrier and an interface that is down. In the latter case libpcap
+ * polls every millisecond, so the owner should close the link until the interface is up.
  *
- * <p>One platform thread captures, judges and answers; only that thread uses the native handle for
- * anything but sending, and only it closes the handle, after its loop has ended. pcap4j's close
- * would wait for ever for a loop that still runs.
+ * <p>One platform thread captures and answers. Only that thread replaces the filter and closes the
+ * native handle, because pcap4j's close blocks for as long as the capture loop runs.
  */
 public final class PcapLink implements Link {
   /** Answers need 86 bytes; solicitations may carry a nonce (RFC 7527) or signatures. */
   private static final int SNAPSHOT_BYTES = 256;
 
-  /** What the kernel keeps while the capture thread is not scheduled: some 3,000 frames. */
+  /** The kernel buffers about 3,000 frames while the capture thread is not scheduled. */
   private static final int RING_BYTES = 1 << 20;
 
   /**
-   * How long a capture sleeps while no frame comes. libpcap before 1.10 sees only then that its
-   * loop is to end, for another filter or for good; frames never wait for it, in immediate mode.
+   * The read timeout. libpcap before 1.10 notices a break of its loop only when this expires. The
+   * timeout delays no frame, because the capture uses immediate mode.
    */
   private static final int SLEEP_MILLIS = 100;
 
-  /** The same where libpcap wakes a loop that is to end. */
+  /** The read timeout from libpcap 1.10 on, where a break wakes the loop. */
   private static final int LONG_SLEEP_MILLIS = 5_000;
 
-  /** An EtherType that means nothing to anybody (IEEE 802, local experimental 1). */
+  /** An EtherType that hosts ignore (IEEE 802, local experimental 1). */
   private static final int LOCAL_EXPERIMENT = 0x88b5;
 
   private static final int CLOSE_ATTEMPTS = 20;
@@ -93,8 +90,8 @@ public final class PcapLink implements Link {
   /**
    * Opens the interface and begins to capture.
    *
-   * @param handler judges each frame and writes the answer, on the capture thread
-   * @param listener hears of the end of an opened link
+   * @param handler handles each frame and writes the answer, on the capture thread
+   * @param listener is notified when the opened link ends
    */
   public static OpenResult open(
       LinkInfo info, CaptureFilter filter, FrameHandler handler, LinkListener listener) {
@@ -126,10 +123,7 @@ public final class PcapLink implements Link {
     return new OpenResult.Opened(link);
   }
 
-  /**
-   * Loads libpcap and lets the JVM compile what an answer runs through. Takes some 300 ms, and is
-   * worth a thread of its own while a program starts. Harmless where there is no libpcap.
-   */
+  /** Loads libpcap, if present, and warms up the reply path. Blocks for about 300 ms. */
   public static void warmUp() {
     PcapWarmUp.run();
   }
@@ -141,8 +135,8 @@ public final class PcapLink implements Link {
         .immediateMode(true)
         .timeoutMillis(sleepMillis(Pcaps.libVersion()))
         .bufferSize(RING_BYTES)
-        // Not "inbound" in the filter: libpcap runs a new filter once more itself, over the frames
-        // that came before it and the first one after, and cannot tell there which way they went.
+        // Avoid "inbound" in the filter: after a filter change libpcap briefly filters in user
+        // space, where the direction of a frame is unknown.
         .direction(PcapDirection.IN)
         .build();
   }
@@ -153,7 +147,7 @@ public final class PcapLink implements Link {
         : SLEEP_MILLIS;
   }
 
-  /** After the first failure the JVM says only that there was one, and names it as the cause. */
+  /** Returns the root cause, because the JVM wraps the error of an earlier failed class load. */
   private static String firstCause(Throwable fault) {
     Throwable first = fault;
     while (first.getCause() != null) {
@@ -178,7 +172,7 @@ public final class PcapLink implements Link {
     try {
       handle.setFilter(filter.expression(), BpfCompileMode.OPTIMIZE);
     } catch (PcapNativeException e) {
-      // A kernel with a smaller limit for filters still takes the general one.
+      // The filter may exceed the kernel's size limit, so fall back to the short one.
       handle.setFilter(CaptureFilter.ALL.expression(), BpfCompileMode.OPTIMIZE);
     }
   }
@@ -188,10 +182,7 @@ public final class PcapLink implements Link {
     return info;
   }
 
-  /**
-   * Captures by {@code filter} soon, on the capture thread; nothing happens if it is the filter
-   * that was asked for last. A frame that comes in the very moment of the change may be lost.
-   */
+  /** Installs a changed filter asynchronously. A frame that arrives meanwhile may be lost. */
   public void replaceFilter(CaptureFilter filter) {
     if (!filter.equals(lastFilter.getAndSet(filter))) {
       nextFilter.set(filter);
@@ -207,8 +198,8 @@ public final class PcapLink implements Link {
   }
 
   /**
-   * A frame to our own MAC address, which a switch drops: the first frame that a JVM sends takes
-   * some milliseconds longer than the others, and should not be the one that a failover waits for.
+   * Sends a frame to the link's own MAC address, which a switch drops. The JVM's first send takes
+   * some milliseconds longer, and must not delay a failover.
    */
   private void sendHarmlessFrame() {
     byte[] frame = new byte[Ethernet.SHORTEST];
@@ -253,7 +244,7 @@ public final class PcapLink implements Link {
     try {
       kernelDrops = handle.getStats().getNumPacketsDropped();
     } catch (PcapNativeException | NotOpenException e) {
-      // The link has ended; what was read last stands.
+      // The link has ended; keep the last count.
     }
     return new LinkStats(
         received.get(), sent.sum(), sendFailures.sum(), handlerFaults.get(), kernelDrops);
@@ -262,7 +253,7 @@ public final class PcapLink implements Link {
   @Override
   public void close() {
     closing = true;
-    // libpcap before 1.10 may miss a break while it waits; hence several.
+    // Retry, because libpcap before 1.10 may miss a break while it waits.
     for (int i = 0; i < CLOSE_ATTEMPTS && thread.isAlive(); i++) {
       breakLoop();
       if (Thread.currentThread() == thread) {
@@ -314,14 +305,14 @@ public final class PcapLink implements Link {
       }
       try {
         handle.loop(-1, receive);
-        throw new IllegalStateException("the capture ended by itself");
+        throw new IllegalStateException("the capture ended unexpectedly");
       } catch (InterruptedException e) {
-        // pcap4j's word for breakLoop: no interrupt of this thread. Look what is wanted.
+        // pcap4j signals breakLoop this way; the thread was not interrupted.
       }
     }
   }
 
-  /** pcap4j would log whatever is thrown in here, once per frame. */
+  /** Counts exceptions instead of throwing, because pcap4j would log one for each frame. */
   private void receive(byte[] frame) {
     busySinceNanos = System.nanoTime() | 1;
     try {

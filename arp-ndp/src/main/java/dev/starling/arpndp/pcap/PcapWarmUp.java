@@ -16,9 +16,8 @@ import org.pcap4j.core.Pcaps;
 import org.pcap4j.core.RawPacketListener;
 
 /**
- * Runs an answer's way once before a link is open: the native library, a filter, the callback from
- * C to Java, and the responder. The callback is reached without a network by a recording of
- * invented questions.
+ * Warms up the reply path before any link opens: libpcap, a filter, the native callback and the
+ * responder. It replays a capture file of synthetic requests, so it needs no network.
  */
 final class PcapWarmUp {
   private static final int ROUNDS = 3_000;
@@ -40,10 +39,10 @@ final class PcapWarmUp {
         Files.delete(file);
       }
     } catch (IOException e) {
-      // No place for a temporary file: the first answers will take some milliseconds more.
+      // Without a temporary file, the first answers merely take some milliseconds longer.
       return;
     } catch (PcapNativeException | NotOpenException | LinkageError e) {
-      // Opening a link meets the same fault, and names it.
+      // Opening a link will report the same error.
       return;
     }
   }

@@ -5,18 +5,17 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 
 /**
- * Numbers addresses: from an address to its place in the array it was built from, by open
- * addressing. Immutable; a look-up allocates nothing. The families are apart, so that
- * ::ffff:10.0.0.1 in a solicitation is never taken for 10.0.0.1.
+ * An immutable open-addressing hash table from an address to its array index. A lookup by numeric
+ * value allocates nothing. Each family has its own table, so that ::ffff:10.0.0.1 never matches
+ * 10.0.0.1.
  */
 final class AddressIndex {
-  /** The number of an address that is not in here. */
   static final int ABSENT = -1;
 
   private final Slots v4;
   private final Slots v6;
 
-  /** Numbers {@code addresses}, which has no duplicates, from 0 on. */
+  /** Indexes {@code addresses}, which must have no duplicates. */
   AddressIndex(InetAddress[] addresses) {
     int v4Count = 0;
     for (InetAddress address : addresses) {

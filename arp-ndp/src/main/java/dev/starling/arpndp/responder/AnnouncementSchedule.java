@@ -11,18 +11,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each owned IP of one link is announced, and at what pace.
+ * Schedules and rate-limits the announcements of one link's owned IPs.
  *
- * <p>IPv4 is announced at 0 and 100 ms, for a lost frame, and at 1.1, 2.2 and 3.3 s: older Linux
- * ignores a second change within 1 s, and a switch port may not forward at first. IPv6 is announced
- * three times, more than 1 s apart (RFC 4861 section 7.2.6). Then both every 60 s, give or take a
- * tenth, because a switch forgets a silent MAC address before a router forgets the entry that
- * points to it. Delays count from when the round before was handed out.
+ * <p>IPv4 is announced at 0 and 100 ms, in case a frame is lost, and at 1.1, 2.2 and 3.3 s: older
+ * Linux ignores a second change within 1 s, and a switch port may not forward at first. IPv6 is
+ * announced three times, more than 1 s apart (RFC 4861 section 7.2.6). Both then repeat every 60 s
+ * ± 10 %, because a switch forgets a silent MAC address before a router forgets the entry that
+ * points to it. Delays count from the previous round.
  *
- * <p>Every IP has its first frame before any has its second. 250 frames may go at once, then 8,000
- * a second, of which no more than 4,000 are repetitions: a thousand IPs that move at once are
- * announced within 94 ms, while neighbour tables and the policers of switches overflow before a
- * link does. For one thread.
+ * <p>First frames precede all repetitions. To protect neighbour tables and switch policers, the
+ * limit is a burst of 250 frames and then 8,000 a second, at most 4,000 of them repetitions. A
+ * thousand IPs are thus announced within 94 ms. Not thread-safe.
  *
  * @param <K> the caller's name for an IP
  */
@@ -34,7 +33,7 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
   private static final int REPETITIONS_PER_SECOND = 4_000;
   private static final int FRAME_BURST = 250;
 
-  /** First frames that are waited for together: a millisecond of the pace. */
+  /** First frames are sent in batches of this size: one millisecond at the rate limit. */
   private static final int BATCH = 8;
 
   private static final long MILLIS = 1_000_000L;
@@ -51,11 +50,7 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
   /** What is to be sent for one IP. */
   public record Due<K>(K key, Announcements.Part part) {}
 
-  /**
-   * One IP that is announced.
-   *
-   * @param turn how often something was handed out for it
-   */
+  /** An announced IP; {@code turn} counts its scheduled transmissions so far. */
   private record Entry<K>(K key, boolean ipv6, int turn, long dueNanos) {
     private Announcements.Part part() {
       if (turn == 0) {
@@ -88,8 +83,7 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
   }
 
   /**
-   * Announces {@code key} from now on, beginning with the first round, also if it was announced
-   * already: the caller asks for one burst per change.
+   * Starts announcing {@code key}, or restarts its schedule from the first round.
    *
    * @return false if the schedule is full
    */
@@ -103,8 +97,8 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
   }
 
   /**
-   * Sends the first frame of {@code key} once more, before any repetition, and changes nothing else
-   * of its turns: RFC 5227 section 2.4 (b) defends an address with one announcement.
+   * Sends the first frame of {@code key} once more, before any repetition, without changing its
+   * schedule: RFC 5227 section 2.4 (b) defends an address with one announcement.
    *
    * @return false if {@code key} is not announced
    */
@@ -118,7 +112,7 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
     return true;
   }
 
-  /** Announces {@code key} no more; harmless if it was not announced. */
+  /** Stops announcing {@code key}, if it is scheduled. */
   public void cancel(K key) {
     reminders.remove(key);
     Entry<K> entry = entries.remove(key);
@@ -127,7 +121,6 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
     }
   }
 
-  /** Announces nothing any more. */
   public void cancelAll() {
     entries.clear();
     firstTurns.clear();
@@ -140,15 +133,15 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
     return entries.size();
   }
 
-  /** Whether the first frame of {@code key} has not been handed out yet. */
+  /** Whether the first frame of {@code key} is still pending. */
   public boolean isFirstFrameOpen(K key) {
     Entry<K> entry = entries.get(key);
     return entry != null && entry.turn == 0;
   }
 
   /**
-   * When {@link #due} has something, pace included; {@link Long#MAX_VALUE} if nothing is announced.
-   * In the past if it has something already.
+   * When {@link #due} next returns an item, allowing for the rate limit. The time may be in the
+   * past, and is {@link Long#MAX_VALUE} for an empty schedule.
    */
   public long nextDeadlineNanos() {
     if (entries.isEmpty()) {
@@ -166,10 +159,7 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
         next.frames(), repetitionPace.availableAtNanos(next.frames(), next.dueNanos));
   }
 
-  /**
-   * What is to be sent now, in this order, at most {@code limit} items. What is handed out counts
-   * as sent.
-   */
+  /** Returns up to {@code limit} due items in sending order, and counts them as sent. */
   public List<Due<K>> due(long nowNanos, int limit) {
     List<Due<K>> due = new ArrayList<>();
     while (due.size() < limit) {
@@ -200,7 +190,7 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
     return !queue.isEmpty() && queue.first().dueNanos - nowNanos <= 0;
   }
 
-  /** Takes from both paces, or from none. */
+  /** Takes tokens from both buckets, or from neither. */
   private boolean mayRepeat(int frames, long nowNanos) {
     return pace.availableAtNanos(frames, nowNanos) == nowNanos
         && repetitionPace.take(frames, nowNanos)

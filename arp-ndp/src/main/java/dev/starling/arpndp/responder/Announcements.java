@@ -12,7 +12,7 @@ import java.net.InetAddress;
 import java.util.List;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** The frames that tell a segment, unasked, where a service IP is. */
+/** Builds gratuitous ARP frames and unsolicited neighbour advertisements for a service IP. */
 public final class Announcements {
   private Announcements() {}
 
@@ -22,10 +22,9 @@ public final class Announcements {
     FIRST,
     /** All but the first; none for IPv6. */
     REST,
-    /** All. */
     ALL;
 
-    /** Those of {@code round}, in its order. */
+    /** Selects this part's frames from {@code round}. */
     public List<byte[]> of(List<byte[]> round) {
       return switch (this) {
         case FIRST -> round.subList(0, 1);
@@ -43,15 +42,12 @@ public final class Announcements {
     }
   }
 
-  /**
-   * One round of announcements of {@code ip} by the link with {@code mac}, to be sent in this
-   * order: two frames for IPv4, one for IPv6.
-   */
+  /** Returns one round of announcements in sending order: two frames for IPv4, one for IPv6. */
   public static List<byte[]> frames(InetAddress ip, MacAddress mac) {
     return frames(ip, mac, /* router= */ false);
   }
 
-  /** The same, with the Router flag for a link that forwards IPv6. */
+  /** Returns one round; {@code router} sets the Router flag, for a link that forwards IPv6. */
   @Internal
   public static List<byte[]> frames(InetAddress ip, MacAddress mac, boolean router) {
     return switch (ip) {
@@ -64,7 +60,6 @@ public final class Announcements {
     };
   }
 
-  /** How many frames a round has: 2 for IPv4, 1 for IPv6. */
   public static int framesPerRound(boolean ipv6) {
     return ipv6 ? 1 : 2;
   }

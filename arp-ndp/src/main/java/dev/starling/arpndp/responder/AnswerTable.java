@@ -10,15 +10,12 @@ import java.util.Set;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What one link answers for, frozen: its MAC address, the service IPs owned here, the ones known at
- * all, and the witnesses. A change is a new table.
- */
+/** An immutable table of one link's MAC address, service IPs, owned IPs and witnesses. */
 public final class AnswerTable {
   /** How many addresses a table holds, all kinds together. */
   public static final int LIMIT = 200_000;
 
-  /** Answers nothing: the table before the first one. */
+  /** The initial table, which answers nothing. */
   public static final AnswerTable EMPTY = of(MacAddress.ZERO, List.of(), List.of());
 
   private static final byte SERVICE = 1;
@@ -32,7 +29,7 @@ public final class AnswerTable {
   private final byte[] roles;
   private final AddressIndex index;
 
-  /** By number: the MAC address of the host in whose name an IP is answered for, or 0. */
+  /** For each address index, the MAC address to give in a proxy reply, or 0. */
   private final long @Nullable [] proxied;
 
   private AnswerTable(
@@ -75,10 +72,7 @@ public final class AnswerTable {
     return blank;
   }
 
-  /**
-   * This table with exactly {@code owned} to be answered for; cheap, since the index is shared. An
-   * address that is no service IP of this table is a mistake of the caller.
-   */
+  /** Returns a copy that owns exactly these of its service IPs. Cheap: the index is shared. */
   public AnswerTable withOwned(Collection<? extends InetAddress> owned) {
     byte[] next = roles.clone();
     for (int i = 0; i < next.length; i++) {
@@ -88,14 +82,14 @@ public final class AnswerTable {
     for (InetAddress ip : owned) {
       int number = index.find(ip);
       if (number < 0 || (next[number] & SERVICE) == 0) {
-        throw new IllegalArgumentException(ip.getHostAddress() + " is no service IP of the link");
+        throw new IllegalArgumentException(
+            ip.getHostAddress() + " is not a service IP of the link");
       }
     }
     table.mark(owned, OWNED);
     return table;
   }
 
-  /** This table for a link whose MAC address is {@code other}. */
   public AnswerTable withMac(MacAddress other) {
     return new AnswerTable(other, addresses, roles, index, proxied, router);
   }
@@ -106,10 +100,7 @@ public final class AnswerTable {
     return new AnswerTable(mac, addresses, roles, index, proxied, forwards);
   }
 
-  /**
-   * This table with exactly these IPs to be answered for in the name of other hosts. An IP that is
-   * owned, or is no service IP of the table, is ignored.
-   */
+  /** Returns a copy that proxies exactly these IPs, ignoring owned and non-service IPs. */
   @Internal
   public AnswerTable withProxied(Map<InetAddress, MacAddress> hosts) {
     if (hosts.isEmpty()) {
@@ -126,13 +117,13 @@ public final class AnswerTable {
     return new AnswerTable(mac, addresses, roles, index, macs, router);
   }
 
-  /** Whether a question of {@code asker} for the service IP with this number is answered. */
+  /** Whether a request from the MAC address {@code asker} for this service IP is answered. */
   boolean answers(int number, long asker) {
     // A host is not told its own MAC address.
     return isOwned(number) || (proxied != null && proxied[number] != 0 && proxied[number] != asker);
   }
 
-  /** Whether such a question is answered in the name of another host. */
+  /** Whether a request from {@code asker} for this IP gets a proxy reply. */
   boolean holds(int number, long asker) {
     return isService(number) && !isOwned(number) && answers(number, asker);
   }

@@ -5,10 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * How often a responder did what. One thread counts; any thread may read, and sees each number as
- * it was a moment ago.
- */
+/** A responder's counters. One thread writes; others may read slightly stale values. */
 public final class Counters {
   private final Map<DropReason, AtomicLong> drops = new EnumMap<>(DropReason.class);
   private final Map<AnswerKind, AtomicLong> answers = new EnumMap<>(AnswerKind.class);
@@ -29,17 +26,17 @@ public final class Counters {
     return of(drops, reason).getOpaque();
   }
 
-  /** Questions of {@code kind} that were answered. */
+  /** Requests of {@code kind} that were answered. */
   public long answered(AnswerKind kind) {
     return of(answers, kind).getOpaque();
   }
 
-  /** How often the radar was told something. */
+  /** Claims and witness replies that were reported to the {@link Radar}. */
   public long radarTold() {
     return told.getOpaque();
   }
 
-  /** How often it was not, since it had just been told the same or too much else. */
+  /** Reports to the {@link Radar} that were suppressed as duplicates or by the rate limit. */
   public long radarSuppressed() {
     return suppressed.getOpaque();
   }

@@ -6,34 +6,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Why a frame got no answer. The first group is about us, the second about the frame. */
+/** Why a frame got no answer: the speaker's state, or the frame's content. */
 public enum DropReason {
   /** The permit has run out: others may have taken over. */
   NO_PERMIT,
-  /** It asks for a service IP that another speaker, or nobody, owns on this link. */
+  /** The target is a service IP that this speaker does not own on this link. */
   NOT_OWNED,
-  /** It asks for an address that is no service IP. */
+  /** The target is not a service IP. */
   NOT_OURS,
-  /** More questions than {@link Responder#answerLimit} allows. */
+  /** Requests exceed {@link Responder#answerLimit}. */
   RATE_LIMITED,
-  /** We sent it ourselves; a loop, or another program on this host, brought it back. */
+  /** The sender has this link's MAC address, as when a loop reflects a frame. */
   OWN_FRAME,
-  /** Another host claims a service IP: told to the {@link Radar}. */
+  /** Another host claims a service IP, which is reported to the {@link Radar}. */
   FOREIGN_CLAIM,
 
   /** A reply or an advertisement, which asks for nothing. */
   NOT_A_QUESTION,
   /** Neither ARP nor a neighbour solicitation or advertisement. */
   OTHER_PROTOCOL,
-  /** To another host's MAC address; a switch floods what it has not learnt. */
+  /** The frame is for another host's MAC address; switches flood unknown unicast. */
   OTHER_HOST,
   /** An IPv6 destination that is neither the target nor its solicited-node group. */
   WRONG_DESTINATION,
-  /** The sender's MAC address is zero or a group: the answer would go to many. */
+  /** The sender's MAC address is zero, multicast or broadcast. */
   BAD_SENDER_MAC,
-  /** The sender's IP is a group, broadcast, loopback, or in 0.0.0.0/8 without being a probe. */
+  /** The sender's IP is multicast, broadcast, loopback, or in 0.0.0.0/8 (except in a probe). */
   BAD_SENDER_IP,
-  /** The target's IP is a group, broadcast or loopback. */
+  /** The target's IP is multicast, broadcast, loopback, or in 0.0.0.0/8. */
   BAD_TARGET_IP,
   /** See {@link Malformed#TOO_SHORT}. */
   TOO_SHORT,
@@ -87,18 +87,17 @@ public enum DropReason {
     return reasons;
   }
 
-  /** The reason for a frame that is not even a message. */
   public static DropReason of(Malformed fault) {
     return Objects.requireNonNull(BY_FAULT.get(fault));
   }
 
-  /** The reason in a negative verdict of {@link Responder#respond}. */
+  /** Decodes a negative result of {@link Responder#respond}. */
   public static DropReason ofVerdict(int verdict) {
     return ALL.get(-1 - verdict);
   }
 
-  /** This reason as a verdict: below zero. */
-  @SuppressWarnings("EnumOrdinal") // A number is all that the hot path can return unallocated.
+  /** Encodes this reason as a negative result of {@link Responder#respond}. */
+  @SuppressWarnings("EnumOrdinal") // One int carries a length or a reason, without allocation.
   int verdict() {
     return -1 - ordinal();
   }

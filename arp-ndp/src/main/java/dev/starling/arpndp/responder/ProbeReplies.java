@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  * a bounded rate. Any thread may call {@link #expect}, and the capture thread reports.
  */
 final class ProbeReplies {
-  /** Replies count from the targets of this many of the latest probes. */
+  /** Only replies from this many most recently probed targets are reported. */
   static final int TARGETS_MAX = 32;
 
   /** Several times the rate at which a link is probed. */

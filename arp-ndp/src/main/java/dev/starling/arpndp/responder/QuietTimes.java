@@ -5,14 +5,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Of whom the radar was told lately: of each address some claimants, each quiet for {@link
- * Radar#QUIET_NANOS} from when it was told of. For one thread; allocates nothing once it is made.
+ * Suppresses repeated reports of an address and claimant for {@link Radar#QUIET_NANOS}. Not
+ * thread-safe; allocates nothing after construction.
  *
- * <p>Addresses whose hashes are alike share a place, which remembers the one told of last; the
- * other is then told of more often than it need.
+ * <p>A hash collision evicts the older address, which may then be reported again early.
  */
 final class QuietTimes {
-  /** No claimant: no unicast MAC address. Told of only while the whole address is quiet. */
+  /** Marks a report without a claimant. Any recent report of the address suppresses it. */
   static final long NOBODY = 0;
 
   /** One for {@link #NOBODY}, then one for each claimant. */
@@ -22,14 +21,13 @@ final class QuietTimes {
   private final long[] claimants;
   private final long[] untilNanos;
 
-  /** Nothing was told. */
   QuietTimes(int places) {
     told = new @Nullable InetAddress[places];
     claimants = new long[places * LANES];
     untilNanos = new long[places * LANES];
   }
 
-  /** Whether {@code claimant} is not to be told of now: it was, or as many others as may be. */
+  /** Whether to suppress a report, as a repeat or because the address has too many claimants. */
   boolean isQuiet(InetAddress about, long claimant, long nowNanos) {
     int place = placeOf(about);
     if (!about.equals(told[place])) {
@@ -47,7 +45,7 @@ final class QuietTimes {
     return quiet == Radar.CLAIMANTS_MAX;
   }
 
-  /** {@code claimant}, which was not quiet, is told of now. */
+  /** Starts the quiet time after a report. {@link #isQuiet} must have returned false. */
   void begin(InetAddress about, long claimant, long nowNanos) {
     int place = placeOf(about);
     int lane = place * LANES;

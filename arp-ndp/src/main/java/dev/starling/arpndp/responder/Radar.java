@@ -5,31 +5,28 @@ import java.net.InetAddress;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * Hears what frames tell beside what they ask. Called on the link's capture thread; must only hand
- * over.
+ * Receives the address claims and probe replies seen on a link. Called on the capture thread; must
+ * not block.
  *
- * <p>A flood of frames is no flood of calls. A claimant that states its claim of an address is then
- * quiet for {@link #QUIET_NANOS}, and in that time {@link #CLAIMANTS_MAX} of one address are told
- * of; a frame that is only sent from an address is told of while nothing else is. This is kept for
- * 4,096 addresses: of more, and where their hashes are alike, some are told of more often.
+ * <p>Within {@link #QUIET_NANOS}, each claimant of an address is reported once, up to {@link
+ * #CLAIMANTS_MAX} of them. A frame that merely has the address as its source is reported only if
+ * the address has no recent report. Collisions in the table of 4,096 addresses cause extra reports.
  *
- * <p>Nothing makes a link tell of more than {@link #TOLD_PER_SECOND} of a kind for long: answers to
- * this link, which are those to its own questions (2,000 at once: 500 questions, {@link
- * #CLAIMANTS_MAX} answers to each), then what else claims an IP owned here, what claims another,
- * and what shows that a witness hears us (1,000 at once each). So no kind uses up what another may
- * tell. What is not told is lost, and counted.
+ * <p>Four kinds of report each have their own limit of {@link #TOLD_PER_SECOND}, so that none
+ * starves another: replies to this link's requests (burst 2,000), claims of owned IPs, claims of
+ * other IPs, and witness replies (burst 1,000 each). Excess reports are dropped and counted.
  */
 public interface Radar {
-  /** How long the radar stays quiet about the same after a callback: 100 ms. */
+  /** How long repeats of a report are suppressed. */
   long QUIET_NANOS = 100_000_000L;
 
-  /** How many different claimants of one address it tells of in {@link #QUIET_NANOS}. */
+  /** The most claimants of one address that are reported within {@link #QUIET_NANOS}. */
   int CLAIMANTS_MAX = 4;
 
-  /** How many callbacks of each kind a link makes in a second, beyond what it may make at once. */
+  /** The sustained rate limit for each kind of report on a link. */
   int TOLD_PER_SECOND = 1_000;
 
-  /** Hears nothing. */
+  /** Ignores all reports. */
   Radar DEAF =
       new Radar() {
         @Override
@@ -40,11 +37,11 @@ public interface Radar {
       };
 
   /**
-   * Another host claims the service IP {@code ip}, owned here or not: a stranger, or simply the
-   * speaker that owns it (RFC 5227 section 2.4, RFC 4862 section 5.4.4).
+   * Reports that another host claims the service IP {@code ip}, owned here or not. The host may be
+   * the rightful owner (RFC 5227 section 2.4, RFC 4862 section 5.4.4).
    *
-   * @param states whether it says so, in an answer or an announcement; or only sends from the IP,
-   *     as a host does that has it on its loopback interface
+   * @param states true for a reply or an announcement; false if the host only used the IP as a
+   *     source, as it may when the IP is on its loopback interface
    */
   void foreignClaim(InetAddress ip, MacAddress claimant, boolean states);
 

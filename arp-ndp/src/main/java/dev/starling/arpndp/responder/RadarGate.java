@@ -4,18 +4,16 @@ import dev.starling.arpndp.wire.MacAddress;
 import java.net.InetAddress;
 
 /**
- * Keeps a flood on the wire from becoming a flood of callbacks, as {@link Radar} says: what was
- * told is quiet for a while, and there is a bound for each kind. So the chatter about others hides
- * neither the claims of IPs owned here nor the answers to this link's own questions. For one
- * thread; allocates only for what it passes.
+ * Deduplicates and rate-limits callbacks, as {@link Radar} specifies. Not thread-safe; allocates
+ * only for the reports that it passes on.
  */
 final class RadarGate {
-  /** Far more than the claims that are told in a quiet time. */
+  /** Hash slots, sized for the claims that are reported within one quiet time. */
   private static final int PLACES = 1 << 12;
 
   private static final int WITNESSES = 1 << 6;
 
-  /** To 500 questions, from as many claimants of each as are told. */
+  /** Fits the replies to 500 requests, each with the maximum number of claimants. */
   private static final int ANSWERS_AT_ONCE = 500 * Radar.CLAIMANTS_MAX;
 
   private final Radar radar;
@@ -26,7 +24,7 @@ final class RadarGate {
   private final TokenBucket witnessAnswers = bound(Radar.TOLD_PER_SECOND);
   private final QuietTimes claims = new QuietTimes(PLACES);
 
-  /** Apart from the claims: a witness may be a service IP that another speaker owns. */
+  /** Separate from the claims, because a witness may be a service IP of another speaker. */
   private final QuietTimes witnesses = new QuietTimes(WITNESSES);
 
   RadarGate(Radar radar, Counters counters) {

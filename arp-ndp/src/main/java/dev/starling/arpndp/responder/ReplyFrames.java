@@ -9,19 +9,18 @@ import dev.starling.arpndp.wire.NeighborAdvertisement;
 import dev.starling.arpndp.wire.Octets;
 import java.util.Arrays;
 
-/** Writes answers into a buffer that is used again and again. Allocates nothing. */
+/** Writes answers into a reusable buffer. Allocates nothing. */
 final class ReplyFrames {
   /** Length of an advertisement with one link-layer option. */
   static final int ADVERTISEMENT = Ethernet.HEADER + Icmpv6.OPTIONS + 8;
 
-  /** What the longest answer takes. */
   static final int LONGEST = ADVERTISEMENT;
 
   private ReplyFrames() {}
 
   /**
-   * The reply to the ARP request at {@code at}: to its sender, from the target (RFC 826). The frame
-   * comes from {@code mac} even if it names another host, whose port the switches must not unlearn.
+   * Writes the reply to the ARP request at {@code at} (RFC 826). The Ethernet source is {@code mac}
+   * even in a proxy reply, so that switches do not learn {@code named} on the wrong port.
    */
   static int arpReply(byte[] request, int at, long mac, long named, byte[] out) {
     long asker = Octets.u48(request, at + ArpPacket.SENDER_MAC);
@@ -30,7 +29,7 @@ final class ReplyFrames {
     int to = Ethernet.HEADER;
     Octets.put48(out, to + ArpPacket.SENDER_MAC, named);
     System.arraycopy(request, at + ArpPacket.TARGET_IP, out, to + ArpPacket.SENDER_IP, 4);
-    // The target's addresses are the sender's of the request, which stand there side by side.
+    // Copy the sender's MAC and IP addresses, which are adjacent, into the target fields.
     System.arraycopy(request, at + ArpPacket.SENDER_MAC, out, to + ArpPacket.TARGET_MAC, 10);
     Arrays.fill(out, to + ArpPacket.LENGTH, Ethernet.SHORTEST, (byte) 0);
     return Ethernet.SHORTEST;

@@ -17,14 +17,13 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers for one link. {@link #respond} is the hot path: one thread at a time calls it; it takes
- * no lock, waits for nothing and allocates nothing. What it answers for is replaced by one volatile
- * write, from any thread, and holds from the next frame on.
+ * Answers ARP requests and neighbour solicitations on one link. {@link #respond} is the hot path:
+ * one thread at a time calls it, and it answers without locking, blocking or allocating. Any thread
+ * may publish a new table, which applies from the next frame on.
  *
- * <p>The order of its questions is the order of its reasons: is the frame whole, is it our own,
- * what does it tell the {@link Radar}, does it ask, may its sender be answered, is the target owned
- * here, do we hold the permit, is the rate kept. Only a frame that would be answered otherwise is
- * counted as {@link DropReason#NO_PERMIT} or {@link DropReason#RATE_LIMITED}.
+ * <p>The first failing check gives the drop reason. The order is: format, own frame, foreign claim,
+ * operation, sender, ownership, permit and rate limit. So only an otherwise answerable frame counts
+ * as {@link DropReason#NO_PERMIT} or {@link DropReason#RATE_LIMITED}.
  */
 public final class Responder {
   /** Bytes that the buffer for answers must hold. */
@@ -64,14 +63,12 @@ public final class Responder {
     replies = new ProbeReplies(radar, clock);
   }
 
-  /**
-   * The usual limit: 20,000 answers a second, 2,000 at once; far above an honest segment's load.
-   */
+  /** The default limit, far above normal load: 20,000 answers a second, in bursts of 2,000. */
   public static TokenBucket answerLimit() {
     return new TokenBucket(ANSWERS_PER_SECOND, ANSWER_BURST);
   }
 
-  /** Answers by {@code table} from the next frame on. */
+  /** Replaces the table, with effect from the next frame. */
   public void publish(AnswerTable table) {
     published = table;
   }
@@ -95,7 +92,7 @@ public final class Responder {
     }
   }
 
-  /** Tells the radar of the replies of {@code neighbour} from now on. For one thread. */
+  /** Reports later replies from {@code neighbour} to the {@link Radar}. */
   @Internal
   public void expectReply(InetAddress neighbour) {
     replies.expect(neighbour);
@@ -110,7 +107,7 @@ public final class Responder {
     replies.surveying(begins);
   }
 
-  /** Leaves the probes of peers unanswered as {@code next} says, from the next frame on. */
+  /** Sets which probes of peers go unanswered, with effect from the next frame. */
   @Internal
   public void defer(Deferral next) {
     deferral = next;
@@ -131,21 +128,19 @@ public final class Responder {
     return mac == table.macValue();
   }
 
-  /** What was published last. */
   public AnswerTable published() {
     return published;
   }
 
-  /** What has happened so far. */
   public Counters counters() {
     return counters;
   }
 
   /**
-   * Judges the first {@code length} bytes of {@code frame}, and writes the answer.
+   * Handles the first {@code length} bytes of {@code frame}, and writes the answer.
    *
    * @param out at least {@link #LONGEST_ANSWER} bytes
-   * @return the answer's length, above 0; or a reason for silence, see {@link DropReason#ofVerdict}
+   * @return the answer's length, above 0; or a drop reason, see {@link DropReason#ofVerdict}
    */
   public int respond(byte[] frame, int length, byte[] out) {
     int verdict = judge(published, frame, Math.min(length, frame.length), out);
@@ -233,7 +228,7 @@ public final class Responder {
     if (isForAnother(table, frame)) {
       return DropReason.OTHER_HOST;
     }
-    // The two may differ: who shares a virtual MAC address may ask for it from its card's own.
+    // The Ethernet source may differ from the ARP sender, as with a virtual MAC address.
     long sourceMac = Octets.u48(frame, Ethernet.SOURCE);
     if (!MacAddress.isUnicast(senderMac) || !MacAddress.isUnicast(sourceMac)) {
       return DropReason.BAD_SENDER_MAC;
@@ -357,7 +352,7 @@ public final class Responder {
 
   private int remember(byte[] frame, byte[] out) {
     int position = unanswered.add(frame, clock.getAsLong());
-    // A hold may have begun since this frame was judged, and have looked for it too early.
+    // Proxying may have begun meanwhile, and answerRecent may have missed this request.
     int length = answerLate(position, captureScratch, out);
     if (length == 0) {
       return DropReason.NOT_OWNED.verdict();
@@ -371,9 +366,7 @@ public final class Responder {
     return isPermitted(now) ? unanswered.answer(position, published, now, scratch, out) : 0;
   }
 
-  /**
-   * Switches flood frames to a MAC that they have not learnt; the kernel hands them to captures.
-   */
+  /** Detects unknown unicast, which switches flood and the kernel passes to captures. */
   private boolean isForAnother(AnswerTable table, byte[] frame) {
     long destination = Octets.u48(frame, 0);
     return !isOwn(table, destination) && !MacAddress.isGroup(destination);

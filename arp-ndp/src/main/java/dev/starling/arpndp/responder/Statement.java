@@ -1,11 +1,11 @@
 package dev.starling.arpndp.responder;
 
-/** What a frame says of an address that it names. */
+/** How explicitly a frame claims an address. */
 enum Statement {
-  /** Nothing: it is only sent from there, as hosts do that have the address on a loopback. */
+  /** The address is only the frame's source, as when a host has it on its loopback interface. */
   NONE,
-  /** Who has the address: an announcement, or an answer to another host. */
+  /** An announcement, or a reply to another host. */
   PUBLIC,
-  /** That too, in an answer to this link: only that shows that we are heard as well. */
+  /** A reply to this link, which also proves that the sender receives this link's frames. */
   TO_US
 }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * A rate with a burst, as the virtual scheduling algorithm keeps it: the time at which the bucket
- * would be full again. For one thread. Survives a clock that wraps.
+ * A rate limiter that stores only the time at which the bucket is full again (the virtual
+ * scheduling algorithm). Not thread-safe. Tolerates clock wraparound.
  */
 public final class TokenBucket {
   private final long intervalNanos;
@@ -27,7 +27,7 @@ public final class TokenBucket {
   @Internal
   public TokenBucket(Duration interval, int burst) {
     if (!interval.isPositive() || burst < 1) {
-      throw new IllegalArgumentException("a bucket has a rate and a burst");
+      throw new IllegalArgumentException("the rate and the burst must be positive");
     }
     intervalNanos = interval.toNanos();
     burstNanos = intervalNanos * burst;

@@ -16,13 +16,13 @@ final class UnansweredRequests {
   /** A client repeats its request after this time. */
   static final long AGE_MAX_NANOS = 1_000_000_000L;
 
-  /** A reply needs nothing beyond the target address, which ends before this, with VLAN tags. */
+  /** Covers a request through its target address, even with a VLAN tag; a reply needs no more. */
   static final int KEPT_BYTES = 96;
 
   private static final long EMPTY = 0;
 
   private static final class Slot {
-    /** Numbers the request. A reader's copy is whole if the stamp is the same before and after. */
+    /** A seqlock: a reader's copy is consistent if the stamp is the same before and after. */
     final AtomicLong stamp = new AtomicLong(EMPTY);
 
     final byte[] frame = new byte[KEPT_BYTES];

@@ -7,10 +7,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 
-/**
- * Lets the JVM compile the path of an answer before the first real question: a responder of its own
- * answers invented questions, so that no counter of a real one moves.
- */
+/** Warms up the reply path on a private responder, so that real counters are unaffected. */
 public final class WarmUp {
   private static final MacAddress OWN = new MacAddress(0x0200_0000_0001L);
   private static final MacAddress ASKER = new MacAddress(0x0200_0000_0002L);
@@ -22,7 +19,7 @@ public final class WarmUp {
 
   private WarmUp() {}
 
-  /** Answers each invented question {@code rounds} times; some 3 µs each at first. */
+  /** Answers each synthetic request {@code rounds} times, in about 3 µs each at first. */
   public static void run(int rounds) {
     Responder responder = responder();
     List<byte[]> questions = questions();

@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** The question to a witness whose answer proves that a link works in both directions. */
+/** Builds ARP and NDP probes. A witness's reply proves that the link works both ways. */
 public final class WitnessProbe {
   private WitnessProbe() {}
 
   /**
-   * The frame that asks for {@code witness}. For IPv4 it comes from the link's own address that is
-   * most like the witness's, or is an RFC 5227 probe where there is none. For IPv6 it needs an own
-   * address, link-local for a link-local witness: a question from :: would look like a duplicate.
+   * Builds a probe for {@code witness} from the own address with the longest common prefix. Without
+   * such an address, IPv4 uses an RFC 5227 probe, and IPv6 returns empty, because a solicitation
+   * from :: means duplicate address detection. A link-local IPv6 witness needs a link-local source.
    *
    * @param own the addresses of the link itself, never service IPs
    */

@@ -1,7 +1,6 @@
 /**
- * What a link says and answers: a frame comes in, a reply or the named reason for silence comes
- * out; when an IP is announced, and in which frames; who else claims an IP. Knows the wire, and no
- * link. Time and permit are passed in. Pure.
+ * Answers ARP and NDP requests, schedules announcements, and detects other hosts' claims. It does
+ * no I/O; the caller supplies the clock and the permit.
  */
 @NullMarked
 package dev.starling.arpndp.responder;

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An ARP packet for IPv4 on Ethernet, with its frame's header (RFC 826).
  *
- * @param senderMac whom the receiver shall remember for {@code senderIp}
+ * @param senderMac the address that the receiver caches for {@code senderIp}
  * @param senderIp 0.0.0.0 in a probe (RFC 5227 section 1.1)
- * @param targetMac without meaning in a request
- * @param targetIp whom a request asks for
+ * @param targetMac ignored in a request
+ * @param targetIp the address that a request resolves
  */
 public record ArpPacket(
     Ethernet ethernet,
@@ -40,7 +40,7 @@ public record ArpPacket(
   private static final int HARDWARE_ETHERNET = 1;
   private static final int PROTOCOL_IPV4 = 0x0800;
 
-  /** What an ARP packet wants, by its number on the wire. */
+  /** The ARP opcode. */
   public enum Operation {
     /** Who has the target's IP? */
     REQUEST(1),
@@ -53,13 +53,12 @@ public record ArpPacket(
       this.code = code;
     }
 
-    /** The number on the wire. */
     public int code() {
       return code;
     }
   }
 
-  /** What keeps a frame from being an ARP packet, or null. Allocates nothing. */
+  /** Returns why the frame is not a valid ARP packet, or null. Allocates nothing. */
   public static @Nullable Malformed faultOf(byte[] frame, int length) {
     Malformed fault = Ethernet.faultOf(frame, length);
     if (fault != null) {
@@ -114,7 +113,7 @@ public record ArpPacket(
     return out;
   }
 
-  /** Writes what comes before the addresses, behind an untagged Ethernet header. */
+  /** Writes the fixed ARP header after an untagged Ethernet header. */
   public static void writeHeader(byte[] out, int operationCode) {
     Octets.put16(out, Ethernet.HEADER, HARDWARE_ETHERNET);
     Octets.put16(out, Ethernet.HEADER + 2, PROTOCOL_IPV4);

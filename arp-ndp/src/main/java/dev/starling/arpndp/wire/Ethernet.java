@@ -2,7 +2,7 @@ package dev.starling.arpndp.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/** An Ethernet II header, without its type: where a frame goes and who sent it. */
+/** The addresses of an Ethernet II header. */
 public record Ethernet(MacAddress destination, MacAddress source) {
   /** Length of a header without a tag. */
   public static final int HEADER = 14;
@@ -13,13 +13,11 @@ public record Ethernet(MacAddress destination, MacAddress source) {
   /** Offset of the source in a frame. */
   public static final int SOURCE = 6;
 
-  /** Where the destination's address stands. */
+  /** Offset of the destination in a frame. */
   public static final int DESTINATION = 0;
 
-  /** EtherType of ARP. */
   public static final int ARP = 0x0806;
 
-  /** EtherType of IPv6. */
   public static final int IPV6 = 0x86dd;
 
   private static final int TYPE = 12;
@@ -28,9 +26,8 @@ public record Ethernet(MacAddress destination, MacAddress source) {
   private static final int VLAN_ID_MASK = 0xfff;
 
   /**
-   * What is wrong with the header, or null. libpcap puts the tag of a tagged frame back in,
-   * although its filter saw the frame without; a frame of another VLAN must not be taken for one of
-   * ours.
+   * Returns why the header is invalid, or null. Frames of other VLANs are rejected here, because
+   * the capture filter sees them untagged, and libpcap restores the tag only afterwards.
    */
   public static @Nullable Malformed faultOf(byte[] frame, int length) {
     if (length < HEADER) {
@@ -45,12 +42,12 @@ public record Ethernet(MacAddress destination, MacAddress source) {
     return (Octets.u16(frame, HEADER) & VLAN_ID_MASK) == 0 ? null : Malformed.VLAN_TAGGED;
   }
 
-  /** Where the payload of a frame without {@link #faultOf} begins: after the tag, if any. */
+  /** The offset of the payload in a valid frame, after any VLAN tag. */
   public static int payloadOffset(byte[] frame) {
     return Octets.u16(frame, TYPE) == VLAN ? HEADER + VLAN_TAG : HEADER;
   }
 
-  /** What the payload at {@code payloadOffset} is. */
+  /** The EtherType of the payload at {@code payloadOffset}. */
   public static int typeAt(byte[] frame, int payloadOffset) {
     return Octets.u16(frame, payloadOffset - 2);
   }

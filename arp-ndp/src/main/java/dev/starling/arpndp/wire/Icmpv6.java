@@ -46,16 +46,13 @@ public final class Icmpv6 {
 
   private Icmpv6() {}
 
-  /**
-   * The ICMPv6 type of a frame whose payload at {@code ip} is IPv6, or -1 if it is no ICMPv6 or
-   * ends too early to tell.
-   */
+  /** The ICMPv6 type of the IPv6 packet at {@code ip}; -1 if it is truncated or not ICMPv6. */
   public static int typeAt(byte[] frame, int length, int ip) {
     boolean icmpv6 = length > ip + TYPE && Octets.u8(frame, ip + NEXT_HEADER) == PROTOCOL;
     return icmpv6 ? Octets.u8(frame, ip + TYPE) : -1;
   }
 
-  /** What breaks the rules that both messages share, or null. Allocates nothing. */
+  /** Runs the checks common to both NDP messages; null if they pass. Allocates nothing. */
   static @Nullable Malformed faultOf(byte[] frame, int length, int type) {
     Malformed fault = headerFaultOf(frame, length);
     if (fault != null) {
@@ -225,7 +222,7 @@ public final class Icmpv6 {
 
   static void requireValid(List<NdpOption> options) {
     if (payloadLength(options) > LONGEST_PAYLOAD) {
-      throw new IllegalArgumentException("options take more than a packet");
+      throw new IllegalArgumentException("the options do not fit in a packet");
     }
     for (NdpOption option : options) {
       if (NdpOption.isLinkLayer(option.type()) && option.mac().isEmpty()) {

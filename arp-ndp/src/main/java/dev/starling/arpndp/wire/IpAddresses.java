@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 
-/** IP addresses at an offset of a frame, and the groups that belong to them. */
+/** Reads IP addresses from frames, and derives their multicast groups. */
 public final class IpAddresses {
   /** The first 64 bits of a solicited-node group, ff02::1:ff00:0/104. */
   public static final long SOLICITED_NODE_HIGH = 0xff02_0000_0000_0000L;
@@ -14,7 +14,7 @@ public final class IpAddresses {
   /** The last 64 bits of a solicited-node group, before the address's own 24 bits are added. */
   public static final long SOLICITED_NODE_LOW = 0x0000_0001_ff00_0000L;
 
-  /** Which bits of the second half an address gives to its solicited-node group. */
+  /** The low 24 bits of an address, which select its solicited-node group. */
   public static final long SUFFIX_MASK = 0xff_ffffL;
 
   /** The last 64 bits of ff02::1, all nodes; the first are {@link #SOLICITED_NODE_HIGH}. */
@@ -51,14 +51,14 @@ public final class IpAddresses {
     return ipv6(bytes, 0);
   }
 
-  /** The link-local address that a card's own address makes (RFC 4291 appendix A). */
+  /** The modified EUI-64 link-local address of {@code mac} (RFC 4291 appendix A). */
   public static Inet6Address linkLocal(MacAddress mac) {
     long value = mac.value();
     long upper = (value >>> 24) ^ 0x02_0000L;
     return ipv6(0xfe80_0000_0000_0000L, upper << 40 | 0xff_fe00_0000L | (value & 0xff_ffffL));
   }
 
-  /** The group in which the owner of {@code address} is asked for (RFC 4291 section 2.7.1). */
+  /** The solicited-node multicast group of {@code address} (RFC 4291 section 2.7.1). */
   public static Inet6Address solicitedNodeGroup(Inet6Address address) {
     long suffix = Octets.i64(address.getAddress(), 8) & SUFFIX_MASK;
     return ipv6(SOLICITED_NODE_HIGH, SOLICITED_NODE_LOW | suffix);
@@ -69,7 +69,7 @@ public final class IpAddresses {
     return high == SOLICITED_NODE_HIGH && (low & ~SUFFIX_MASK) == SOLICITED_NODE_LOW;
   }
 
-  /** Whether an IPv6 address is a group, by its first 64 bits. */
+  /** Whether the IPv6 address with these first 64 bits is multicast. */
   public static boolean isMulticast(long high) {
     return high >>> 56 == 0xff;
   }

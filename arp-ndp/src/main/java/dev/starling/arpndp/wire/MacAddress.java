@@ -9,10 +9,9 @@ import java.util.Optional;
  * @param value 0 to 2^48 - 1
  */
 public record MacAddress(long value) implements Comparable<MacAddress> {
-  /** ff:ff:ff:ff:ff:ff: every port of the segment. */
   public static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);
 
-  /** 00:00:00:00:00:00: nobody; the target of an ARP request that asks for the address. */
+  /** The placeholder for the unknown target in an ARP request. */
   public static final MacAddress ZERO = new MacAddress(0);
 
   /** How many bytes an address has. */
@@ -21,7 +20,6 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
   private static final long GROUP_BIT = 1L << 40;
   private static final HexFormat TEXT = HexFormat.ofDelimiter(":");
 
-  /** Refuses more than 48 bits. */
   public MacAddress {
     if (value >>> 48 != 0) {
       throw new IllegalArgumentException("a MAC address has 48 bits");
@@ -45,17 +43,16 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
     }
   }
 
-  /** Whether {@code value} names one port: neither a group, nor broadcast, nor zero. */
+  /** Whether {@code value} is neither multicast, broadcast nor zero. */
   public static boolean isUnicast(long value) {
     return value != 0 && !isGroup(value);
   }
 
-  /** Whether {@code value} names several ports: multicast or broadcast. */
+  /** Whether {@code value} is multicast or broadcast. */
   public static boolean isGroup(long value) {
     return (value & GROUP_BIT) != 0;
   }
 
-  /** See {@link #isUnicast(long)}. */
   public boolean isUnicast() {
     return isUnicast(value);
   }

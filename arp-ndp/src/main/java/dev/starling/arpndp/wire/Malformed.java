@@ -1,10 +1,10 @@
 package dev.starling.arpndp.wire;
 
-/** Why bytes are not the message that they were taken for. */
+/** Why a frame cannot be parsed as the expected message. */
 public enum Malformed {
-  /** The frame, or what its own lengths promise, ends early. */
+  /** The frame is shorter than its headers or length fields require. */
   TOO_SHORT,
-  /** It belongs to another VLAN; a priority tag (VLAN 0, IEEE 802.1Q 9.6) is no VLAN. */
+  /** The frame belongs to another VLAN. A priority tag (VLAN 0, IEEE 802.1Q 9.6) is accepted. */
   VLAN_TAGGED,
   /** The EtherType is another protocol's. */
   WRONG_ETHER_TYPE,
@@ -18,11 +18,11 @@ public enum Malformed {
   NOT_IPV6,
   /** A fragment: neighbour discovery is never fragmented (RFC 6980 section 5). */
   FRAGMENT,
-  /** ICMPv6 does not follow the IPv6 header at once. */
+  /** The IPv6 Next Header field is not ICMPv6. */
   NOT_ICMPV6,
   /** An ICMPv6 message of another type. */
   WRONG_ICMPV6_TYPE,
-  /** A router has forwarded it: it is not from this link (RFC 4861 section 7.1). */
+  /** The packet may have come through a router (RFC 4861 section 7.1). */
   HOP_LIMIT_NOT_255,
   /** The ICMPv6 code is not 0 (RFC 4861 section 7.1). */
   CODE_NOT_ZERO,
@@ -34,7 +34,7 @@ public enum Malformed {
   MULTICAST_TARGET,
   /** The source is a multicast address (RFC 4291 section 2.7). */
   MULTICAST_SOURCE,
-  /** An option has length 0, ends after the message, or holds no Ethernet address where due. */
+  /** An option has length 0, overruns the message, or has a non-Ethernet link-layer address. */
   BAD_OPTION,
   /** A solicitation from :: is not to a solicited-node group (RFC 4861 section 7.1.1). */
   PROBE_NOT_TO_GROUP,

@@ -4,10 +4,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/**
- * An option of a neighbour discovery message, kept as it is on the wire so that one that we do not
- * know survives decoding and encoding (RFC 4861 section 4.6).
- */
+/** An NDP option as raw bytes, so that unknown types round-trip (RFC 4861 section 4.6). */
 public final class NdpOption {
   /** Type of the option that names the sender's MAC address in a solicitation. */
   public static final int SOURCE_LINK_LAYER = 1;
@@ -19,16 +16,13 @@ public final class NdpOption {
 
   private final byte[] bytes;
 
-  /**
-   * The option at {@code offset}, whose length the caller has checked. Private so that no option
-   * exists with a length that lies.
-   */
+  /** Private, so that the length field always matches the array. */
   private NdpOption(byte[] bytes) {
     this.bytes = bytes;
   }
 
   /**
-   * An option of {@code type} with what follows its length.
+   * Creates an option; {@code content} follows the type and length fields.
    *
    * @param content 8n - 2 bytes for an n from 1 to 255
    */
@@ -63,12 +57,11 @@ public final class NdpOption {
     return type == SOURCE_LINK_LAYER || type == TARGET_LINK_LAYER;
   }
 
-  /** Its number, 0 to 255. */
   public int type() {
     return Octets.u8(bytes, 0);
   }
 
-  /** How many bytes it takes, a multiple of 8. */
+  /** The encoded length in bytes, a multiple of 8. */
   public int length() {
     return bytes.length;
   }

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A neighbour advertisement with its frame's header (RFC 4861 section 4.4). Traffic class, flow
  * label and reserved bits are not kept: receivers ignore them.
  *
- * @param flags what the advertisement says of itself
- * @param target whose MAC address is told
+ * @param target the IP whose MAC address is advertised
  */
 public record NeighborAdvertisement(
     Ethernet ethernet,
@@ -36,7 +35,7 @@ public record NeighborAdvertisement(
    *
    * @param router the sender forwards packets
    * @param solicited it answers a solicitation
-   * @param override a remembered MAC address that differs shall be replaced
+   * @param override the receiver should replace its cached MAC address
    */
   public record Flags(boolean router, boolean solicited, boolean override) {
     private static Flags of(int bits) {
@@ -53,14 +52,14 @@ public record NeighborAdvertisement(
     options = List.copyOf(options);
     Icmpv6.requireValid(options);
     if (source.isMulticastAddress() || target.isMulticastAddress()) {
-      throw new IllegalArgumentException("source and target are no groups");
+      throw new IllegalArgumentException("source and target must not be multicast");
     }
     if (flags.solicited() && destination.isMulticastAddress()) {
-      throw new IllegalArgumentException("a group has not solicited");
+      throw new IllegalArgumentException("a solicited advertisement must be unicast");
     }
   }
 
-  /** What keeps a frame from being an advertisement, or null. Allocates nothing. */
+  /** Returns why the frame is not a valid advertisement, or null. Allocates nothing. */
   public static @Nullable Malformed faultOf(byte[] frame, int length) {
     Malformed fault = Icmpv6.faultOf(frame, length, TYPE);
     if (fault != null) {

@@ -27,17 +27,18 @@ public record NeighborSolicitation(
     options = List.copyOf(options);
     Icmpv6.requireValid(options);
     if (source.isMulticastAddress() || target.isMulticastAddress()) {
-      throw new IllegalArgumentException("source and target are no groups");
+      throw new IllegalArgumentException("source and target must not be multicast");
     }
     boolean named = options.stream().anyMatch(o -> o.type() == NdpOption.SOURCE_LINK_LAYER);
     byte[] to = destination.getAddress();
     boolean toGroup = IpAddresses.isSolicitedNodeGroup(Octets.i64(to, 0), Octets.i64(to, 8));
     if (source.isAnyLocalAddress() && (named || !toGroup)) {
-      throw new IllegalArgumentException("a probe goes to a group and names no MAC address");
+      throw new IllegalArgumentException(
+          "a probe must go to a solicited-node group, without a MAC address");
     }
   }
 
-  /** What keeps a frame from being a solicitation, or null. Allocates nothing. */
+  /** Returns why the frame is not a valid solicitation, or null. Allocates nothing. */
   public static @Nullable Malformed faultOf(byte[] frame, int length) {
     Malformed fault = Icmpv6.faultOf(frame, length, TYPE);
     if (fault != null) {

@@ -35,7 +35,6 @@ public final class Octets {
     bytes[offset + 1] = (byte) value;
   }
 
-  /** Writes 32 bits. */
   public static void put32(byte[] bytes, int offset, int value) {
     put16(bytes, offset, value >> 16);
     put16(bytes, offset + 2, value);
@@ -47,7 +46,6 @@ public final class Octets {
     put32(bytes, offset + 2, (int) value);
   }
 
-  /** Writes 64 bits. */
   public static void put64(byte[] bytes, int offset, long value) {
     put32(bytes, offset, (int) (value >> 32));
     put32(bytes, offset + 4, (int) value);

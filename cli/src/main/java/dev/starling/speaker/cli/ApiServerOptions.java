@@ -85,10 +85,11 @@ final class ApiServerOptions {
     spec.addOption(single(CLIENT_KEY, "FILE", "Its private key."));
     spec.addOption(list(INGRESS_IP, "IP", "An address for an ingress controller on these nodes."));
     spec.addOption(
-        single(INGRESS_CHECK, "URL|PORT", "Its health, such as http://127.0.0.1:10254/healthz."));
+        single(
+            INGRESS_CHECK, "URL|PORT", "Its health URL, such as http://127.0.0.1:10254/healthz."));
     spec.addOption(list(BGP_PEER, "[NODE=]IP", "Announce by BGP to this router; may be repeated."));
     spec.addOption(single(BGP_AS, "AS", "The AS number of the nodes."));
-    spec.addOption(single(BGP_PEER_AS, "AS", "That of the routers, or internal or external."));
+    spec.addOption(single(BGP_PEER_AS, "AS", "The routers' AS number, or internal or external."));
     spec.addOption(single(BGP_PASSWORD_FILE, "FILE", "The file with the sessions' password."));
     spec.addOption(OptionSpec.builder(BFD).description("Run BFD with the routers.").build());
     spec.addOption(
@@ -127,7 +128,7 @@ final class ApiServerOptions {
     }
     int port = arguments.matchedOptionValue(API_PORT, DEFAULT_API_PORT);
     if (port < 1 || port > PORT_MAX) {
-      throw wrong(API_PORT + ": " + port + " is no port; give 1 to " + PORT_MAX);
+      throw wrong(API_PORT + ": " + port + " is not a port; give 1 to " + PORT_MAX);
     }
     List<Peer> peers = peers();
     if (arguments.hasMatchedOption(BGP_PEER) && !arguments.hasMatchedOption(ALSO_L2)) {
@@ -198,7 +199,7 @@ final class ApiServerOptions {
       }
       String name = word.substring(0, at);
       if (!name.matches("[a-z0-9]([a-z0-9.-]*[a-z0-9])?")) {
-        throw wrong(PEERS + ": '" + name + "' is no Kubernetes node name; those are in lower case");
+        throw wrong(PEERS + ": '" + name + "' is not a Kubernetes node name; use lower case");
       }
       requireNew(PEERS, name);
       peers.add(new Peer(name, address(PEERS, word.substring(at + 1))));
@@ -240,7 +241,7 @@ final class ApiServerOptions {
     int at = word.indexOf('=');
     String node = at < 0 ? null : word.substring(0, at);
     if (node != null && peers.stream().noneMatch(peer -> peer.name().equals(node))) {
-      throw wrong(BGP_PEER + ": '" + node + "' is no node of " + PEERS + "; give IP or NODE=IP");
+      throw wrong(BGP_PEER + ": '" + node + "' is not a node in " + PEERS + "; give IP or NODE=IP");
     }
     return new Session(node, parse(BGP_PEER, word.substring(at + 1)));
   }

@@ -42,8 +42,8 @@ final class ImportCommand implements Command {
         .header("Convert keepalived's files to settings.")
         .description(
             "Prints one settings file for all hosts. Standard error lists each directive that it"
-                + " does not carry over, with its line. What the files cannot tell is a FILL-IN"
-                + " value, which 'starling check' refuses. A virtual_server becomes balance if"
+                + " does not carry over, with its line. A value that the files lack becomes"
+                + " FILL-IN, which 'starling check' refuses. A virtual_server becomes balance if"
                 + " it routes directly to the hosts themselves. Mail is out of scope.")
         .footer(
             "",
@@ -144,7 +144,7 @@ final class ImportCommand implements Command {
       boolean special = Files.exists(file) && !Files.isRegularFile(file);
       // An included FIFO would block for ever.
       if (special && !given.contains(file)) {
-        throw new IOException("it is no regular file");
+        throw new IOException("it is not a regular file");
       }
       try (InputStream in = Files.newInputStream(file)) {
         byte[] bytes = in.readNBytes(limit);

@@ -29,7 +29,7 @@ final class OwnersCommand implements Command {
     spec.usageMessage()
         .header("Print who may claim an IP, in order.")
         .description(
-            "Print the nodes in the order in which they may claim an IP, one a line, the owner"
+            "Print the nodes in the order in which they may claim an IP, one per line, the owner"
                 + " first. With several IPs each line begins with the IP.",
             "A service that is announced only to routers has no owner, unless it is ownerOnly.")
         .footer("", "Example: starling owners --nodes n1,n2,n3 --ip 10.0.0.1");

@@ -50,12 +50,12 @@ final class SpeakerCommand implements Command {
     spec.usageMessage()
         .header("Run a speaker.")
         .description(
-            "Runs until it is told to end (SIGTERM, SIGINT: it hands its IPs over first). SIGHUP,"
+            "Runs until it is stopped (SIGTERM, SIGINT: it hands its IPs over first). SIGHUP,"
                 + " or a change of the file, applies the file again. SIGUSR1 ends it for a"
                 + " restart: with restartGrace it keeps its IPs.")
         .footer(
             "",
-            "Exit codes: 0 ended as told, 1 failed, 2 bad arguments or a bad file,",
+            "Exit codes: 0 stopped on request, 1 failed, 2 bad arguments or a bad file,",
             "3 an invariant is broken: others take over, restart it.");
     spec.addOption(
         OptionSpec.builder("-c", "--config")
@@ -69,7 +69,7 @@ final class SpeakerCommand implements Command {
             .type(String.class)
             .defaultValue("text")
             .completionCandidates(List.of("text", "json"))
-            .description("text (default), or json: one object a line.")
+            .description("text (default), or json: one object per line.")
             .build());
     spec.addOption(
         OptionSpec.builder("--log-level")

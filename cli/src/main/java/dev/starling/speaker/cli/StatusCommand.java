@@ -36,7 +36,7 @@ final class StatusCommand implements Command {
   public void describe(CommandSpec spec) {
     spec.usageMessage()
         .header("Print the state of a running speaker.")
-        .description("A mark * is on what is the asked speaker's own.")
+        .description("A * marks what belongs to the queried speaker.")
         .footer(
             "",
             "Exit codes: 0 printed, 1 no speaker answers, 2 bad arguments.",

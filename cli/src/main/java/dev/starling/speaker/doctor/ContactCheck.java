@@ -62,7 +62,8 @@ public final class ContactCheck {
               "Start its speaker. If it runs, allow UDP port %s both ways, and list this host in its peers."
                   .formatted(there.getPort())));
     } else {
-      results.skip(Topic.PEER_PATH, "Datagrams arrive, but no reply proves the way there", name);
+      results.skip(
+          Topic.PEER_PATH, "Datagrams arrive, but no reply confirms the outbound path", name);
     }
   }
 

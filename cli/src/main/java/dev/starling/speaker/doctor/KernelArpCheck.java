@@ -132,7 +132,7 @@ public final class KernelArpCheck {
     }
     return Topic.KERNEL_ARP
         .failure(
-            link + " has " + Phrases.some(ips) + ", so the kernel answers beside the owner.",
+            link + " has " + Phrases.some(ips) + ", so the kernel answers as well as the owner.",
             "Stop the program that adds the address, such as keepalived, and remove it. If it is"
                 + " this host's own address, give the service another IP.")
         .fixedBy(String.join(" && ", commands));

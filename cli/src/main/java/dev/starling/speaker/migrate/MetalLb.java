@@ -124,7 +124,8 @@ record MetalLb(Draft draft, String namespace) {
             "excludeInterfaces");
       }
     } catch (YamlEngineException _) {
-      draft.risk(map, "excludel2.yaml is no YAML; set settings.kubernetes.excludeInterfaces");
+      draft.risk(
+          map, "excludel2.yaml is not valid YAML; set settings.kubernetes.excludeInterfaces");
     }
   }
 

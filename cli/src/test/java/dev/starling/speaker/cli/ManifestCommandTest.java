@@ -122,13 +122,13 @@ class ManifestCommandTest {
           settings FLAGS --image a | --image belongs to static-pod
           settings FLAGS --ip 192.0.2.1 | --ip: the address 192.0.2.1 is given twice
           settings FLAGS --ip 192.0.2.9:6443 | has a port
-          settings FLAGS --ip api.example.com | is no IP address
+          settings FLAGS --ip api.example.com | is not an IP address
           settings FLAGS --ip 127.0.0.1 | --ip: "127.0.0.1" is a loopback address
           settings FLAGS --peers 192.0.2.3 | --peers: '192.0.2.3' is not NODE=IP
           settings FLAGS --peers C=192.0.2.3 | lower case
           settings FLAGS --peers a=192.0.2.3 | --peers: a is given twice
           settings FLAGS --peers c=2001:db8::3 | --peers:
-          settings FLAGS --api-port 0 | --api-port: 0 is no port
+          settings FLAGS --api-port 0 | --api-port: 0 is not a port
           settings FLAGS --client-cert c | --client-cert needs --client-key
           settings FLAGS --ingress-ip 192.0.2.20 | --ingress-ip needs --ingress-check
           settings FLAGS --ingress-ip 192.0.2.20 --ingress-check 99999 | --ingress-check:
@@ -139,7 +139,7 @@ class ManifestCommandTest {
           settings FLAGS --bgp-peer 192.0.2.254 --bgp-as 1.1 --bgp-peer-as 2 | --bgp-as: "1.1" is in
           settings FLAGS --bgp-peer 192.0.2.254 --bgp-as 1 --bgp-peer-as x | --bgp-peer-as: "x"
           settings FLAGS BGP 192.0.2.254:2:word:false | --bgp-peer: give the address alone
-          settings FLAGS BGP c=192.0.2.254 | 'c' is no node of --peers
+          settings FLAGS BGP c=192.0.2.254 | 'c' is not a node in --peers
           settings FLAGS BGP a=192.0.2.254 | b has no router
           settings FLAGS BGP 192.0.2.254 --balance | --balance needs --also-l2
           settings FLAGS BGP 192.0.2.2 | would peer with itself

@@ -77,7 +77,7 @@ class StarlingTest {
       textBlock =
           """
           owners --nodes n1                        | starling owners: Missing required option: '--ip=IP'
-          owners --nodes n1 --ip 10.0.0.256        | starling owners: --ip: "10.0.0.256" is no IP address; give an IPv4 or IPv6 address, such as 192.0.2.10 or 2001:db8::10
+          owners --nodes n1 --ip 10.0.0.256        | starling owners: --ip: "10.0.0.256" is not an IP address; give an IPv4 or IPv6 address, such as 192.0.2.10 or 2001:db8::10
           owners --nodes n1,,n2 --ip 10.0.0.1      | starling owners: --nodes: an empty value
           speaker -c f --log-format xml            | starling speaker: --log-format: xml is neither text nor json
           speaker -c f --log-level loud            | starling speaker: --log-level: loud is none of trace, debug, info, warn, error

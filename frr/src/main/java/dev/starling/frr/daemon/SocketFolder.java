@@ -92,7 +92,7 @@ final class SocketFolder implements AutoCloseable {
       throw new IOException(
           path
               + " belongs to another user, or others may write to it; set bgp.frr.sockets to a"
-              + " private folder, because FRR's sockets give away the passwords");
+              + " private folder, because FRR's sockets expose the passwords");
     }
   }
 

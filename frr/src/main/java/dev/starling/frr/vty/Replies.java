@@ -170,7 +170,7 @@ public final class Replies {
     try (JsonParser parser = JSON.createParser(json)) {
       JsonToken first = parser.nextToken();
       if (first == null || !first.isStructStart()) {
-        throw new IOException("its state is no JSON object or array");
+        throw new IOException("its state is not a JSON object or array");
       }
       for (JsonToken token = parser.nextToken(); !token.isStructEnd(); token = parser.nextToken()) {
         if (token.isStructStart()) {
@@ -182,7 +182,7 @@ public final class Replies {
         }
       }
     } catch (JsonProcessingException e) {
-      throw new IOException("its state is no valid JSON", e);
+      throw new IOException("its state is not valid JSON", e);
     }
     return entries;
   }

@@ -46,7 +46,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     Thread.ofPlatform().daemon().name("last-resort").start(this::haltLater);
     try {
       silence.run();
-      LOG.error("an invariant is broken: the speaker is silent and ends", cause);
+      LOG.error("an invariant is broken: the speaker stops answering and exits", cause);
       Logging.flush();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

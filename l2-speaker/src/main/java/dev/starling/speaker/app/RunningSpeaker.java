@@ -583,7 +583,7 @@ final class RunningSpeaker {
     portDescriptor.close();
     Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
     if (!leaving.join(LEAVE_LIMIT)) {
-      LOG.warn("the group did not let this speaker leave in time; it will be found missing");
+      LOG.warn("leaving the group timed out; the peers will detect that this speaker is gone");
     }
   }
 }

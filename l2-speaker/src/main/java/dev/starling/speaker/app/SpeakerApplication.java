@@ -89,7 +89,7 @@ public final class SpeakerApplication {
       return true;
     }
     System.err.println(
-        "kubernetes: this is no Pod of a cluster (KUBERNETES_SERVICE_HOST is not set); give"
+        "kubernetes: not running in a Pod (KUBERNETES_SERVICE_HOST is not set); give"
             + " kubernetes.kubeconfig");
     return false;
   }
@@ -118,7 +118,7 @@ public final class SpeakerApplication {
             ? new FirstKey(source).await(() -> toEnd.getCount() == 0)
             : first.keys();
     if (keys.isEmpty()) {
-      LOG.info("ended without a key");
+      LOG.info("stopped while waiting for a key");
       Logging.flush();
       return exitCode;
     }

@@ -275,7 +275,7 @@ public final class FileSource {
       return reading.faults().stream().map(fault -> fault.text(name)).toList();
     }
     List<String> fixed = config == null ? List.of() : RestartKeys.between(config, latest, frrInUse);
-    String remedy = "only a restart applies a change of this; restart the speaker, or undo it";
+    String remedy = "this change needs a restart; restart the speaker, or undo it";
     return fixed.isEmpty()
         ? lostAddresses(latest)
         : List.of(name + ": " + String.join(", ", fixed) + ": " + remedy);

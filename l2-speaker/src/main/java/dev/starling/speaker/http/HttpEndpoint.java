@@ -113,7 +113,7 @@ public final class HttpEndpoint implements AutoCloseable {
       endpoint.bind();
     } catch (IOException e) {
       LOG.error(
-          "no status, health and metrics at {}: {}; tried again every {} s",
+          "no status, health and metrics at {}: {}; retrying every {} s",
           text(address),
           e.toString(),
           RETRY_SECONDS);
@@ -143,10 +143,10 @@ public final class HttpEndpoint implements AutoCloseable {
       while (!closed.await(RETRY_SECONDS, TimeUnit.SECONDS)) {
         try {
           bind();
-          LOG.info("status, health and metrics are at {} from now on", text(wanted));
+          LOG.info("now serving status, health and metrics at {}", text(wanted));
           return;
         } catch (IOException e) {
-          LOG.debug("still not at {}: {}", text(wanted), e.toString());
+          LOG.debug("still cannot listen on {}: {}", text(wanted), e.toString());
         }
       }
     } catch (InterruptedException e) {
@@ -228,7 +228,7 @@ public final class HttpEndpoint implements AutoCloseable {
       answer(exchange);
     } catch (IOException | RuntimeException e) {
       // The exchange is closed, and answer has logged what was not the client's fault.
-      LOG.debug("no answer to {}: {}", exchange.getRequestURI(), e.toString());
+      LOG.debug("cannot answer {}: {}", exchange.getRequestURI(), e.toString());
     }
   }
 

@@ -65,8 +65,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailoverWarmUp {
   /**
-   * Each passes the hot places dozens of times; the JVM compiles what has run 200 times. Tests that
-   * judge no time take fewer.
+   * Each round calls the hot methods dozens of times, and the JIT compiles a method after 200
+   * calls. Untimed tests set fewer rounds.
    */
   private static final int ROUNDS = Integer.getInteger("starling.warmUpRounds", 30);
 
@@ -167,7 +167,7 @@ final class FailoverWarmUp {
     }
   }
 
-  /** The peers echo this speaker's last fields, so it needs another address to forward to them. */
+  /** Changes this speaker's address, so that it can forward to peers that echo its old one. */
   private void renumber() {
     var card = List.of(new LinkAddress(ServiceIp.of("192.0.2." + (100 + views)), 24));
     queue.post(
@@ -188,7 +188,7 @@ final class FailoverWarmUp {
     return ips;
   }
 
-  /** Runs, in some hundred milliseconds; {@code giveWay} runs before each round. */
+  /** Runs all rounds in a few hundred milliseconds, and calls {@code giveWay} before each. */
   static Result run(boolean connections, Runnable giveWay) throws InterruptedException {
     try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
       FailoverWarmUp warmUp = new FailoverWarmUp(notifications, connections);
@@ -244,9 +244,9 @@ final class FailoverWarmUp {
     return runs.get();
   }
 
-  /** All three meet, and the second is lost. If only its speaker crashes, it gets a proxy. */
+  /** Forms a group of three and fails the second node; a crashed speaker gets a proxy. */
   private void runRound(boolean crashes) throws InterruptedException {
-    // The peers echo this speaker's link report, so that must have their address for a moment.
+    // The peers echo this speaker's link report, so briefly give the link their address.
     setAddress(PEER);
     install(members);
     setAddress(ADDRESS);

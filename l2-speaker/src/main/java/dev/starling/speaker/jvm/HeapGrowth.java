@@ -18,17 +18,14 @@ final class HeapGrowth {
   private int looksToSkip;
 
   /**
-   * After each pause beyond {@code pauseNanosMax} it takes four times the growth. One that is half
-   * as long again is the last: the others were about to give this speaker up.
+   * A pause above {@code pauseNanosMax} quadruples the growth threshold. A pause above 1.5 times
+   * that limit ends optional collections, because the peers nearly suspected this speaker.
    */
   HeapGrowth(long pauseNanosMax) {
     this.pauseNanosMax = pauseNanosMax;
   }
 
-  /**
-   * Whether to collect a heap that has {@code bytes} now; {@code over} if its growth is known to
-   * be.
-   */
+  /** Whether to collect a heap of {@code bytes}; {@code over} means that its growth has ended. */
   boolean isDue(long bytes, boolean over) {
     boolean rests = over || bytes == lastBytes;
     lastBytes = bytes;
@@ -41,8 +38,8 @@ final class HeapGrowth {
   }
 
   /**
-   * Whether the JVM will soon collect a heap of {@code bytes} by itself, at whatever moment: two
-   * thirds of the way to a full old generation, which is three quarters of {@code bytesMax}.
+   * Whether the JVM will soon start a full collection by itself: the heap has used two thirds of
+   * the free room in the old generation, whose size is three quarters of {@code bytesMax}.
    */
   boolean isNearlyFull(long bytes, long bytesMax) {
     smallestBytes = Math.min(smallestBytes, bytes);
@@ -50,18 +47,18 @@ final class HeapGrowth {
     return bytes - smallestBytes >= Math.max(roomBytes / 3 * 2, bytesMax / 16);
   }
 
-  /** A collection that the others were told of has left a heap of {@code bytes}. */
+  /** Records the heap size after a collection that was announced to the peers. */
   void collectedWithNotice(long bytes) {
     smallestBytes = bytes;
   }
 
-  /** There was no good moment. To look for one costs a busy node time, so that backs off. */
+  /** Postpones a collection with exponential backoff, since testing for a spare core costs CPU. */
   void putOff() {
     backoffLooks = Math.clamp(2L * backoffLooks, 1, BACKOFF_LOOKS_MAX);
     looksToSkip = backoffLooks;
   }
 
-  /** A collection of {@code pauseNanos} has left a heap of {@code bytes}. */
+  /** Records the heap size and pause of a collection, and adapts the growth threshold. */
   void collected(long bytes, long pauseNanos) {
     smallestBytes = bytes;
     backoffLooks = 0;

@@ -42,9 +42,11 @@ public final class HeapKeeper {
   }
 
   /**
-   * @param calm whether the speaker has nothing else to do
-   * @param notice tells the others that a pause is ahead, or over
-   * @param timeout after which its silence is taken for death
+   * Creates a keeper for this JVM's heap.
+   *
+   * @param calm whether the speaker is idle
+   * @param notice tells the peers that a pause is ahead (true) or over (false)
+   * @param timeout the failure detector's timeout
    */
   public HeapKeeper(BooleanSupplier calm, Consumer<Boolean> notice, Duration timeout) {
     this(calm, notice, timeout, new ThisJvm());
@@ -58,7 +60,7 @@ public final class HeapKeeper {
     growth = new HeapGrowth(timeout.toNanos() / 2);
   }
 
-  /** Something that takes much memory is over. Of any thread. */
+  /** Signals that a memory-intensive task has ended. Thread-safe. */
   public void hint() {
     hints.release();
   }
@@ -70,7 +72,7 @@ public final class HeapKeeper {
     }
   }
 
-  /** Runs the check of one second. */
+  /** Collects if that is due. Called once a second, and after each hint. */
   void check(long second, boolean hinted) throws InterruptedException {
     if (isNearlyFull()) {
       collectWithNotice();
@@ -86,23 +88,23 @@ public final class HeapKeeper {
   private void collectWithNotice() throws InterruptedException {
     notice.accept(true);
     try {
-      // An observer that has heard no probe in this time has given this speaker up anyway.
+      // Within one timeout, each observer receives the notice or suspects this speaker anyway.
       jvm.sleep(timeout);
       long pauseNanos = jvm.collect();
       long bytes = jvm.heapBytes();
       growth.collectedWithNotice(bytes);
       LOG.info(
-          "the heap was nearly full: collected in {} ms, {} MiB are left in it",
+          "the heap was nearly full: collected in {} ms, its size is now {} MiB",
           TimeUnit.NANOSECONDS.toMillis(pauseNanos),
           bytes >> 20);
-      // Or the first probe might end the patience before the first answer has ended the silence.
+      // Keep the extended timeout until the observers have had a reply from this speaker again.
       jvm.sleep(timeout);
     } finally {
       notice.accept(false);
     }
   }
 
-  /** Collects, unless there is no good moment in some five seconds. */
+  /** Collects once the speaker is idle and a core is free; gives up after about five seconds. */
   void collect() throws InterruptedException {
     for (int tries = 1; tries <= TRIES && !isNearlyFull(); tries++) {
       if (calm.getAsBoolean() && jvm.hasSpareCore() && calm.getAsBoolean()) {
@@ -110,7 +112,7 @@ public final class HeapKeeper {
         growth.collected(jvm.heapBytes(), pauseNanos);
         return;
       }
-      // By chance, or speakers that share a host would stand in one another's way each time.
+      // Random backoff keeps speakers that share a host from colliding on every attempt.
       jvm.sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(tries * RETRY_MILLIS)));
     }
     growth.putOff();

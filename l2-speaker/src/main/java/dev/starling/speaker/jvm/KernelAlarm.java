@@ -22,7 +22,7 @@ public final class KernelAlarm implements Alarm {
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final long RETRY_NANOS = 1_000_000L;
 
-  /** The buffer holds a {@code struct itimerspec} without a period, and then what is read. */
+  /** The buffer holds a one-shot {@code struct itimerspec}, followed by the expiry count. */
   private static final int SECONDS_AT = 16;
 
   private static final int NANOS_AT = 24;

@@ -22,12 +22,12 @@ final class NoOpMembership implements Membership {
     this.self = self;
   }
 
-  /** The number of the last description that was sent. */
+  /** The sequence number of the last description that was sent. */
   long lastSequence() {
     return lastSequence;
   }
 
-  /** The fields of the last description that had some. */
+  /** The fields of the last extended description. */
   SortedMap<Integer, List<Byte>> lastFields() {
     return lastFields;
   }

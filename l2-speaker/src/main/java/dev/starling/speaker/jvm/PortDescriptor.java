@@ -52,7 +52,7 @@ public final class PortDescriptor implements AutoCloseable {
     local = new InetSocketAddress(bind, port);
   }
 
-  /** Call it once the port is bound. A new thread does the work, which may wait in the kernel. */
+  /** Duplicates the descriptor on a new thread, since that may block. The port must be bound. */
   public void begin() {
     Thread.ofPlatform().daemon().name("port-descriptor").start(this::open);
   }

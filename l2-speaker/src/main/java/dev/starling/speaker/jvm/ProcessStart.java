@@ -9,19 +9,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * When a process was started, to a hundredth of a second. {@link ProcessHandle.Info#startInstant}
- * is early by up to a second: it counts from the boot, of which the kernel tells it whole seconds.
+ * Finds the process's start time to within 10 ms. {@link ProcessHandle.Info#startInstant} is up to
+ * a second early, because the kernel reports the boot time in whole seconds.
  */
 public final class ProcessStart {
-  /** The kernel tells times in these on every architecture that there is an image for. */
+  /** USER_HZ is 100 on all supported architectures. */
   private static final long MILLIS_PER_TICK = 10;
 
-  /** The field of {@code /proc/PID/stat} behind the name of the program; proc_pid_stat(5). */
+  /** The index of {@code starttime} among the fields after {@code comm}; see proc_pid_stat(5). */
   private static final int START_TICKS = 19;
 
   private ProcessStart() {}
 
-  /** When this process was started. */
   public static Instant ofThis() {
     return age(read("/proc/self/stat"), read("/proc/uptime"))
         .map(age -> Instant.now().minus(age))
@@ -38,10 +37,10 @@ public final class ProcessStart {
   }
 
   /**
-   * How long a process has been running; empty if the texts do not tell.
+   * How long a process has been running; empty if the input is malformed or inconsistent.
    *
    * @param stat its {@code /proc/PID/stat}
-   * @param uptime {@code /proc/uptime}, which a container may have of its own
+   * @param uptime {@code /proc/uptime}, which a container may virtualise
    */
   static Optional<Duration> age(String stat, String uptime) {
     try {

@@ -10,12 +10,12 @@ final class SpareCore {
   /** Several slices of the kernel's scheduler. */
   private static final long TRIAL_NANOS = 20_000_000;
 
-  /** Between two looks at the clock that are so far apart, somebody else has had the core. */
+  /** A longer gap between two clock readings means that the thread was preempted. */
   private static final long GAP_NANOS = 100_000;
 
   private SpareCore() {}
 
-  /** Runs for 20 ms by {@code clock}; true if a third of that at most was taken from it. */
+  /** Spins for up to 20 ms; true if the thread was preempted for at most a third of that time. */
   static boolean isThere(LongSupplier clock) {
     long beganNanos = clock.getAsLong();
     long lastNanos = beganNanos;

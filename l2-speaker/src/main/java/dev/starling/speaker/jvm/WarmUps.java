@@ -20,14 +20,14 @@ public final class WarmUps {
 
   private WarmUps() {}
 
-  /** Begins at once, on one thread: a second core is all that a start can count on. */
+  /** Starts loading classes on one thread, because the host may have only one spare core. */
   public static void begin() {
     start(WarmUps::load);
   }
 
   /**
-   * Begins to make the keys of a TLS handshake, for nobody: the first ones cost the JDK its tables
-   * of the curves, which every request to the API server would wait for.
+   * Generates throwaway TLS key pairs in the background. The JDK builds its elliptic-curve tables
+   * on first use, which would delay the first requests to the API server.
    */
   public static void handshake() {
     start(
@@ -38,18 +38,18 @@ public final class WarmUps {
             var _ = generator.generateKeyPair();
             var _ = KeyPairGenerator.getInstance("X25519").generateKeyPair();
           } catch (GeneralSecurityException e) {
-            LOG.debug("not made ahead of time", e);
+            LOG.debug("the TLS warm-up failed", e);
           }
         });
   }
 
   /**
-   * Begins to rehearse, on one thread. It gives way to the real thing, for ten seconds in all.
+   * Starts the failover warm-up on one thread, which yields to real work for the first ten seconds.
    *
-   * @param calm whether the speaker has time for it
+   * @param calm whether the speaker is idle
    * @param connections whether its failovers keep connections
    * @param checks whether a service has health checks
-   * @param heap has the thread afterwards
+   * @param heap takes over the thread after the warm-up
    */
   public static void failover(
       BooleanSupplier calm, boolean connections, boolean checks, HeapKeeper heap) {
@@ -81,11 +81,11 @@ public final class WarmUps {
   }
 
   private static void load() {
-    // By name, since each belongs to a module that keeps it to itself.
+    // Load by name, because these classes are internal to other modules.
     load("org.bouncycastle.crypto.generators.Argon2BytesGenerator");
     load("org.bouncycastle.crypto.digests.Blake2bDigest");
     load("dev.starling.membership.jgroups.JGroupsMembership");
-    // Only now: the one before says which lists it is to read.
+    // Must follow JGroupsMembership, which selects the ID lists that this class reads.
     load("org.jgroups.conf.ClassConfigurator");
     PcapLink.warmUp();
   }

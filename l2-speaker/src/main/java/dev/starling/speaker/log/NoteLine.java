@@ -44,7 +44,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.UnknownMember(String member) ->
           new Draft("unknown-member", Level.WARN)
               .with("member", member)
-              .says("member " + member + " is none of the expected speakers; it will own nothing");
+              .says("member " + member + " is not an expected speaker; it will own nothing");
       case Note.Claimed(String ip, String service, FlightRecord.Cause cause, String previous) ->
           new Draft("claimed", Level.INFO)
               .with("ip", ip)
@@ -151,7 +151,9 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
         .says(
             held
                 ? "permit is back" + after(lastedMillis)
-                : "permit lost (it was held for " + lastedMillis + " ms); silent");
+                : "permit lost (it was held for "
+                    + lastedMillis
+                    + " ms); this node stops answering");
   }
 
   private static NoteLine configurationApplied(Note.ConfigurationApplied applied) {
@@ -182,7 +184,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
   private static NoteLine conflictHeard(Note.ConflictHeard conflict) {
     String member = conflict.member();
     String who = member.isEmpty() ? conflict.mac() : member + " (" + conflict.mac() + ")";
-    String why = member.isEmpty() ? "" : " by settings that differ from ours";
+    String why = member.isEmpty() ? "" : " because its settings differ";
     return new Draft("conflict-heard", Level.WARN)
         .with("ip", conflict.ip())
         .with("link", conflict.link())
@@ -201,9 +203,9 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
                 ? answered.mac()
                     + " answers for "
                     + answered.ip()
-                    + " and is not in the group: the datagrams between the speakers are cut, and"
-                    + " not the segment; not claimed while anybody answers"
-                : "nobody outside of the group answers for our IPs any more");
+                    + " and is not in the group: the speakers share the segment but cannot reach"
+                    + " each other; the IP is not claimed while another host answers"
+                : "no host outside the group answers for this node's IPs any more");
   }
 
   private static NoteLine drainFinished(Note.DrainFinished finished) {

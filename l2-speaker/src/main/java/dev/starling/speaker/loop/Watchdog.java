@@ -38,7 +38,7 @@ public final class Watchdog {
   void tick() {
     if (!reported && look()) {
       reported = true;
-      broken.accept(new IllegalStateException("the loop stands still"));
+      broken.accept(new IllegalStateException("the event loop is stuck"));
     }
   }
 

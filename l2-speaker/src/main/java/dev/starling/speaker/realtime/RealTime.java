@@ -80,7 +80,7 @@ public final class RealTime implements AutoCloseable {
       }
       Thread.ofPlatform().daemon().name("realtime").start(realTime::run);
     } else {
-      LOG.warn("{}; going on as it is", realTime.status);
+      LOG.warn("{}; continuing anyway", realTime.status);
     }
     return realTime;
   }
@@ -99,7 +99,7 @@ public final class RealTime implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     if (!closed) {
-      LOG.warn("{}; new threads have what they inherit", status);
+      LOG.warn("{}; new threads keep their inherited priority", status);
     }
   }
 
@@ -132,7 +132,7 @@ public final class RealTime implements AutoCloseable {
     boolean told = !status.equals(GIVEN);
     status = "realtime, but the threads cannot be listed: " + why;
     if (!told) {
-      LOG.warn("{}; trying on", status);
+      LOG.warn("{}; retrying", status);
     }
   }
 

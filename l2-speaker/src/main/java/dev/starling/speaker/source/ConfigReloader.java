@@ -144,7 +144,7 @@ public final class ConfigReloader implements AutoCloseable {
       }
       case FileSource.Outcome.Restored _ -> {
         status = new NodeStatus.Config(source.name(), loaded, List.of());
-        LOG.info("{} again says what is in force", source.name());
+        LOG.info("{} matches the settings in force again", source.name());
       }
     }
   }
@@ -171,7 +171,7 @@ public final class ConfigReloader implements AutoCloseable {
       String why = secret.faults().getFirst().reason().message();
       LOG.error(
           "the key of the Secret is refused, the last good one stays in force: {}. No Pod can"
-              + " start until it is mended",
+              + " start until it is corrected",
           why);
       targets.refused.run();
     }

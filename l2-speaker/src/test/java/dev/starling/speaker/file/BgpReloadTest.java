@@ -112,7 +112,7 @@ class BgpReloadTest {
 
     assertThat(reload(BGP.replace("1s", "2s")))
         .asString()
-        .contains("bgp.guardTimeout: only a restart");
+        .contains("bgp.guardTimeout: this change needs a restart");
     assertThat(reload(BGP)).isInstanceOf(Outcome.Applied.class);
   }
 

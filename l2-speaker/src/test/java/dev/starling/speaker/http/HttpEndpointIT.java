@@ -79,8 +79,8 @@ class HttpEndpointIT {
 
   @Test
   void healthMayChange() throws IOException, InterruptedException {
-    health = Health.of(List.of("the loop has not moved for 1200 ms"));
-    assertThat(get("/healthz").body()).isEqualTo("the loop has not moved for 1200 ms\n");
+    health = Health.of(List.of("the event loop has been stuck for 1200 ms"));
+    assertThat(get("/healthz").body()).isEqualTo("the event loop has been stuck for 1200 ms\n");
     assertThat(get("/healthz").statusCode()).isEqualTo(503);
     health = Health.of(List.of());
     assertThat(get("/healthz").statusCode()).isEqualTo(200);

@@ -25,21 +25,21 @@ class NoteLineTest {
       INFO view-installed: view n1-8 of 3, joined n2, merged
       WARN suspected: n2 suspected after 203 ms of silence
       WARN suspected: n2 suspected
-      WARN unknown-member: member n9 is none of the expected speakers; it will own nothing
+      WARN unknown-member: member n9 is not an expected speaker; it will own nothing
       INFO claimed: claimed 10.0.0.80 (web) from n2: death
       INFO released: released 10.0.0.81 (mail) to n3: RETURN
       INFO failover: failover from n2 to n1, death: 2 IPs in 212.4 ms (last heard, suspected 203.1, \
       view 207.9, claimed 208.0, first frame 212.4)
-      WARN permit-changed: permit lost (it was held for 60000 ms); silent
+      WARN permit-changed: permit lost (it was held for 60000 ms); this node stops answering
       INFO permit-changed: permit is back after 350 ms
       WARN link-changed: link eth0: carrier lost, not usable
       WARN conflict-heard: 02:00:00:00:00:09 on eth0 claims our 10.0.0.80; defended
-      WARN conflict-heard: n2 (02:00:00:00:00:02) on eth0 claims our 10.0.0.80 by settings that \
-      differ from ours; defended
+      WARN conflict-heard: n2 (02:00:00:00:00:02) on eth0 claims our 10.0.0.80 because its \
+      settings differ; defended
       WARN answered-elsewhere: 02:00:00:00:00:09 answers for 10.0.0.80 and is not in the group: \
-      the datagrams between the speakers are cut, and not the segment; not claimed while anybody \
-      answers
-      INFO answered-elsewhere: nobody outside of the group answers for our IPs any more
+      the speakers share the segment but cannot reach each other; the IP is not claimed while \
+      another host answers
+      INFO answered-elsewhere: no host outside the group answers for this node's IPs any more
       INFO configuration-applied: configuration applied: 2 services, 3 IPs, 2 expected speakers
       WARN bad-message: a message of n2 cannot be read: TOO_SHORT
       WARN grace-began: the speaker of n2 has crashed; the node keeps its IPs for up to 30000 ms

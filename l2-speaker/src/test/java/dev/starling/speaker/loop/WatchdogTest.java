@@ -27,7 +27,9 @@ class WatchdogTest {
     for (int i = 0; i < 3 * Watchdog.LOOKS; i++) {
       ticked.tick();
     }
-    assertThat(reported).extracting(Throwable::getMessage).containsExactly("the loop stands still");
+    assertThat(reported)
+        .extracting(Throwable::getMessage)
+        .containsExactly("the event loop is stuck");
   }
 
   @Test

@@ -29,7 +29,7 @@ public record DetectorSettings(
       throw new IllegalArgumentException("intervals are positive");
     }
     if (timeoutNanos - marginNanos < 3 * intervalNanos) {
-      throw new IllegalArgumentException("timeout less margin is at least three intervals");
+      throw new IllegalArgumentException("timeout minus margin must be at least three intervals");
     }
     if (observers < 1) {
       throw new IllegalArgumentException("at least one observer");

@@ -84,7 +84,7 @@ final class CrashHint {
         listen();
       }
     } catch (IOException e) {
-      LOG.warn("no more crash hints: a killed member is found by its silence only", e);
+      LOG.warn("crash hints have stopped: a killed member is detected only by the timeout", e);
     } finally {
       channels.values().forEach(CrashHint::close);
     }
@@ -131,7 +131,7 @@ final class CrashHint {
       channel.register(selector, SelectionKey.OP_READ, member);
       channels.put(member, channel);
     } catch (IOException e) {
-      LOG.debug("no socket to watch {}", address, e);
+      LOG.debug("cannot open a socket to watch {}", address, e);
       if (channel != null) {
         close(channel);
       }
@@ -146,7 +146,7 @@ final class CrashHint {
         unreachable.accept(member);
       }
     } catch (IOException e) {
-      LOG.trace("a knock is lost", e);
+      LOG.trace("a crash probe failed", e);
     }
   }
 

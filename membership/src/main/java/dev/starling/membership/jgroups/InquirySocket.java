@@ -69,7 +69,7 @@ final class InquirySocket implements AutoCloseable {
               });
       round.notices().forEach(peer -> send(open, peer, List.of(notice)));
     } catch (IOException e) {
-      LOG.debug("no socket for inquiries", e);
+      LOG.debug("cannot open the socket for inquiries", e);
       close();
     }
   }
@@ -80,7 +80,7 @@ final class InquirySocket implements AutoCloseable {
         open.send(ByteBuffer.wrap(datagram), peer);
       }
     } catch (IOException e) {
-      LOG.debug("no inquiry to {}", peer, e);
+      LOG.debug("cannot send an inquiry to {}", peer, e);
     }
   }
 

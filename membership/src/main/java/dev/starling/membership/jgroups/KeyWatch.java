@@ -72,14 +72,14 @@ final class KeyWatch {
         keys.getFirst().laggards().stream().filter(name -> !names.contains(name)).toList();
     if (!late.isEmpty()) {
       LOG.warn(
-          "key {} has not come to {} after {} s: the old one serves until it has",
+          "key {} has not reached {} after {} s: the old key stays in use",
           newest,
           abbreviate(late),
           seconds);
     }
     if (!ahead.isEmpty()) {
       LOG.warn(
-          "key {} of {} has not come to this speaker after {} s: the old one serves until it has",
+          "key {} of {} has not reached this speaker after {} s: the old key stays in use",
           ahead.getFirst().newestKeyId(),
           abbreviate(names),
           seconds);

@@ -315,7 +315,7 @@ final class PartitionMerger extends MERGE3 {
         }
       }
       if (exclusion.heard(sender, current, now)) {
-        LOG.info("the others have gone on without this speaker, which comes back to them now");
+        LOG.info("the peers have removed this speaker from their view; rejoining");
         // GMS creates the next view on the calling thread, and blocks for acknowledgements.
         getTransport().getThreadPool().execute(() -> leaveView(current));
       }
@@ -410,7 +410,7 @@ final class PartitionMerger extends MERGE3 {
     } catch (ConcurrentModificationException e) {
       // JGroups iterates over the views while a late one is added. The next hello causes a new
       // check.
-      LOG.debug("the views of the others came too late for a merge", e);
+      LOG.debug("the peers' views arrived too late for a merge", e);
     } finally {
       armed.set(false);
     }

@@ -55,7 +55,7 @@ final class KeyWatchTest {
     look(1_000, NEW, 600_000);
     assertThat(lines())
         .containsExactly(
-            "WARN key 0000000b has not come to n2, n3 after 120 s: the old one serves until it has",
+            "WARN key 0000000b has not reached n2, n3 after 120 s: the old key stays in use",
             "INFO every member holds key 0000000b after 600000 ms");
   }
 
@@ -72,8 +72,8 @@ final class KeyWatchTest {
     watch.check(keys, () -> peers, 130_000_000_000L);
     assertThat(lines())
         .containsExactly(
-            "WARN key 0000000b of n1, n2, n3, n4, n5, n6, n7, n8 and 2 more has not come to this"
-                + " speaker after 130 s: the old one serves until it has");
+            "WARN key 0000000b of n1, n2, n3, n4, n5, n6, n7, n8 and 2 more has not reached this"
+                + " speaker after 130 s: the old key stays in use");
   }
 
   private void look(long laterMillis, String newest, long ageMillis, String... laggards) {

@@ -24,7 +24,7 @@ public final class Addresses {
   /** Why a text is no address; the first match counts. */
   private static final List<Hint> HINTS =
       List.of(
-          new Hint(".+%.*", "is no IP address", "leave out the scope from % on"),
+          new Hint(".+%.*", "is not an IP address", "leave out the % and the scope after it"),
           new Hint(
               ".+ dev .+",
               "names a device",
@@ -72,7 +72,7 @@ public final class Addresses {
       return null;
     }
     if (ip.isIpv6() && ip.address().isLinkLocalAddress()) {
-      refused(value, "an IPv6 link-local address, which needs a link to be reached by");
+      refused(value, "an IPv6 link-local address, which is ambiguous without an interface");
       return null;
     }
     ServiceIp unicast = unicast(ip, value);
@@ -155,7 +155,7 @@ public final class Addresses {
         return;
       }
     }
-    value.refuse("is no IP address", "give " + WANTED);
+    value.refuse("is not an IP address", "give " + WANTED);
   }
 
   private static @Nullable ServiceIp unicast(ServiceIp ip, Value value) {

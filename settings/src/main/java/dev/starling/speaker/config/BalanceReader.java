@@ -83,7 +83,7 @@ final class BalanceReader {
     }
     Boolean flag = value.quietly().flag();
     if (flag == null) {
-      value.refuse("is no boolean", "give " + wanted);
+      value.refuse("is not a boolean", "give " + wanted);
     }
     return Boolean.TRUE.equals(flag);
   }
@@ -119,7 +119,7 @@ final class BalanceReader {
       if (word.matches(".*[0-9] *(-|\\.\\.) *[0-9].*")) {
         item.refuse("is a range", "list each port, or leave ports out for all ports");
       } else {
-        item.refuse("is no TCP or UDP port", "give " + PORT_FORMS);
+        item.refuse("is not a TCP or UDP port", "give " + PORT_FORMS);
       }
       return List.of();
     }
@@ -161,7 +161,7 @@ final class BalanceReader {
   private static @Nullable String node(
       Value key, @Nullable Set<String> known, @Nullable Set<String> allowed) {
     if (key.raw().matches(".+[:=][0-9]+") && (known == null || !known.contains(key.raw()))) {
-      key.refuse("is no node with a weight", "write a colon and a space, as in {n1: 3}");
+      key.refuse("is not a node with a weight", "write a colon and a space, as in {n1: 3}");
       return null;
     }
     String name = key.name(Settings.NODE.max());

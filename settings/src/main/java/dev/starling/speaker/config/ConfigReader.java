@@ -134,7 +134,8 @@ final class ConfigReader {
     if (Durations.parse(value.raw()) == null) {
       return file.isSet(Settings.DRAIN);
     }
-    value.refuse("is no boolean", "give true or false, or indent a drain time under connections");
+    value.refuse(
+        "is not a boolean", "give true or false, or indent a drain time under connections");
     return false;
   }
 
@@ -202,7 +203,8 @@ final class ConfigReader {
     Value given = Value.of(text, Settings.BIND, new Faults());
     InetAddress bind = Addresses.ofSpeaker(given);
     if (bind == null) {
-      String problem = "is missing, and STARLING_BIND " + given.what() + " cannot stand for it";
+      String problem =
+          "is missing, and STARLING_BIND " + given.what() + " is not a valid substitute";
       value.fault(problem, remedy);
     }
     return bind;
@@ -262,7 +264,7 @@ final class ConfigReader {
           Faults.shown(ip.text())
               + " is "
               + whose
-              + ", which nobody else answers for when this node is alone";
+              + ", for which no other host answers when this node is alone";
       item.fault(problem, "name another neighbour, or leave witness out");
     }
   }

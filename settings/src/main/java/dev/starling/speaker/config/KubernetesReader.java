@@ -112,7 +112,8 @@ final class KubernetesReader {
     for (Value item : list.isEmpty() ? List.<Value>of() : list.items()) {
       String name = isOff(item) ? "" : item.text("a class, or \"\" for Services without one", 253);
       if (name != null && !name.matches("[\\w./-]*")) {
-        item.refuse("is no class", "write a name such as example.com/lan, or \"\" for none");
+        item.refuse(
+            "is not a class name", "write a name such as example.com/lan, or \"\" for none");
       } else if (name != null && !classes.add(name)) {
         item.refuseRepeat();
       }
@@ -144,7 +145,7 @@ final class KubernetesReader {
     if (!value.isPresent() || isOff(value)) {
       section.faultAtStart(
           KubernetesSettings.NAMESPACE,
-          "is missing, and neither STARLING_NAMESPACE nor a service account tells it",
+          "is missing, and neither STARLING_NAMESPACE nor a service account provides it",
           "give the namespace of the speakers' Pods");
     }
     return "";
@@ -177,7 +178,7 @@ final class KubernetesReader {
           patterns.add(Pattern.compile(text).pattern());
         }
       } catch (PatternSyntaxException e) {
-        item.refuse("is no regular expression", "mend its syntax");
+        item.refuse("is not a regular expression", "correct its syntax");
       }
     }
     return list.isPresent() ? List.copyOf(patterns) : KubernetesSettings.NOT_GENERAL;

@@ -94,7 +94,7 @@ final class PeersReader {
         Settings.PEERS,
         problem,
         "name the other speakers, or say oneNodeCluster: true if there are none: a speaker that"
-            + " takes a lost list for being alone would claim every IP");
+            + " wrongly assumed it was alone would claim every IP");
   }
 
   private @Nullable Peer peer(Section entry) {
@@ -148,7 +148,8 @@ final class PeersReader {
     InetAddress bind = self.bind;
     if (address != null && bind != null && !address.getClass().equals(bind.getClass())) {
       String family = bind.getAddress().length == 4 ? "IPv4" : "IPv6";
-      value.refuse("is of another family than bind", "give the peer's " + family + " address");
+      value.refuse(
+          "is not in the same address family as bind", "give the peer's " + family + " address");
       return null;
     }
     return address;

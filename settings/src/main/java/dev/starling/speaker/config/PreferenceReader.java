@@ -48,7 +48,7 @@ final class PreferenceReader {
     }
     // "false" and "off" may mean "no delay" as well as "no failback".
     if (word.chars().noneMatch(Character::isDigit)) {
-      value.refuse("is no duration", "give " + wanted);
+      value.refuse("is not a duration", "give " + wanted);
       return null;
     }
     return value.duration();

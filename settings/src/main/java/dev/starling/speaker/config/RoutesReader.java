@@ -126,7 +126,7 @@ final class RoutesReader {
         || ip.isIpv6() != (bits == 128)
         || !length.matches("[0-9]{1,3}")
         || Integer.parseInt(length) > bits) {
-      value.refuse("is no destination", "give " + DESTINATION);
+      value.refuse("is not a destination", "give " + DESTINATION);
       return null;
     }
     var to = new Subnet(ip, Integer.parseInt(length));
@@ -142,15 +142,15 @@ final class RoutesReader {
     String family = "give an " + (ipv6 ? "IPv6" : "IPv4") + " address";
     ServiceIp via = route.via();
     if (via != null && via.isIpv6() != ipv6) {
-      fields.refuse(VIA, "is of another family than the destination", family);
+      fields.refuse(VIA, "is not in the same address family as the destination", family);
     } else if (via != null && ips.contains(via)) {
       fields.refuse(VIA, "is an IP of this service", "give a router's address, or use source");
     }
     ServiceIp source = route.source();
     if (source != null && source.isIpv6() != ipv6) {
-      fields.refuse(SOURCE, "is of another family than the destination", family);
+      fields.refuse(SOURCE, "is not in the same address family as the destination", family);
     } else if (source != null && !ips.contains(source)) {
-      fields.refuse(SOURCE, "is no IP of this service", "give one of its ips, or leave it out");
+      fields.refuse(SOURCE, "is not an IP of this service", "give one of its ips, or leave it out");
     }
   }
 

@@ -187,7 +187,7 @@ public final class Value {
     boolean tooLong = text.getBytes(StandardCharsets.UTF_8).length > MAX_LINK_NAME;
     if (tooLong || text.equals(".") || text.equals("..") || text.matches(".*[/:].*")) {
       String remedy = "1 to 15 bytes without / and :, as `ip link` prints it";
-      refuse("is no interface name", remedy);
+      refuse("is not an interface name", remedy);
       return null;
     }
     return text;
@@ -245,7 +245,8 @@ public final class Value {
     Matcher form = INTEGER.matcher(text);
     if (!form.matches()) {
       boolean octal = text.matches("0[0-9]+");
-      String problem = octal ? " has a leading zero, which may mean octal" : " is no whole number";
+      String problem =
+          octal ? " has a leading zero, which may mean octal" : " is not a whole number";
       fault(what() + problem, "give " + wanted);
       return null;
     }
@@ -297,7 +298,7 @@ public final class Value {
     if (text.matches("[0-9]+,[0-9].*")) {
       return " has a comma, which may mark decimals or thousands";
     }
-    return text.matches("[0-9.]+ *M") ? " may mean minutes or months" : " is no duration";
+    return text.matches("[0-9.]+ *M") ? " may mean minutes or months" : " is not a duration";
   }
 
   public @Nullable Boolean flag() {
@@ -309,7 +310,7 @@ public final class Value {
     if (TRUE.contains(word) || FALSE.contains(word)) {
       return TRUE.contains(word);
     }
-    refuse("is no boolean", "give true or false");
+    refuse("is not a boolean", "give true or false");
     return null;
   }
 

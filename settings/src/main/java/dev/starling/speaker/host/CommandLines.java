@@ -56,7 +56,7 @@ public final class CommandLines {
     try {
       return name.startsWith("/") ? executable(Path.of(name)) : search(name);
     } catch (InvalidPathException e) {
-      throw new IOException(name + " is no path in this locale; set LANG=C.UTF-8", e);
+      throw new IOException(name + " is not a valid path in this locale; set LANG=C.UTF-8", e);
     }
   }
 
@@ -73,7 +73,9 @@ public final class CommandLines {
       boolean spaces = file.toString().contains(" ");
       throw new IOException(
           file
-              + (Files.exists(file) ? " is no file" : " is missing or out of this user's reach")
+              + (Files.exists(file)
+                  ? " is not a file"
+                  : " is missing or not accessible to this user")
               + (spaces ? "; give each argument as an element of its own" : ""));
     }
     if (!Files.isExecutable(file)) {

@@ -29,7 +29,7 @@ public final class ProgramAudit {
     try {
       access = WriteAccess.ofOthers(file);
     } catch (IOException e) {
-      access = "its permissions cannot be read (" + e.getMessage() + "); mend the path";
+      access = "its permissions cannot be read (" + e.getMessage() + "); correct the path";
     }
     String first = programs.values().iterator().next();
     return access == null

@@ -317,7 +317,7 @@ final class ChecksWriter {
     } else if (ranked.stream().allMatch(member -> member.lead().failback() == Instance.NEVER)) {
       note(Kind.CHANGED, all, "with nopreempt a weight moved no IP; a failure now does");
     } else if (!always) {
-      note(Kind.CHANGED, all, "its weight passed only some hosts; a failure now ranks a host last");
+      note(Kind.CHANGED, all, "its weight ranked a host below only some others; now it ranks last");
     }
     return some;
   }

@@ -64,7 +64,7 @@ final class InstanceReader {
         for (String name : entry.words()) {
           if (!names.contains(name) || groupOfInstance.putIfAbsent(name, group) != null) {
             report.missing(
-                entry, Text.shown(name) + " is no instance, or in two groups; correct it");
+                entry, Text.shown(name) + " is not an instance, or is in two groups; correct it");
           }
         }
       }
@@ -140,7 +140,7 @@ final class InstanceReader {
         report.changed(
             line,
             "the IPs now leave a silent host within a second; raise detection.timeout if they"
-                + " should sit out short outages");
+                + " should stay during short outages");
       }
     }
   }
@@ -264,7 +264,7 @@ final class InstanceReader {
     if (fault == null && ip != null) {
       return ip;
     }
-    report.missing(entry, (fault == null ? "it is no IP address" : fault) + "; fill in the IP");
+    report.missing(entry, (fault == null ? "it is not an IP address" : fault) + "; fill in the IP");
     return null;
   }
 
@@ -295,8 +295,7 @@ final class InstanceReader {
         || (ip.isIpv6() && ip.address().isLinkLocalAddress())
         || Validator.faultOf("ips", Text.yaml(ip.text())) != null) {
       report.missing(
-          directive,
-          Text.shown(text) + " is no address that a speaker can be reached at; fill in peers");
+          directive, Text.shown(text) + " is not a usable speaker address; fill in peers");
       return null;
     }
     return ip;

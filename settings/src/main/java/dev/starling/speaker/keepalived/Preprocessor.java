@@ -102,7 +102,7 @@ final class Preprocessor {
 
   private String code(String line, Place place) {
     if (line.indexOf('\0') >= 0) {
-      throw new ImportException(place, "this is no text file; give a keepalived.conf");
+      throw new ImportException(place, "this is not a text file; give a keepalived.conf");
     }
     String code = Words.withoutComment(line);
     requireShort(code, place);

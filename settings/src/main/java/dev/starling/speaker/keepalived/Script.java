@@ -118,7 +118,8 @@ record Script(List<String> argv, @Nullable String user) {
       return user;
     }
     report.missing(
-        directive, "its last words are no user and group; put a command with arguments in quotes");
+        directive,
+        "its last words are not a user and group; put a command with arguments in quotes");
     return Text.placeholder("user");
   }
 

@@ -114,7 +114,8 @@ final class TrackerReader {
         case "reverse" -> reverse = true;
         case "noreverse" -> reverse = false;
         default ->
-            report.missing(directive, "only weight and reverse may follow; write one entry a line");
+            report.missing(
+                directive, "only weight and reverse may follow; write one entry per line");
       }
     }
     return new Tracker(tracker.entry(), tracker.name(), tracker.probe(), weight, reverse);

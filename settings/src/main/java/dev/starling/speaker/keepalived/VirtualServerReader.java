@@ -94,7 +94,7 @@ final class VirtualServerReader {
     Directive line = block.single(report, keyword);
     if (line != null && !line.value().matches("[0-9]{1,9}")) {
       throw new Unconvertible(
-          line, Text.shown(line.value()) + " is no whole number", "write the value");
+          line, Text.shown(line.value()) + " is not a whole number", "write the value");
     }
     return line == null ? fallback : Integer.parseInt(line.value());
   }
@@ -147,7 +147,7 @@ final class VirtualServerReader {
   private Unconvertible foreign(Directive real) {
     String cause =
         Text.shown(real.value())
-            + " is no known address of a host, but balance uses only the hosts";
+            + " is not a known address of a host, but balance uses only the hosts";
     return new Unconvertible(
         real,
         cause,

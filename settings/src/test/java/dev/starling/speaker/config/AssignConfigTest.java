@@ -132,14 +132,14 @@ class AssignConfigTest {
       delimiter = '|',
       textBlock =
           """
-          STARLING_ASSIGN | ture | kubernetes.assign | "ture" is no boolean
-          STARLING_GENERATE_KEY | 2 | kubernetes.generateKey | "2" is no boolean
+          STARLING_ASSIGN | ture | kubernetes.assign | "ture" is not a boolean
+          STARLING_GENERATE_KEY | 2 | kubernetes.generateKey | "2" is not a boolean
           STARLING_AUTO_ROTATE | 24 | kubernetes.autoRotate | "24" has no unit
           STARLING_AUTO_ROTATE | 1m | kubernetes.autoRotate | 1m is out of range
           STARLING_RESTART_GRACE | 30 | restartGrace | "30" has no unit
           STARLING_RESTART_GRACE | 30ms | restartGrace | "30ms" is shorter than any restart
           STARLING_RESTART_GRACE | 5m | restartGrace | 5m is out of range
-          STARLING_RESTART_GRACE | true | restartGrace | "true" is no duration
+          STARLING_RESTART_GRACE | true | restartGrace | "true" is not a duration
           STARLING_HTTP_ADDRESS | 0.0.0.0:7473 | http.address | "0.0.0.0:7473"
           """)
   void aBadVariableIsNamed(String name, String value, String key, String problem) {
@@ -164,7 +164,7 @@ class AssignConfigTest {
 
     assertThat(kubernetes(good(file, Map.of())).pools().getFirst().addresses())
         .containsExactly("10.0.0/8");
-    assertThat(faults(file, ALL_SET)).singleElement().asString().contains("is no address");
+    assertThat(faults(file, ALL_SET)).singleElement().asString().contains("is not an address");
   }
 
   @ParameterizedTest
@@ -189,7 +189,7 @@ class AssignConfigTest {
           matchLabels: {example.com/team: web} | team: web | 15 | known here: matchLabels, matchExpressions
           {example.com/team: web} | team=web | 15 | give labels such as {team: web}
           team: web | team=web | 15 | a colon and a space
-          team: web | team: a b | 15 | is no label value
+          team: web | team: a b | 15 | is not a label value
           operator: In | operator: NotInn | 18 | did you mean NotIn?
           operator: In | operator: exists | 18 | is not allowed with Exists
           [edge, ""] | [] | 18 | give at least one value for In
@@ -238,7 +238,7 @@ class AssignConfigTest {
             "[a, a]",
             "is given twice",
             "[a b]",
-            "is no class",
+            "is not a class name",
             "[a, null]",
             "for Services without one",
             "[a]\n  loadBalancerClass: b",

@@ -42,7 +42,7 @@ class BackendConfigTest {
           """
           backend: native                                     | frr-k8s
           frrK8s: {namespace: frr}                            | no effect without backend
-          backend: frr-k8s, frrK8s: {namespace: A_b}          | no name of a namespace
+          backend: frr-k8s, frrK8s: {namespace: A_b}          | not a namespace name
           backend: frr-k8s, frrK8s: frr                       | is a single value
           backend: frr-k8s, listenPort: 179                   | chooses the port
           backend: frr-k8s, fastWithdrawal: true              | has no MED

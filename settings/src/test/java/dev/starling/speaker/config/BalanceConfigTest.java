@@ -156,17 +156,17 @@ class BalanceConfigTest {
           balance.weights: {n1: 1, n1: 2}                 | is given twice
           balance.weights: {n1: -1}                       | weights.n1: -1 is out of range
           balance.weights: {n1: 1001}                     | a number from 0 to 1000
-          balance.weights: {n1: 0.5}                      | is no whole number
-          balance.weights: {n1: 50%}                      | is no whole number
+          balance.weights: {n1: 0.5}                      | is not a whole number
+          balance.weights: {n1: 50%}                      | is not a whole number
           balance.weights: {n1: 0, n2: 0, n3: 0}          | every node the weight 0
           balance.weights: {n1: 0}; nodes: [n1]           | every node the weight 0
           balance.weights: {n2: 2}; nodes: [n1]           | not in the service's nodes
           balance.ports: []                               | leave the key out for all ports
           balance.ports: [0]                              | a port from 1 to 65535
           balance.ports: [65536]                          | a port from 1 to 65535
-          balance.ports: [https]                          | is no TCP or UDP port
-          balance.ports: [sctp/80]                        | is no TCP or UDP port
-          balance.ports: [tcp/80/udp]                     | is no TCP or UDP port
+          balance.ports: [https]                          | is not a TCP or UDP port
+          balance.ports: [sctp/80]                        | is not a TCP or UDP port
+          balance.ports: [tcp/80/udp]                     | is not a TCP or UDP port
           balance.ports: [8000-8010]                      | is a range
           balance.ports: 8000 - 8010                      | is a range
           balance.ports: [443, tcp/443]                   | a number alone means TCP and UDP

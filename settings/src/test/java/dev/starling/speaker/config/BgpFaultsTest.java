@@ -48,20 +48,20 @@ class BgpFaultsTest {
           {address: eth0, as: 1} | for an unnumbered peer interface
           {address: 192.0.2.12, as: 1} | "n2", which would peer with itself
           {AT, interface: eth0, as: 1} | keep one of them
-          {interface: 0eth, as: 1} | is no name that FRR takes
+          {interface: 0eth, as: 1} | is not a name that FRR accepts
           {interface: eth0, as: 1, multihop: true} | does not work with interface
           {AT, as: 1, holdTime: 9} | did you mean 9s?
           {AT, as: 1, holdTime: 2s} | give at least 3s
           {AT, as: 1, holdTime: 3.5s} | give whole seconds
           {AT, as: 1, holdTime: 9s, keepaliveTime: 9s} | is not shorter than holdTime
-          {AT, as: 1, multihop: 5} | is no boolean
+          {AT, as: 1, multihop: 5} | is not a boolean
           {AT, as: 1, bfd: fats} | did you mean fast?
           {AT, as: 1, bfd: {multiplier: 3}} | an entry of bgp.bfdProfiles
           {AT, as: 1, bfd: fast, multihop: true} | over one hop only
           {AT, as: 1, nodes: [n3]} | is neither a peer nor this node
-          {AT, as: 1, source: "2001:db8::1"} | is of another family
+          {AT, as: 1, source: "2001:db8::1"} | is not in the same address family
           {AT, as: 1, source: 192.0.2.11, nodes: [n2]} | write source: bind
-          {AT, as: 1, routerId: "2001:db8::1"} | is no router ID
+          {AT, as: 1, routerId: "2001:db8::1"} | is not a router ID
           {AT, as: 1}, {AT, as: 2, nodes: [n2]} | the node "n2" has both peers
           {AT, as: 1, name: a}, {AT2, as: 1, name: a} | its own name
           {AT, as: 1, routerId: 1.1.1.1}, {AT2, as: 1, routerId: 1.1.1.2} | one router ID
@@ -121,10 +121,10 @@ class BgpFaultsTest {
           IP, announce: bgp, bgp: {peers: [tro]} | did you mean tor?
           IP, announce: bgp, bgp: {peers: [{AT}]} | under the top-level bgp.peers
           IP, announce: bgp, nodes: [n2] | no node of this service has a peer
-          IP, announce: bgp, bgp: {communities: [70000:1]} | is no community
+          IP, announce: bgp, bgp: {communities: [70000:1]} | is not a community
           IP, announce: bgp, bgp: {communities: [noexport]} | did you mean no-export?
           IP, announce: bgp, bgp: {aggregationLength: 0} | is out of range
-          IP, announce: bgp, bgp: {aggregationLength: /24} | is no whole number
+          IP, announce: bgp, bgp: {aggregationLength: /24} | is not a whole number
           ips: [10.0.0.1, 2001:db8::1], announce: bgp | carries IPv6 routes
           ips: [2001:db8::1], announce: [l2, bgp] | dualStack: true
           ips: 169.254.1.1, announce: bgp | is link-local

@@ -144,7 +144,7 @@ class ChecksConfigTest {
       assertThat(faults(service("checks: {dns: " + name + "}")))
           .singleElement()
           .asString()
-          .contains("is no DNS name");
+          .contains("is not a DNS name");
     }
   }
 
@@ -185,17 +185,17 @@ class ChecksConfigTest {
           checks: [{tcp: 80, fall: 0}]                      | out of range
           checks: [{tcp: 80, onFailure: fault}]             | give demote or exclude
           checks: [{tcp: 1, name: a}, {tcp: 2, name: a}]    | is given twice
-          checks: [{http: /healthz}]                        | is no http or https URL
+          checks: [{http: /healthz}]                        | is not an http or https URL
           checks: [{http: "http://www.example.com/"}]       | the server's name as host
           checks: [{http: "http://a:b@localhost/"}]         | http: has a user or a password
           checks: [{http: "http://localhost/a b"}]          | percent-encode it
           checks: [{http: "http://localhost", caFile: a}]   | no effect without an https URL
           checks: [{http: "https://localhost", keyFile: a}] | give certFile too
-          checks: [{http: "http://localhost", status: 99}]  | is no HTTP status
-          checks: [{http: "http://localhost", host: a b}]   | is no host name
+          checks: [{http: "http://localhost", status: 99}]  | is not an HTTP status
+          checks: [{http: "http://localhost", host: a b}]   | is not a host name
           checks: [{dns: 53}]                               | is an address or a port
           checks: [{dns: 127.0.0.1}]                        | address or port as server
-          checks: [{dns: a..b}]                             | is no DNS name
+          checks: [{dns: a..b}]                             | is not a DNS name
           checks: [{dns: bücher.example}]                   | in ASCII
           checks: [{dns: a, type: AXFR}]                    | give one of A, AAAA
           checks: [{dns: a, server: ns1}]                   | resolves no names
@@ -206,7 +206,7 @@ class ChecksConfigTest {
           checks: [{exec: [pgrep haproxy]}]                 | arguments in one element
           checks: [{exec: [/usr/bin/pgrep -x a]}]           | arguments in one element
           checks: [{exec: []}]                              | is an empty list
-          checks: [{exec: [a], user: "--root"}]             | is no user
+          checks: [{exec: [a], user: "--root"}]             | is not a valid user
           onClaim: systemctl start nginx                    | [/bin/sh, -c,
           onClaim: [./promote]                              | give the whole path
           onClaim: [[a]]                                    | give one program

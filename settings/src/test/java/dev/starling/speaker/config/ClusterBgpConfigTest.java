@@ -103,13 +103,13 @@ class ClusterBgpConfigTest {
       delimiter = '|',
       textBlock =
           """
-      [rack=b]             | [rack in (b)]          | is no term of a selector
-      [rack=b]             | ["!rack=b"]            | is no term of a selector
-      {rack: a}            | {rack: a b}            | is no term of a selector
-      example.com/peer-ip  | example.com/peer/ip    | is no key of Kubernetes
+      [rack=b]             | [rack in (b)]          | is not a selector term
+      [rack=b]             | ["!rack=b"]            | is not a selector term
+      {rack: a}            | {rack: a b}            | is not a selector term
+      example.com/peer-ip  | example.com/peer/ip    | is not a label or annotation key
       address: example.com | port: example.com      | gives a peer no address
       routerId: id         | password: id           | a password does not belong
-      bgp-password         | lb/bgp-password        | is no name of a Secret
+      bgp-password         | lb/bgp-password        | is not a Secret name
       holdTime: 1m         | holdTime: 2s           | is shorter than BGP allows
       ownerOnly: true      | owner: true            | unknown key
       announce: [bgp]      | interfaces: [eth0]     | announce has only l2

@@ -74,7 +74,7 @@ class ConnectionsConfigTest {
           policy: unique, connections.drain: 5m | ''        | or give policy: available
           address: link, connections.drain: 5m  | ''        | answering ARP
           connections: true                     | ''        | such as {drain: 5m, reset: true}
-          connections.drain: true               | ''        | is no duration
+          connections.drain: true               | ''        | is not a duration
           connections.drain: 300                | ''        | has no unit
           connections.drain: 5ms                | ''        | at least 1s
           connections.drain: 2d                 | ''        | out of range

@@ -137,12 +137,12 @@ class KubernetesConfigTest {
       delimiter = '|',
       value = {
         "{namespaces: a} | did you mean kubernetes.namespace?",
-        "{excludeInterfaces: ['(']} | is no regular expression",
+        "{excludeInterfaces: ['(']} | is not a regular expression",
         "{secret: null} | is null",
         "{pools: [{name: a}]} | kubernetes.pools[0].addresses: is missing",
         "{pools: [{name: a, addresses: [x]}, {name: a, addresses: [x]}]} | is given twice",
         "{autoRotate: 1m} | is out of range",
-        "{notReady: maybe} | is no boolean",
+        "{notReady: maybe} | is not a boolean",
         "[] | is a list",
       })
   void eachFaultIsToldWithItsPlace(String section, String fault) {

@@ -112,7 +112,7 @@ class PlacementConfigTest {
           failback: 30              | "30" has no unit
           failback: false           | give a duration such as 30s, 0s for at once, or never
           failback: 31d             | 31d is out of range
-          together: maybe           | "maybe" is no boolean
+          together: maybe           | "maybe" is not a boolean
           """)
   void aMistakeIsNamed(String written, String fault) {
     assertThat(((ConfigResult.Bad) read(written).result()).faults())

@@ -71,17 +71,17 @@ class RoutesConfigTest {
           {to: default}                                     | may mean either family
           {to: 10.1.0.0/16}                                 | has no next hop
           {to: 10.1.0.1/16, interface: e}                   | write 10.1.0.0/16
-          {to: 10.1.0.0/33, interface: e}                   | is no destination
-          {to: '::ffff:10.1.0.0/8', interface: e}           | is no destination
-          {to: 10.1.0.0/16, via: 'fd00::1'}                 | another family
-          {to: default, via: 10.0.0.1, source: 'fd00::80'}  | another family
+          {to: 10.1.0.0/33, interface: e}                   | is not a destination
+          {to: '::ffff:10.1.0.0/8', interface: e}           | is not a destination
+          {to: 10.1.0.0/16, via: 'fd00::1'}                 | address family
+          {to: default, via: 10.0.0.1, source: 'fd00::80'}  | address family
           {to: default, via: 10.0.0.80}                     | is an IP of this service
-          {to: default, via: 10.0.0.1, source: 10.0.0.81}   | is no IP of this service
+          {to: default, via: 10.0.0.1, source: 10.0.0.81}   | is not an IP of this service
           {to: default, via: 'fe80::1'}                     | give its link
           {to: default, via: 10.0.0.1, onLink: true}        | needs via and interface
           {to: default, via: 'fd00::1', metric: 0}          | means 1024
           {to: default, via: 10.0.0.1, table: 255}          | local addresses
-          {to: default, via: 10.0.0.1, table: isp}          | is no whole number
+          {to: default, via: 10.0.0.1, table: isp}          | is not a whole number
           {to: 10.1.0.1, interface: e}, {to: 10.1.0.1/32, interface: f} | another metric
           default via 10.0.0.1                              | give a section, such as {to:
           """)

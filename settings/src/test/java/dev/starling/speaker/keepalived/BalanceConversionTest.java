@@ -184,13 +184,13 @@ class BalanceConversionTest {
           lb_algo fo                        | ''                      | no scheduler like "fo"
           quorum 2                          | ''                      | as long as one host can
           persistence_granularity 255.0.0.0 | ''                      | not its subnet
-          real_server 192.0.2.21 80         | ''                      | no known address of a host
+          real_server 192.0.2.21 80         | ''                      | not a known address
           real_server 192.0.2.1 8080        | ''                      | its port differs
           real_server 192.0.2.1 http        | ''                      | not followed by one port
           real_server 192.0.2.1 80          | ''                      | a real server twice
           ''                                | uthreshold 100          | does not limit
           ''                                | weight 1001             | a weight exceeds 1000
-          ''                                | weight many             | is no whole number
+          ''                                | weight many             | is not a whole number
           ''                                | TCP_CHECK {}            | its checks differ
           '' | TCP_CHECK { connect_ip 192.0.2.7 }        | it is not the real server
           '' | TCP_CHECK { connect_port 0 }              | has no valid port

@@ -85,7 +85,7 @@ class ConversionTest {
     "5 1, s weight -50, , too small",
     "254 250, s weight 10, , too small",
     "255 100, s weight -200, demote, priority 255",
-    "110 100 50, s weight -20, demote, passed only some hosts"
+    "110 100 50, s weight -20, demote, below only some others"
   })
   void aWeightCountsOnlyIfItChangesTheOrder(
       String priorities, String entry, @Nullable String action, @Nullable String note) {

@@ -45,8 +45,8 @@ class RoutesConversionTest {
           10.0.0.0/8 via 192.0.2.1 or 192.0.2.2      | "or" has no equivalent
           10.0.0.0/8 nexthop via 192.0.2.1           | "nexthop" has no equivalent
           10.0.0.0/8 via 192.0.2.1 mtu 1400          | "mtu" has no equivalent
-          10.0.0.0/8 via 192.0.2.1 src 192.0.2.7     | is no IP of this service
-          10.0.0.0/8 via 192.0.2.1 table isp         | is no whole number
+          10.0.0.0/8 via 192.0.2.1 src 192.0.2.7     | is not an IP of this service
+          10.0.0.0/8 via 192.0.2.1 table isp         | is not a whole number
           10.0.0.1/8 via 192.0.2.1                   | has host bits
           10.0.0.0/8                                 | the route has no next hop
           via 192.0.2.1                              | to is missing

@@ -109,7 +109,7 @@ class SyntaxTest {
         .hasMessageContaining("larger than");
     assertThatThrownBy(() -> ImportCheck.hosts("x".repeat(Budget.LINE_LENGTH + 1)))
         .hasMessageContaining("a:1: the line is longer");
-    assertThatThrownBy(() -> ImportCheck.hosts("ELF\0")).hasMessageContaining("no text file");
+    assertThatThrownBy(() -> ImportCheck.hosts("ELF\0")).hasMessageContaining("not a text file");
   }
 
   @Test

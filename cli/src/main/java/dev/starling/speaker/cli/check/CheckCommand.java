@@ -59,7 +59,7 @@ public final class CheckCommand implements Command {
         .header("Check a speaker's settings and its key.")
         .description(
             "Each fault is a line on standard error:",
-            "  file:line:column: setting: what is wrong; what would be right",
+            "  file:line:column: setting: what is wrong; how to fix it",
             "An interface or a bind address that this host lacks is a warning, not a fault.",
             "With BGP it also prints this node's sessions and routes.")
         .footer(
@@ -76,7 +76,7 @@ public final class CheckCommand implements Command {
         OptionSpec.builder("-c", "--config")
             .paramLabel("FILE")
             .type(String.class)
-            .description("The same, as 'starling speaker' takes it.")
+            .description("The same as FILE.")
             .build());
   }
 

@@ -118,7 +118,7 @@ public final class SpeakerClient {
       return Parsed.of(Json.parse(body), type);
     } catch (IOException _) {
       throw new Failure(
-          address + " answers, but not as a speaker does; give http.address and http.port of one");
+          address + " answers, but is not a speaker; give http.address and http.port of one");
     }
   }
 

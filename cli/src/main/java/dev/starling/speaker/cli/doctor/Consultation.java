@@ -144,7 +144,8 @@ final class Consultation {
       if (cluster == null) {
         found.add(
             Topic.SPEAKER.warning(
-                client.address() + " has no /api/cluster: it is an older speaker, or none.",
+                client.address()
+                    + " has no /api/cluster: it is an older speaker, or another program.",
                 "Upgrade and restart the speaker, or give its --address."));
         return null;
       }

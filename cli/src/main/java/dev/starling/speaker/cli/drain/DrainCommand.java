@@ -127,7 +127,7 @@ public final class DrainCommand implements Command {
       throw new Failure(Table.shown(reply.error()));
     }
     if (reply.speaker() == null) {
-      throw new Failure(socket + " answers, but not as a speaker does");
+      throw new Failure(socket + " answers, but is not a speaker");
     }
     return reply.speaker();
   }

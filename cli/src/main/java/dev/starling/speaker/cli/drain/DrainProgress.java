@@ -75,7 +75,7 @@ final class DrainProgress {
     if (others > 0 && cutOff) {
       notes.add("Nodes outside this group may announce " + count(others, "IP") + "; ask there.");
     } else if (others > 0) {
-      notes.add("Already before this command, no node announced " + count(others, "IP") + ".");
+      notes.add("Even before this command, no node announced " + count(others, "IP") + ".");
     }
     long shares = now.countOf(ip -> !ip.problem() && wasShared(ip));
     String summary =

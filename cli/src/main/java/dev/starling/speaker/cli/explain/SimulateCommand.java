@@ -85,7 +85,7 @@ public final class SimulateCommand implements Command {
                 + (json || arguments.matchedOptionValue("--all", false) ? ROWS_ALL : ROWS_DEFAULT));
     Forecast result = client.read(body, Forecast.class);
     if (result.down().isEmpty()) {
-      throw new Failure(client.address() + " answers, but not as a speaker does");
+      throw new Failure(client.address() + " answers, but is not a speaker");
     }
     if (json) {
       console.out().println(new String(body, StandardCharsets.UTF_8).strip());

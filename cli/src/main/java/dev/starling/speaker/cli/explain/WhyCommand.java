@@ -66,7 +66,7 @@ public final class WhyCommand implements Command {
     }
     Explanation answer = client.read(body, Explanation.class);
     if (answer.summary().isEmpty()) {
-      throw new Failure(client.address() + " answers, but not as a speaker does");
+      throw new Failure(client.address() + " answers, but is not a speaker");
     }
     if (SpeakerOption.wantsJson(arguments)) {
       console.out().println(new String(body, StandardCharsets.UTF_8).strip());

@@ -241,7 +241,7 @@ public final class StatusTable {
         status.links().stream().map(NodeStatus.Link::reaches).filter(Objects::nonNull).toList();
     return reached.isEmpty() || reached.contains("witness")
         ? "answers"
-        : "does not answer, but a peer's host does, or the last peer has left in order";
+        : "does not answer, but a peer's host does, or the last peer has left cleanly";
   }
 
   /** An older key has no deadline to count down to: its end depends on the file and the peers. */

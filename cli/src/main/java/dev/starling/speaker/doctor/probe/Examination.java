@@ -279,7 +279,7 @@ public final class Examination {
     } else if (inputs.keys().isEmpty()) {
       return "There is no key to ask the peers with.";
     } else if (host.linksWith(bind).isEmpty() && !bind.isLoopbackAddress()) {
-      return "This host does not have the address bind.";
+      return "This host does not have the bind address.";
     }
     return roomy ? null : NO_MEMORY;
   }

@@ -68,7 +68,7 @@ final class RightsProbe {
             : new KubeAccess.Kubeconfig(Path.of(file));
     if (access == null) {
       return List.of(
-          Topic.API_RIGHTS.skipped("This is no Pod, and kubernetes.kubeconfig is not set."));
+          Topic.API_RIGHTS.skipped("This is not a Pod, and kubernetes.kubeconfig is not set."));
     }
     KubeTimes usual = KubeTimes.DEFAULTS;
     KubeTimes times =

@@ -88,7 +88,7 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
     if (state.missing && state.fault == null) {
       state.fault = String.valueOf(result.fault());
       LOG.warn(
-          "{}: {} of {} multicast groups cannot be joined, trying on: {}",
+          "{}: {} of {} multicast groups cannot be joined, retrying: {}",
           state.link.name(),
           result.missing(),
           result.missing() + result.joined(),

@@ -173,7 +173,7 @@ public final class Ports {
     general = current.selectGeneral(host.interfaces, before, LinkWatcher.LIMIT);
     if (general.isLimited() && !before.isLimited()) {
       LOG.warn(
-          "{} interfaces are too many, {} are used: first that of the bind address, then those with"
+          "too many interfaces ({}); using {}: first the one with the bind address, then those with"
               + " an IP address, then those with a carrier",
           general.found(),
           general.links().size());
@@ -428,7 +428,7 @@ public final class Ports {
     String before = refusals.getOrDefault(port.name(), "");
     refusals.put(port.name(), refusal);
     if (before.isEmpty() && !refusal.isEmpty()) {
-      String again = port.info().canBeOpened() ? ", trying on" : "";
+      String again = port.info().canBeOpened() ? ", retrying" : "";
       LOG.warn("{} is not captured{}: {}", port.name(), again, refusal);
     } else if (!before.isEmpty() && refusal.isEmpty() && port.link() != null) {
       LOG.info("{} is captured", port.name());

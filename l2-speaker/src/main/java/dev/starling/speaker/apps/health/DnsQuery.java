@@ -39,7 +39,7 @@ final class DnsQuery {
       return error == null ? CheckResult.PASSED : CheckResult.failed(error);
     } catch (IOException | RuntimeException | AssertionError _) {
       // MiniDNS reports most malformed input by unchecked exceptions, and some by assertions.
-      return CheckResult.failed("the reply is no valid DNS message");
+      return CheckResult.failed("the reply is not a valid DNS message");
     }
   }
 

@@ -127,7 +127,7 @@ final class TlsClient {
       throw new IOException(SettingsFiles.fault(e), e);
     }
     if (!file.isRegularFile() || file.size() > FILE_MAX) {
-      throw new IOException(name + " is no regular file of at most 1 MiB");
+      throw new IOException(name + " is not a regular file of at most 1 MiB");
     }
     return file.fileKey() + " " + file.lastModifiedTime() + " " + file.size();
   }

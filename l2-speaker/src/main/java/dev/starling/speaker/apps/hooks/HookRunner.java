@@ -193,7 +193,7 @@ public final class HookRunner {
     awaitIdle(start + limit.toNanos());
     long skipped = scheduler.abandon();
     if (skipped > 0) {
-      LOG.warn("the stop left no time for onRelease of {} services", skipped);
+      LOG.warn("the shutdown left no time for onRelease of {} services", skipped);
     }
     running.keySet().forEach(Thread::interrupt);
     awaitIdle(System.nanoTime() + KILL_NANOS);

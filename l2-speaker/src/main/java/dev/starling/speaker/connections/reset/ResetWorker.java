@@ -106,7 +106,7 @@ public final class ResetWorker implements AutoCloseable {
           status = resets.status();
         } catch (RuntimeException e) {
           // An uncaught exception ends the speaker, and failover works without this thread.
-          LOG.error("the list of connections has failed, so some clients may not be woken", e);
+          LOG.error("listing the connections failed, so some clients may not be woken", e);
           dueNanos = Instants.after(System.nanoTime(), 10_000);
         }
       }

@@ -34,7 +34,7 @@ public record SpeakerHealth(
   public List<String> whyUnhealthy(long now) {
     List<String> reasons = new ArrayList<>();
     if (now - loop.turnNanos() > STUCK_NANOS) {
-      reasons.add("the loop has not moved for " + millis(now - loop.turnNanos()) + " ms");
+      reasons.add("the event loop has been stuck for " + millis(now - loop.turnNanos()) + " ms");
     }
     if (now - lastWatchNanos.getAsLong() > WATCHER_STUCK_NANOS) {
       reasons.add("the interfaces are not watched");
@@ -47,7 +47,7 @@ public record SpeakerHealth(
       Link link = port.link();
       long busySince = link == null ? 0 : link.busySinceNanos();
       if (busySince != 0 && now - busySince > STUCK_NANOS) {
-        reasons.add(port.name() + ": the capture is stuck with one frame");
+        reasons.add(port.name() + ": the capture is stuck on one frame");
       }
     }
     reasons.addAll(refusals());

@@ -284,7 +284,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
       // A file that is mounted late, or is being replaced.
       if (!told) {
         told = true;
-        LOG.error("no way to the API server, trying on: {}", e.getMessage());
+        LOG.error("cannot connect to the API server, retrying: {}", e.getMessage());
       }
       thread.schedule(this::connect, RETRY_MILLIS);
     }

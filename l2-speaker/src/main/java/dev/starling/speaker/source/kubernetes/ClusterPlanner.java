@@ -235,7 +235,7 @@ final class ClusterPlanner {
   private Snapshot check(Snapshot next) {
     CheckedSnapshot checked = CheckedSnapshot.of(next, snapshot);
     if (checked.speakersAreStale() && !doubting) {
-      LOG.warn("no speaker has a Pod any more, {}: those known last still count", place());
+      LOG.warn("no speaker has a Pod any more, {}: keeping the last known peers", place());
     }
     doubting = checked.speakersAreStale();
     return checked.snapshot();
@@ -472,7 +472,7 @@ final class ClusterPlanner {
               speakers
                   + " nodes have a speaker's Pod, and "
                   + config.node()
-                  + " is beyond those that a group may have";
+                  + " exceeds the group's size limit";
         };
     if (!now.isEmpty() && problem.isEmpty()) {
       LOG.error("{}: {}", now, begun ? "its IPs are handed over" : "waiting for it");

@@ -163,7 +163,7 @@ public final class KubernetesPlanSource implements PlanSource {
     planning.execute(planned::countDown);
     try {
       if (!planned.await(PLAN_LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
-        LOG.debug("the plan takes long, or the process ends");
+        LOG.debug("planning is slow, or the process is stopping");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

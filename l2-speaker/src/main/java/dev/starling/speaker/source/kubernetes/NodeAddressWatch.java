@@ -55,7 +55,7 @@ public final class NodeAddressWatch {
     } else if (isSuccessor(told)) {
       ended = true;
       LOG.warn(
-          "node {} has another address, {} in place of {}: the speaker ends, to be started with it",
+          "node {} has another address, {} in place of {}: the speaker exits for a restart",
           node,
           told.text(),
           bind.text());

@@ -69,15 +69,23 @@ final class SnapshotFallback implements AutoCloseable {
     switch (KubeCache.load(file)) {
       case KubeCache.Found.Good(Snapshot snapshot, Instant written) -> {
         if (serve(snapshot)) {
-          LOG.warn("no news from the Kubernetes API yet: what was known at {} serves", written);
+          LOG.warn(
+              "the Kubernetes API has not answered yet: using the cache written at {}", written);
         }
       }
       case KubeCache.Found.Nothing _ ->
-          LOG.warn("no news from the Kubernetes API yet, and {} is not there", file);
+          LOG.warn(
+              "the Kubernetes API has not answered yet, and the cache file {} is missing", file);
       case KubeCache.Found.Bad(CacheFault fault) ->
-          LOG.warn("no news from the Kubernetes API yet, and {} is of no use: {}", file, fault);
+          LOG.warn(
+              "the Kubernetes API has not answered yet, and the cache file {} is invalid: {}",
+              file,
+              fault);
       case KubeCache.Found.Unreadable(String why) ->
-          LOG.warn("no news from the Kubernetes API yet, and {} cannot be read: {}", file, why);
+          LOG.warn(
+              "the Kubernetes API has not answered yet, and the cache file {} cannot be read: {}",
+              file,
+              why);
     }
     return true;
   }

@@ -73,7 +73,7 @@ final class UnplannedLog {
       lines++;
       voice.log(level, topicOf(each) + each);
     } else if (untold++ == 0) {
-      voice.log(Level.INFO, "not announced: more, see the status");
+      voice.log(Level.INFO, "not announced: further entries are in 'starling status'");
     }
   }
 }

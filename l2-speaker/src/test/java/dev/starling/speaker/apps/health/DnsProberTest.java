@@ -46,8 +46,8 @@ class DnsProberTest {
           8105 0000 0000 0000 0000                 | REFUSED: the server does not serve this client or this name
           8189 0001 0000 0000 0000 <q>             | DNS error code 9
           8180 0001 0001 0000 0000 00 0001 0001 <a> | the reply is for another question
-          8180 0001 0001 0000 0000 <q>             | the reply is no valid DNS message
-          8180 0001 0000 0000 0000 c00c 0001 0001  | the reply is no valid DNS message
+          8180 0001 0001 0000 0000 <q>             | the reply is not a valid DNS message
+          8180 0001 0000 0000 0000 c00c 0001 0001  | the reply is not a valid DNS message
           """)
   void theReplyDecides(String reply, String error)
       throws IOException, InterruptedException, ExecutionException {

@@ -68,7 +68,7 @@ class TlsProberTest {
           verify: true, host: kubernetes                        | PKIX path building failed
           caFile: missing.crt                                   | cannot read missing.crt: no such file
           caFile: ca.key                                        | ca.key: has no PEM certificate
-          caFile: /dev/zero                                     | is no regular file
+          caFile: /dev/zero                                     | is not a regular file
           certFile: ec.crt                                      | name the key's file as keyFile
           certFile: ec.crt, keyFile: locked.key                 | has a passphrase
           certFile: ec.crt, keyFile: server.key                 | does not belong to the certificate

@@ -100,7 +100,8 @@ class SpeakerHealthTest {
     assertThat(health.whyUnhealthy(now)).isEmpty();
 
     now = 1_500_000_000L;
-    assertThat(health.whyUnhealthy(now)).containsExactly("the loop has not moved for 1500 ms");
+    assertThat(health.whyUnhealthy(now))
+        .containsExactly("the event loop has been stuck for 1500 ms");
 
     loop.turn();
     assertThat(health.whyUnhealthy(now)).isEmpty();

@@ -45,7 +45,8 @@ class UnplannedLogTest {
       log.update(List.of(new Unplanned("SERVICE default/web", "POLICY", "odd" + i)));
     }
     assertThat(lines).hasSize(UnplannedLog.LINES_MAX + 1);
-    assertThat(lines.getLast()).isEqualTo("INFO not announced: more, see the status");
+    assertThat(lines.getLast())
+        .isEqualTo("INFO not announced: further entries are in 'starling status'");
 
     now += MINUTE_NANOS;
     log.update(List.of(new Unplanned("default/web", "noCandidate", "")));

@@ -82,7 +82,7 @@ public final class AssignReader {
             name.contains("*")
                 ? "list each namespace, or use namespaceSelectors"
                 : "at most 63 lower-case letters, digits and hyphens";
-        item.refuse("is no name of a namespace", remedy);
+        item.refuse("is not a namespace name", remedy);
       } else if (name != null && !names.add(name)) {
         item.refuseRepeat();
       }

@@ -35,7 +35,7 @@ final class PoolAddresses {
           new Advice(shown + " ends before it starts", "give the lower address first");
       case RANGE_OF_TWO_FAMILIES ->
           new Advice(shown + " mixes IPv4 and IPv6", "give each family an entry of its own");
-      default -> new Advice(shown + " is no address, prefix or range", remedy(text));
+      default -> new Advice(shown + " is not an address, prefix or range", remedy(text));
     };
   }
 

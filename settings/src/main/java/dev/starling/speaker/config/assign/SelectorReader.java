@@ -99,7 +99,7 @@ final class SelectorReader {
         key.contains(":") || key.contains("=")
             ? "separate key and value with a colon and a space"
             : "give one such as team or example.com/team";
-    given.refuse("is no label key", remedy);
+    given.refuse("is not a label key", remedy);
     return null;
   }
 
@@ -109,7 +109,7 @@ final class SelectorReader {
       return value;
     }
     String remedy = "at most 63 letters, digits, -, _ and ., with a letter or digit at each end";
-    given.refuse("is no label value", remedy);
+    given.refuse("is not a label value", remedy);
     return null;
   }
 }

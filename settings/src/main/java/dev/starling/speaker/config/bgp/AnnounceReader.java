@@ -184,7 +184,8 @@ public final class AnnounceReader {
       communities.add(Community.parse(text));
     } catch (IllegalArgumentException e) {
       String remedy = "give two 16-bit numbers (65000:1), or three 32-bit ones (large:65000:1:2)";
-      item.refuse("is no community", Nearest.remedy(name, Community.WELL_KNOWN.keySet(), remedy));
+      item.refuse(
+          "is not a community", Nearest.remedy(name, Community.WELL_KNOWN.keySet(), remedy));
     }
   }
 }

@@ -63,7 +63,7 @@ final class BackendReader {
   private static @Nullable String namespace(Value value) {
     String name = value.text("a namespace");
     if (name != null && !AssignReader.isNamespace(name)) {
-      value.refuse("is no name of a namespace", "use lower-case letters, digits and '-'");
+      value.refuse("is not a namespace name", "use lower-case letters, digits and '-'");
     }
     return name;
   }

@@ -81,7 +81,7 @@ final class BfdReader {
     }
     Value choice = fields.get(BgpTable.STATIC_PROFILE);
     if (Boolean.FALSE.equals(choice.quietly().flag())) {
-      choice.refuse("leaves nothing of this entry", "give true or a profile, or remove the entry");
+      choice.refuse("disables this whole entry", "give true or a profile, or remove the entry");
     }
     BfdProfile profile =
         Objects.requireNonNullElse(BgpValues.bfd(choice, profiles), BfdProfile.DEFAULT);

@@ -134,7 +134,7 @@ public final class BgpReader {
                 + FrrSettings.SOCKETS_VARIABLE
                 + " "
                 + Faults.shown(variable)
-                + " cannot stand for it",
+                + " is not a valid substitute",
             "give an absolute path of " + BgpTable.SOCKETS.limits());
       }
     } else if (!fields.has(BgpTable.SOCKETS) && external) {

@@ -45,7 +45,7 @@ final class BgpValues {
         return null;
       }
     } else if (prefixed.matches()) {
-      value.refuse("is no number", "write " + prefixed.group(1));
+      value.refuse("is not a number", "write " + prefixed.group(1));
       return null;
     }
     Long as = value.number();
@@ -75,7 +75,7 @@ final class BgpValues {
     ServiceIp id = Addresses.any(value);
     if (id != null && (id.isIpv6() || id.address().isAnyLocalAddress())) {
       value.refuse(
-          "is no router ID",
+          "is not a router ID",
           "give an IPv4 address other than 0.0.0.0, also for IPv6 sessions, or leave it out");
       return null;
     }
@@ -89,14 +89,14 @@ final class BgpValues {
     if (KUBE_VIP_PEER.matcher(text).matches() || text.contains("password")) {
       value.fault(
           "has more than an address",
-          "give the address alone, and the rest as as, passwordFile and multihop");
+          "give the address alone, and the rest under the keys as, passwordFile and multihop");
       return null;
     }
     boolean linkLocal = text.toLowerCase(Locale.ROOT).startsWith("fe80:");
     if (value.setting().equals(BgpTable.ADDRESS)
         && (linkLocal || text.matches("[a-z][a-z0-9]*[0-9]"))) {
       value.refuse(
-          linkLocal ? "is link-local" : "is no IP address",
+          linkLocal ? "is link-local" : "is not an IP address",
           "give the router's global address, or for an unnumbered peer interface instead of address");
       return null;
     }
@@ -115,7 +115,7 @@ final class BgpValues {
     }
     if (source != null && router != null && source.isIpv6() != router.isIpv6()) {
       value.refuse(
-          "is of another family than the router's address",
+          "is not in the same address family as the router's address",
           "give an " + family(router) + " address of the node");
       return null;
     }

@@ -125,7 +125,7 @@ final class DiscoveryReader {
       // The text is not shown, because it may be the password itself.
       fields.fault(
           ClusterTable.PASSWORD_SECRET,
-          "is no name of a Secret",
+          "is not a Secret name",
           "give the name alone, without a namespace");
     }
     return name;

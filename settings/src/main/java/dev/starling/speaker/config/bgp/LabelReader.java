@@ -22,7 +22,7 @@ final class LabelReader {
   static @Nullable String key(Value given) {
     String key = given.text("the key of a label or an annotation");
     if (key != null && !key.matches(KEY)) {
-      given.refuse("is no key of Kubernetes", "give one such as example.com/peer-ip");
+      given.refuse("is not a label or annotation key", "give one such as example.com/peer-ip");
       return null;
     }
     return key;
@@ -57,7 +57,7 @@ final class LabelReader {
     Matcher term = TERM.matcher(text);
     if (!term.matches() || (text.startsWith("!") && term.group(3) != null)) {
       item.fault(
-          Faults.shown(text) + " is no term of a selector",
+          Faults.shown(text) + " is not a selector term",
           "give key=value, key!=value, key or \"!key\", without spaces");
       return;
     }

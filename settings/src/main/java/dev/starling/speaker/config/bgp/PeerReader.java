@@ -118,7 +118,7 @@ final class PeerReader {
       return link == null ? null : new PeerAddress.Link(link);
     } catch (IllegalArgumentException e) {
       fields.refuse(
-          BgpTable.INTERFACE, "is no name that FRR takes", String.valueOf(e.getMessage()));
+          BgpTable.INTERFACE, "is not a name that FRR accepts", String.valueOf(e.getMessage()));
       return null;
     }
   }

@@ -41,7 +41,7 @@ public final class CommandReader {
   static @Nullable String user(Value value) {
     String user = value.text("a user");
     if (user != null && !USER.matcher(user).matches()) {
-      value.refuse("is no user", "give user or user:group, by name or number");
+      value.refuse("is not a valid user", "give user or user:group, by name or number");
       return null;
     }
     return user;

@@ -94,7 +94,7 @@ final class ProbeReader {
     }
     Matcher url = URL.matcher(text.strip());
     if (!url.matches()) {
-      fields.refuse(HTTP, "is no http or https URL", "give " + URL_FORM);
+      fields.refuse(HTTP, "is not an http or https URL", "give " + URL_FORM);
       return null;
     }
     if (url.group(2).contains("@")) {
@@ -126,7 +126,7 @@ final class ProbeReader {
     String type = given == null ? "A" : given.toUpperCase(Locale.ROOT);
     if (!Probe.Dns.TYPES.contains(type)) {
       String remedy = "give one of " + String.join(", ", Probe.Dns.TYPES);
-      fields.refuse(TYPE, "is no supported record type", remedy);
+      fields.refuse(TYPE, "is not a supported record type", remedy);
       return null;
     }
     return name == null || server == null ? null : new Probe.Dns(server, name, type);
@@ -145,7 +145,7 @@ final class ProbeReader {
     }
     if (name.length() > DNS_NAME_MAX || !DNS_NAME.matcher(name).matches()) {
       String remedy = "give " + NAME_FORM + ", in ASCII and with labels of 1 to 63 characters";
-      fields.refuse(DNS, "is no DNS name", remedy);
+      fields.refuse(DNS, "is not a DNS name", remedy);
       return null;
     }
     return name.toLowerCase(Locale.ROOT);
@@ -200,7 +200,7 @@ final class ProbeReader {
   private @Nullable String hostHeader() {
     String host = fields.get(HOST).text("a host name");
     if (host != null && !HOST_HEADER.matcher(host).matches()) {
-      fields.refuse(HOST, "is no host name", "give one such as www.example.com");
+      fields.refuse(HOST, "is not a host name", "give one such as www.example.com");
       return null;
     }
     return host;
@@ -215,7 +215,7 @@ final class ProbeReader {
       if (range != null) {
         ranges.add(range);
       } else if (text != null) {
-        item.refuse("is no HTTP status", "give " + wanted);
+        item.refuse("is not an HTTP status", "give " + wanted);
       }
     }
     return ranges.isEmpty() ? List.of(new StatusRange(200, 399)) : List.copyOf(ranges);

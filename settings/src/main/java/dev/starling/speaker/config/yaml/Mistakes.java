@@ -19,7 +19,7 @@ public final class Mistakes {
   private static final Cause PLACEHOLDER =
       new Cause(
           "a placeholder of 'starling import'",
-          "replace it and its angle brackets: keepalived's files did not tell this value");
+          "replace it and its angle brackets: keepalived's files do not contain this value");
   private static final Cause FENCE =
       new Cause("a Markdown code fence", "remove the lines with ```");
   private static final Cause NO_BREAK_SPACE =

@@ -44,7 +44,7 @@ public final class YamlTree {
   private static final int MAX_DEPTH = 16;
   private static final long MAX_NODES = 400_000;
   private static final int MAX_PROBLEM = 200;
-  private static final String MEND = "mend the YAML; what else is wrong shows after that";
+  private static final String MEND = "correct the YAML, then check again for further faults";
   private static final String CORE = "tag:yaml.org,2002:";
 
   /** Ansible writes !unsafe, and PyYAML the two of Python. */
@@ -126,7 +126,7 @@ public final class YamlTree {
 
   private YamlNode node(Event event, int depth) throws NotUsable {
     if (depth > MAX_DEPTH) {
-      throw new NotUsable(event, "nested too deeply", "the settings go " + MAX_DEPTH + " deep");
+      throw new NotUsable(event, "nested too deeply", "use at most " + MAX_DEPTH + " levels");
     }
     if (event instanceof AliasEvent alias) {
       YamlNode target = anchors.get(alias.getAlias());
