@@ -1,6 +1,7 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -70,6 +71,6 @@ public final class BgpSessionCheck {
   /** The speaker's own problem appears some seconds after a session fails. */
   private static boolean isExplained(String address, SpeakerView view) {
     return view.report().problems().stream()
-        .anyMatch(it -> it.peer().equals(address) && MemberCheck.topicOf(it.cause()) == Topic.BGP);
+        .anyMatch(it -> it.peer().equals(address) && it.code().topic() == ProblemCode.Topic.BGP);
   }
 }

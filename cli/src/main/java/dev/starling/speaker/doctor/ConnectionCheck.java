@@ -1,6 +1,7 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.paths.PathStatus;
@@ -34,7 +35,7 @@ public final class ConnectionCheck {
       return Topic.CONNECTIONS.pass("The kernel can keep connections.");
     }
     return obstacle == Obstacle.NO_NET_ADMIN
-        ? Topic.CONNECTIONS.skipped("Asking the kernel needs CAP_NET_ADMIN; run as root.")
+        ? Topic.CONNECTIONS.skipped("This check needs CAP_NET_ADMIN; run as root.")
         : Topic.CONNECTIONS.warning(obstacle.message(), obstacle.remedy());
   }
 
@@ -50,14 +51,14 @@ public final class ConnectionCheck {
    */
   public static List<Finding> ofSpeaker(SpeakerView view) {
     List<Problem> own =
-        view.report().problems().stream().filter(it -> isOwnTopic(it.cause())).toList();
+        view.report().problems().stream().filter(it -> isOwnTopic(it.code())).toList();
     DrainCheck check = view.drainCheck();
     List<Problem> news = new ArrayList<>(check == null ? List.of() : check.problems());
     news.removeAll(own);
     // The verdict repeats the problems of this node in other words.
     boolean elsewhere = own.isEmpty() && news.isEmpty();
     for (Verdict.Finding each : view.cluster().verdict().findings()) {
-      if (elsewhere && isOwnTopic(each.cause())) {
+      if (elsewhere && isOwnTopic(each.code())) {
         String nodes = each.nodes().isEmpty() ? "" : String.join(", ", each.nodes()) + ": ";
         news.add(new Problem(each.cause(), "", nodes + each.message(), each.remedy()));
       }
@@ -79,8 +80,9 @@ public final class ConnectionCheck {
   }
 
   /** {@link #ofTable} reports a full table. */
-  private static boolean isOwnTopic(String cause) {
-    return cause.matches("(connections|balance)_.*") && !cause.equals("connections_table_full");
+  private static boolean isOwnTopic(ProblemCode code) {
+    return code.topic() == ProblemCode.Topic.CONNECTIONS
+        && code != ProblemCode.CONNECTIONS_TABLE_FULL;
   }
 
   private static Finding ofPaths(@Nullable DrainCheck check) {

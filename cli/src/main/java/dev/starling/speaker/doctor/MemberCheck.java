@@ -1,6 +1,7 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.Drain;
@@ -14,33 +15,6 @@ import java.util.function.Predicate;
 
 /** Judges the peers by what the running speaker knows, and sorts its problems into the checks. */
 public final class MemberCheck {
-  /** The causes that other checks find themselves, with a command, when they have the settings. */
-  private static final Set<String> FOUND_ON_THE_HOST =
-      Set.of(
-          "address_answered",
-          "address_on_card",
-          "address_unsafe",
-          "address_missing",
-          "address_is_gateway",
-          "address_other_link",
-          "kube_proxy_arp",
-          "rp_filter_strict",
-          "connections_table_full",
-          "interface_missing");
-
-  /** The problems that leave traffic and failover intact. */
-  private static final Set<String> MILD =
-      Set.of(
-          "unexpected_sender",
-          "address_permanent",
-          "placement_waiting",
-          "spread_waiting",
-          "spread_too_large",
-          "fast_withdrawal_waiting",
-          "bgp_hold_time_pending",
-          "bfd_echo_lost",
-          "bgp_route_unsent",
-          "bgp_no_service");
 
   private final SpeakerView view;
   private final PeerResults results = new PeerResults();
@@ -58,7 +32,7 @@ public final class MemberCheck {
    */
   public static List<Finding> judge(SpeakerView view, boolean hostChecked, List<Fault> shown) {
     MemberCheck check = new MemberCheck(view);
-    Predicate<Problem> wanted = each -> !hostChecked || !FOUND_ON_THE_HOST.contains(each.cause());
+    Predicate<Problem> wanted = each -> !hostChecked || !each.code().isFoundOnHost();
     view.report().problems().stream().filter(wanted).forEach(each -> check.problem(each, false));
     view.report().warnings().stream().filter(wanted).forEach(each -> check.problem(each, true));
     check.state();
@@ -72,36 +46,12 @@ public final class MemberCheck {
     return found;
   }
 
-  static Topic topicOf(String cause) {
-    return switch (cause) {
-      case "peer_silent", "udp_blocked_inbound", "udp_blocked_outbound", "peer_not_joined" ->
-          Topic.PEER_PATH;
-      case "datagrams_altered", "other_protocol", "cannot_bind", "bind_link_down" ->
-          Topic.PEER_PATH;
-      case "clock_offset" -> Topic.PEER_CLOCK;
-      case "cluster_mismatch" -> Topic.PEER_KEY;
-      case "node_name_mismatch", "duplicate_node_name", "unexpected_sender" -> Topic.SETTINGS;
-      case "settings_differ", "routes_differ", "placement_differs", "spread_waiting" ->
-          Topic.SETTINGS;
-      case "kube_proxy_arp" -> Topic.KERNEL_ARP;
-      case "rp_filter_strict" -> Topic.RP_FILTER;
-      case "address_conflict" -> Topic.ANNOUNCERS;
-      case "address_denied" -> Topic.CAPABILITIES;
-      case String key when key.startsWith("key_") -> Topic.PEER_KEY;
-      case String bgp when bgp.matches("(bgp|bfd|frr|fast_withdrawal)_.*") -> Topic.BGP;
-      case String link when link.matches("(address|link|witness|interface)_.*") -> Topic.ADDRESSES;
-      case String kept when kept.matches("(connections|balance)_.*") -> Topic.CONNECTIONS;
-      default -> Topic.SPEAKER;
-    };
-  }
-
   private void problem(Problem problem, boolean warning) {
-    String cause = problem.cause();
-    Topic topic = topicOf(cause);
+    Topic topic = Topic.valueOf(problem.code().topic().name());
     String message = problem.message();
     String remedy = problem.remedy();
     Finding finding =
-        warning || MILD.contains(cause) || topic == Topic.CONNECTIONS
+        warning || problem.code().severity() == ProblemCode.Severity.WARNING
             ? topic.warning(message, remedy)
             : topic.failure(message, remedy);
     results.add(topic == Topic.PEER_CLOCK ? finding.fixedBy("timedatectl set-ntp true") : finding);
@@ -144,7 +94,7 @@ public final class MemberCheck {
       return;
     }
     for (var finding : view.cluster().verdict().findings()) {
-      if (Set.of("ip_unannounced", "nodes_excluded").contains(finding.cause())) {
+      if (Set.of(ProblemCode.IP_UNANNOUNCED, ProblemCode.NODES_EXCLUDED).contains(finding.code())) {
         String message = finding.message();
         String remedy = finding.remedy().replace('`', '\'');
         // Unless this node is drained, the cause may be an application or another host.

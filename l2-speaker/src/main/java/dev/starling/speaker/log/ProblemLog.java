@@ -1,6 +1,7 @@
 package dev.starling.speaker.log;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class ProblemLog {
         creditNanos -= NANOS_PER_LINE;
         logger
             // The event bgp-rejected is the warning for a rejected object.
-            .atLevel(problem.cause().equals("bgp_rejected") ? Level.INFO : Level.WARN)
+            .atLevel(problem.code() == ProblemCode.BGP_REJECTED ? Level.INFO : Level.WARN)
             .addKeyValue("event", "problem")
             .addKeyValue("nanos", nowNanos)
             .addKeyValue("cause", problem.cause())

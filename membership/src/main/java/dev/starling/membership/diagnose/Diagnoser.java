@@ -144,9 +144,9 @@ public final class Diagnoser {
       long sinceNanos = causeSinceNanos.getOrDefault(key, nowNanos);
       next.put(key, sinceNanos);
       long delayNanos =
-          switch (problem.cause()) {
-            case Messages.NOT_JOINED -> NOT_JOINED_DELAY_NANOS;
-            case Messages.UNEXPECTED_SENDER -> FOREIGN_HOST_DELAY_NANOS;
+          switch (problem.code()) {
+            case PEER_NOT_JOINED -> NOT_JOINED_DELAY_NANOS;
+            case UNEXPECTED_SENDER -> FOREIGN_HOST_DELAY_NANOS;
             default -> REPORT_DELAY_NANOS;
           };
       if (nowNanos - sinceNanos >= delayNanos) {

@@ -2,6 +2,7 @@ package dev.starling.membership.diagnose;
 
 import dev.starling.membership.Peer;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.membership.seal.Opener;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -10,8 +11,6 @@ import java.util.stream.Collectors;
 
 /** The cause, the sentence and the remedy of each diagnosis. */
 final class Messages {
-  static final String NOT_JOINED = "peer_not_joined";
-  static final String UNEXPECTED_SENDER = "unexpected_sender";
 
   private static final String HINT = " These datagrams are not authenticated, so this is a hint.";
   private static final String SET_CLOCKS =
@@ -28,24 +27,21 @@ final class Messages {
   }
 
   Problem otherKey(Peer peer) {
-    return new Problem(
-        "key_mismatch",
+    return ProblemCode.KEY_MISMATCH.about(
         peer.node(),
         named(peer) + " uses a key that this speaker does not have." + HINT,
         SAME_KEY + "; `starling status` shows the key ids of each.");
   }
 
   Problem otherKeyOrCluster(Peer peer) {
-    return new Problem(
-        "key_mismatch",
+    return ProblemCode.KEY_MISMATCH.about(
         peer.node(),
         named(peer) + " uses another key or another cluster name." + HINT,
         SAME_KEY + ", and " + SAME_CLUSTER + ".");
   }
 
   Problem otherCluster(Peer peer) {
-    return new Problem(
-        "cluster_mismatch",
+    return ProblemCode.CLUSTER_MISMATCH.about(
         peer.node(),
         "%s uses another cluster name than \"%s\".%s".formatted(named(peer), cluster, HINT),
         "Set the same `cluster` on both hosts, and restart the speaker that you changed.");
@@ -60,8 +56,7 @@ final class Messages {
   }
 
   private static Problem clock(Peer peer, int aheadSeconds, String consequence) {
-    return new Problem(
-        "clock_offset",
+    return ProblemCode.CLOCK_OFFSET.about(
         peer.node(),
         "The clock of %s is %s %s this host's; the limit is %s s, so %s"
             .formatted(
@@ -74,16 +69,14 @@ final class Messages {
   }
 
   Problem badTag(Peer peer) {
-    return new Problem(
-        "datagrams_altered",
+    return ProblemCode.DATAGRAMS_ALTERED.about(
         peer.node(),
         "Datagrams from " + named(peer) + " have the right key id but fail authentication." + HINT,
         "Remove any address translation (NAT) between the two hosts.");
   }
 
   Problem otherProtocol(Peer peer) {
-    return new Problem(
-        "other_protocol",
+    return ProblemCode.OTHER_PROTOCOL.about(
         peer.node(),
         named(peer) + " sends datagrams of another protocol, or another version of it." + HINT,
         "Check which program has UDP port %s there (`ss -ulpn`); MetalLB's speaker uses 7946 too."
@@ -91,8 +84,7 @@ final class Messages {
   }
 
   Problem outboundBlocked(Peer peer) {
-    return new Problem(
-        "udp_blocked_outbound",
+    return ProblemCode.UDP_BLOCKED_OUTBOUND.about(
         peer.node(),
         "UDP from this host to %s is blocked: %s is heard here, and reports that it hears nothing."
             .formatted(named(peer), peer.node()),
@@ -100,8 +92,7 @@ final class Messages {
   }
 
   Problem inboundBlocked(Peer peer) {
-    return new Problem(
-        "udp_blocked_inbound",
+    return ProblemCode.UDP_BLOCKED_INBOUND.about(
         peer.node(),
         "UDP from %s to this host is blocked: %s hears this speaker, but nothing arrives on port %s."
             .formatted(named(peer), peer.node(), self.address().getPort()),
@@ -114,8 +105,7 @@ final class Messages {
   }
 
   Problem silent(Peer peer) {
-    return new Problem(
-        "peer_silent",
+    return ProblemCode.PEER_SILENT.about(
         peer.node(),
         "Nothing arrives from %s: its host or speaker is off, or UDP is blocked from it to this host"
                 .formatted(named(peer))
@@ -126,8 +116,7 @@ final class Messages {
   }
 
   Problem notJoined(Peer peer) {
-    return new Problem(
-        NOT_JOINED,
+    return ProblemCode.PEER_NOT_JOINED.about(
         peer.node(),
         named(peer) + " is heard, but is not in this speaker's group.",
         "Read `starling status` on %s and on the first member of this group."
@@ -143,8 +132,7 @@ final class Messages {
   }
 
   private static Problem peerName(Peer peer, String claim) {
-    return new Problem(
-        "node_name_mismatch",
+    return ProblemCode.NODE_NAME_MISMATCH.about(
         peer.node(),
         "The speaker at %s %s, but this host lists it as \"%s\" and refuses it."
             .formatted(ip(peer), claim, peer.node()),
@@ -153,8 +141,7 @@ final class Messages {
   }
 
   Problem ownNameDiffers(Peer peer, String listed) {
-    return new Problem(
-        "node_name_mismatch",
+    return ProblemCode.NODE_NAME_MISMATCH.about(
         peer.node(),
         "This speaker calls itself \"%s\", but %s lists it as \"%s\" and refuses it."
             .formatted(self.node(), named(peer), listed),
@@ -164,16 +151,14 @@ final class Messages {
 
   Problem peerNameTaken(Peer peer, Peer owner) {
     if (owner.equals(self)) {
-      return new Problem(
-          "duplicate_node_name",
+      return ProblemCode.DUPLICATE_NODE_NAME.about(
           peer.node(),
           "The name \"%s\" is used twice: by this host, and by the speaker at %s."
               .formatted(self.node(), ip(peer)),
           "Give each host its own `node` and restart it; this host lists %s as \"%s\"."
               .formatted(ip(peer), peer.node()));
     }
-    return new Problem(
-        "duplicate_node_name",
+    return ProblemCode.DUPLICATE_NODE_NAME.about(
         peer.node(),
         "The name \"%s\" is used twice: it belongs to %s, and the speaker at %s uses it too."
             .formatted(owner.node(), ip(owner), ip(peer)),
@@ -181,8 +166,7 @@ final class Messages {
   }
 
   Problem ownNameTaken(Peer peer, String listed) {
-    return new Problem(
-        "duplicate_node_name",
+    return ProblemCode.DUPLICATE_NODE_NAME.about(
         peer.node(),
         "The name \"%s\" is used twice: %s knows another host by it, and lists this one as \"%s\"."
             .formatted(self.node(), named(peer), listed),
@@ -191,8 +175,7 @@ final class Messages {
 
   Problem nameTwiceInView(List<Peer> members) {
     String name = members.getFirst().node();
-    return new Problem(
-        "duplicate_node_name",
+    return ProblemCode.DUPLICATE_NODE_NAME.about(
         name,
         "The name \"%s\" is used twice: by the members at %s. Only the last to join owns IPs."
             .formatted(
@@ -202,8 +185,7 @@ final class Messages {
 
   Problem foreignHost(InetAddress source) {
     String address = source.getHostAddress();
-    return new Problem(
-        UNEXPECTED_SENDER,
+    return ProblemCode.UNEXPECTED_SENDER.about(
         address,
         "A speaker at " + address + " sends to this host, but is not among its peers." + HINT,
         "Add it to `peers` here under a name of its own, or remove this host from its `peers`.");

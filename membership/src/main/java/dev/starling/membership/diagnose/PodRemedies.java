@@ -12,29 +12,29 @@ public final class PodRemedies {
   /** Replaces a remedy that only a host with its own settings file can follow. */
   public static Problem apply(Problem problem, int port) {
     String remedy =
-        switch (problem.cause()) {
-          case "peer_silent" ->
+        switch (problem.code()) {
+          case PEER_SILENT ->
               "Check the Node and its Pod: "
                   + PODS
                   + ". If both run, allow UDP port "
                   + port
                   + " both ways. If the Node is gone for good, delete it.";
-          case "key_mismatch", "cluster_mismatch" ->
+          case KEY_MISMATCH, CLUSTER_MISMATCH ->
               "Finish the rollout, or delete the speaker's Pod that has the old Secret or ConfigMap;"
                   + " `starling status` shows the key ids of each.";
-          case "node_name_mismatch", "duplicate_node_name" ->
+          case NODE_NAME_MISMATCH, DUPLICATE_NODE_NAME ->
               "Leave `node` and `bind` out of the settings, and delete the old Node of a renamed machine: "
                   + PODS
                   + " must show each IP once.";
-          case Messages.UNEXPECTED_SENDER ->
+          case UNEXPECTED_SENDER ->
               "If "
                   + PODS
                   + " shows that IP, check that this speaker reaches the API server. If not, stop that speaker.";
-          case "cannot_bind" ->
+          case CANNOT_BIND ->
               "Check that the Node has its InternalIP on a link. If another program has the port"
                   + " (`ss -ulpn` on the node), stop it, or give all speakers another `port`.";
           default -> problem.remedy();
         };
-    return new Problem(problem.cause(), problem.peer(), problem.message(), remedy);
+    return new Problem(problem.cause(), problem.peer(), problem.message(), remedy, problem.ips());
   }
 }

@@ -12,6 +12,7 @@ import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Observers;
 import dev.starling.membership.Peer;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
@@ -405,9 +406,7 @@ public final class JGroupsMembership implements Membership {
       return diagnostics.problems();
     }
     return List.of(
-        new Problem(
-            "cannot_bind",
-            "",
+        ProblemCode.CANNOT_BIND.of(
             "This speaker " + failure + ".",
             "Check that `bind` is an address of this host and that no other program has the port"
                 + " (`ss -ulpn`). For an address in a VRF, run the speaker under `ip vrf exec`."

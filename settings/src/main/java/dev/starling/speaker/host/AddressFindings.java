@@ -2,6 +2,7 @@ package dev.starling.speaker.host;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ public final class AddressFindings {
           + " value on a link.";
 
   /** The message has the IPs between {@code before} and {@code after}. */
-  public record Kind(String cause, String before, String after, String remedy) {
+  public record Kind(ProblemCode cause, String before, String after, String remedy) {
     /** Returns the same finding for an IP with {@code address: link}. */
     public Kind forCard() {
       return equals(NO_IPV6)
@@ -27,19 +28,19 @@ public final class AddressFindings {
 
   public static final Kind DENIED =
       new Kind(
-          "address_denied",
+          ProblemCode.ADDRESS_DENIED,
           "The speaker cannot put ",
           " on lo, because it lacks CAP_NET_ADMIN.",
           "Give the speaker that capability and restart it, or set address: none.");
   public static final Kind NO_IPV6 =
       new Kind(
-          "address_failed",
+          ProblemCode.ADDRESS_FAILED,
           "The speaker cannot put ",
           " on lo, because IPv6 is disabled there.",
           "Enable IPv6, at least with net.ipv6.conf.lo.disable_ipv6=0.");
   static final Kind MISSING =
       new Kind(
-          "address_missing",
+          ProblemCode.ADDRESS_MISSING,
           "No link of this host has ",
           ", so the kernel drops its packets unless nftables or IPVS takes them.",
           "Set address: owner for the service, or put the IP on lo. Ignore this if the host"
@@ -55,7 +56,7 @@ public final class AddressFindings {
       new Kind(MISSING.cause, MISSING_ROUTED.before, MISSING_ROUTED.after, MISSING.remedy);
   static final Kind GATEWAY =
       new Kind(
-          "address_is_gateway",
+          ProblemCode.ADDRESS_IS_GATEWAY,
           "This host's default gateway is a service IP: ",
           ". Its owner takes the router's traffic from the whole segment.",
           "Give the service an unused IP. Ignore this if the speakers' hosts are the routers.");
@@ -64,7 +65,7 @@ public final class AddressFindings {
 
   public static Kind failed(String error) {
     return new Kind(
-        "address_failed",
+        ProblemCode.ADDRESS_FAILED,
         "The speaker cannot manage ",
         " on lo: " + error + ".",
         "Check that the speaker may use netlink and read /proc/sys/net, and that the host's"
@@ -73,7 +74,7 @@ public final class AddressFindings {
 
   public static Kind unsafe(String setting) {
     return new Kind(
-        "address_unsafe",
+        ProblemCode.ADDRESS_UNSAFE,
         "The speaker keeps ",
         " off lo, because " + setting + " and the kernel would use ARP for it.",
         SYSCTLS);
@@ -81,7 +82,7 @@ public final class AddressFindings {
 
   static Kind permanent(String link) {
     return new Kind(
-        "address_permanent",
+        ProblemCode.ADDRESS_PERMANENT,
         "The host's own configuration has ",
         " on " + link + ". The speaker leaves it there, so this host always reaches itself.",
         "Remove the address from the host and its network configuration, or set address: none.");
@@ -89,7 +90,7 @@ public final class AddressFindings {
 
   static Kind onCard(String link) {
     return new Kind(
-        "address_on_card",
+        ProblemCode.ADDRESS_ON_CARD,
         link + " has ",
         ", so the kernel answers for it even while another node owns it.",
         "Stop the program that adds it, such as keepalived, or remove it from " + link + ".");
@@ -97,7 +98,7 @@ public final class AddressFindings {
 
   static Kind onVrf(String vrf) {
     return new Kind(
-        "address_on_vrf",
+        ProblemCode.ADDRESS_ON_VRF,
         "The VRF device " + vrf + " has ",
         ", so the kernel answers for it even while another node owns it.",
         "Move the address to a dummy interface in that VRF.");
@@ -105,7 +106,7 @@ public final class AddressFindings {
 
   static Kind answered(String setting) {
     return new Kind(
-        "address_answered",
+        ProblemCode.ADDRESS_ANSWERED,
         "The kernel uses ARP for ",
         " even while another node owns it, because " + setting + ".",
         SYSCTLS);
@@ -113,7 +114,7 @@ public final class AddressFindings {
 
   static Kind otherLink(String link) {
     return new Kind(
-        "address_other_link",
+        ProblemCode.ADDRESS_OTHER_LINK,
         "Clients ask for ",
         " on " + link + ", which has the subnet, but the speaker answers on another link.",
         "Add " + link + " to the service's interfaces.");
@@ -134,6 +135,6 @@ public final class AddressFindings {
   private static Problem problem(Kind kind, SortedSet<ServiceIp> ips) {
     String named = String.join(", ", ips.stream().limit(NAMED_MAX).map(ServiceIp::text).toList());
     String more = ips.size() > NAMED_MAX ? " and " + (ips.size() - NAMED_MAX) + " more" : "";
-    return new Problem(kind.cause, "", kind.before + named + more + kind.after, kind.remedy);
+    return kind.cause.of(kind.before + named + more + kind.after, kind.remedy);
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.host;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,9 +17,7 @@ public final class HostFaults {
 
   /** {@code setting} is the sysctl that lets the kernel use ARP; see {@link ArpRules#leak}. */
   public static Problem kubeProxyArp(String setting) {
-    return new Problem(
-        "kube_proxy_arp",
-        "",
+    return ProblemCode.KUBE_PROXY_ARP.of(
         "kube-proxy puts every service IP on kube-ipvs0, and the kernel uses ARP for them because "
             + setting
             + ".",
@@ -43,9 +42,7 @@ public final class HostFaults {
       return Optional.empty();
     }
     return Optional.of(
-        new Problem(
-            "rp_filter_strict",
-            "",
+        ProblemCode.RP_FILTER_STRICT.of(
             "rp_filter is strict on %s and drops clients %s, because the route back uses %s."
                 .formatted(
                     link,
@@ -60,9 +57,7 @@ public final class HostFaults {
       return Optional.empty();
     }
     return Optional.of(
-        new Problem(
-            "connections_table_full",
-            "",
+        ProblemCode.CONNECTIONS_TABLE_FULL.of(
             "The conntrack table uses at least %s%% of its %s entries. A full table drops new connections."
                 .formatted(FULL_PERCENT, max),
             "Raise net.netfilter.nf_conntrack_max on the host, and keep it in /etc/sysctl.d."));

@@ -2,6 +2,7 @@ package dev.starling.speaker.cli.drain;
 
 import static dev.starling.speaker.cli.drain.DrainResult.count;
 
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.drain.DrainResult.Outcome;
@@ -69,13 +70,13 @@ final class ConnectionWait {
     var refusals =
         before.nodes().stream()
             .flatMap(it -> it.reported().problems().stream())
-            .filter(it -> it.cause().equals("connections_rules_refused"));
+            .filter(it -> it.code() == ProblemCode.CONNECTIONS_RULES_REFUSED);
     return Stream.concat(node.entry().reported().problems().stream(), refusals)
         .filter(
             it ->
-                it.cause().startsWith("connections_")
-                    && !MoveRisks.isOfTheCheck(it.cause())
-                    && !it.cause().equals("connections_list_full"))
+                it.concernsConnections()
+                    && !MoveRisks.isOfTheCheck(it.code())
+                    && it.code() != ProblemCode.CONNECTIONS_LIST_FULL)
         .map(it -> it.message() + ". Remedy: " + it.remedy())
         .findFirst();
   }
@@ -209,7 +210,7 @@ final class ConnectionWait {
     // A new speaker learns of its predecessor's drains from its peers.
     if (cluster.verdict().findings().stream()
         .anyMatch(
-            it -> it.cause().equals("node_settling") && it.nodes().contains(cluster.node()))) {
+            it -> it.code() == ProblemCode.NODE_SETTLING && it.nodes().contains(cluster.node()))) {
       return "the speaker of " + cluster.node() + " is starting";
     }
     // A report from before the move lists no drain either.

@@ -3,7 +3,7 @@ package dev.starling.speaker.cli.drain;
 import static dev.starling.speaker.cli.drain.DrainResult.count;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.core.paths.PathProblems;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.speaker.core.ring.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.cluster.ClusterStatus;
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /** Finds why a move from a node may break connections. Each risk is a sentence. */
 final class MoveRisks {
   /** These concern {@code reset}, or connections that are not open yet. */
-  private static final Set<String> HARMLESS =
-      Set.of("connections_list_full", "connections_table_full");
+  private static final Set<ProblemCode> HARMLESS =
+      Set.of(ProblemCode.CONNECTIONS_LIST_FULL, ProblemCode.CONNECTIONS_TABLE_FULL);
 
-  private static final Set<String> OF_PATHS =
-      Set.of(PathProblems.OUTPUT_FILTERED, PathProblems.PATH_FAILED);
+  private static final Set<ProblemCode> OF_PATHS =
+      Set.of(ProblemCode.CONNECTIONS_OUTPUT_FILTERED, ProblemCode.CONNECTIONS_PATH_FAILED);
 
   private final String name;
 
@@ -50,9 +50,12 @@ final class MoveRisks {
   }
 
   /** Whether only the check before a move, or {@code --strict}, looks at this cause. */
-  static boolean isOfTheCheck(String cause) {
+  static boolean isOfTheCheck(ProblemCode cause) {
     return OF_PATHS.contains(cause)
-        || Set.of(PathProblems.DRAIN_DIFFERS, "connections_qdisc_fq", "connections_lro")
+        || Set.of(
+                ProblemCode.CONNECTIONS_DRAIN_DIFFERS,
+                ProblemCode.CONNECTIONS_QDISC_FQ,
+                ProblemCode.CONNECTIONS_LRO)
             .contains(cause);
   }
 
@@ -119,8 +122,8 @@ final class MoveRisks {
       boolean own = each.name().equals(name);
       if (own || successors.contains(each.name())) {
         Stream.concat(each.reported().problems().stream(), each.reported().warnings().stream())
-            .filter(it -> it.cause().startsWith("connections_") && !HARMLESS.contains(it.cause()))
-            .filter(it -> !OF_PATHS.contains(it.cause()) || (!own && isOfThirdNode(it)))
+            .filter(it -> it.concernsConnections() && !HARMLESS.contains(it.code()))
+            .filter(it -> !OF_PATHS.contains(it.code()) || (!own && isOfThirdNode(it)))
             .forEach(it -> risks.add(sentence(each.name(), it)));
       }
     }

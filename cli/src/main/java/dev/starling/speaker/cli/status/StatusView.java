@@ -1,6 +1,7 @@
 package dev.starling.speaker.cli.status;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.cli.client.Parsed;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
@@ -22,7 +23,8 @@ public record StatusView(Parsed<NodeStatus> status, Parsed<Verdict> verdict) {
   private static final int WARNING = 4;
   private static final int SHOWN_MAX = 5;
 
-  private static final Set<String> ABSENT = Set.of("node_down", "no_quorum");
+  private static final Set<ProblemCode> ABSENT =
+      Set.of(ProblemCode.NODE_DOWN, ProblemCode.NO_QUORUM);
 
   private record Cluster(Object verdict) {}
 
@@ -111,7 +113,7 @@ public record StatusView(Parsed<NodeStatus> status, Parsed<Verdict> verdict) {
     String peer = problem.peer();
     boolean sameCause =
         finding.cause().equals(problem.cause())
-            || (problem.cause().equals("peer_silent") && ABSENT.contains(finding.cause()));
+            || (problem.code() == ProblemCode.PEER_SILENT && ABSENT.contains(finding.code()));
     return sameCause
         && (finding.nodes().contains(peer)
             || List.of(finding.message().split("[,.]?( |$)", -1)).contains(peer))

@@ -3,6 +3,7 @@ package dev.starling.speaker.announce.address;
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.address.ServiceRoute;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -136,9 +137,7 @@ final class RouteGuards {
     return cause == null
         ? List.of()
         : List.of(
-            new Problem(
-                "route_unguarded",
-                "",
+            ProblemCode.ROUTE_UNGUARDED.of(
                 "Some IPv4 routes would outlive a killed speaker, because the shell that removes"
                     + " them fails: "
                     + cause

@@ -6,6 +6,7 @@ import dev.starling.arpndp.link.RouteTable.Entry;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.speaker.core.address.ServiceRoute;
 import dev.starling.speaker.host.HostSnapshot;
@@ -277,9 +278,7 @@ final class RouteKeeper {
             .map(each -> each.text() + " of the service " + each.service())
             .findAny()
             .orElse(key.toString());
-    return new Problem(
-        "route_failed",
-        "",
+    return ProblemCode.ROUTE_FAILED.of(
         "The speaker cannot manage the route " + route + ", because " + error + ".",
         "Correct the route in the settings, or the host's network. The speaker tries each second.");
   }

@@ -4,6 +4,7 @@ import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Announcements;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.connections.kernel.Routine;
 import dev.starling.speaker.core.l2.RouterUpdate;
 import dev.starling.speaker.core.time.Instants;
@@ -95,9 +96,7 @@ public final class Routers {
   }
 
   private static Problem problem(Router router, ServiceIp ip) {
-    return new Problem(
-        "router_not_following",
-        "",
+    return ProblemCode.ROUTER_NOT_FOLLOWING.of(
         ("The router %s on %s does not send the packets for %s to their owner: it answers a ping"
                 + " from the node's address, but no reply for that IP arrives.")
             .formatted(router.address, router.port.name(), ip),

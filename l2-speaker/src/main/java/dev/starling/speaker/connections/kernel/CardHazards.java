@@ -2,6 +2,7 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.LinkStack.Layer;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,9 +59,7 @@ final class CardHazards {
   }
 
   private static Problem fq(String link) {
-    return new Problem(
-        "connections_qdisc_fq",
-        "",
+    return ProblemCode.CONNECTIONS_QDISC_FQ.of(
         "the queueing discipline fq on "
             + link
             + " drops the packets that this host forwards, while any program asks for time stamps",
@@ -71,9 +70,7 @@ final class CardHazards {
   }
 
   private static Problem lro(String link) {
-    return new Problem(
-        "connections_lro",
-        "",
+    return ProblemCode.CONNECTIONS_LRO.of(
         "large receive offload on " + link + " can stall the uploads that this host forwards",
         "run 'ethtool -K " + link + " lro off' on the host, and keep that in its network settings");
   }

@@ -10,6 +10,7 @@ import dev.starling.election.Subnet;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.link.LinkAddress;
@@ -103,9 +104,7 @@ final class CardSurvey {
   }
 
   private static Problem unusable(String link, boolean addressed) {
-    return new Problem(
-        "connections_link_unusable",
-        "",
+    return ProblemCode.CONNECTIONS_LINK_UNUSABLE.of(
         "connections on "
             + link
             + " are not drained: "

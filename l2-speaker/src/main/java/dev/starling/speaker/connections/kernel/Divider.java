@@ -2,6 +2,7 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.BalanceTable;
 import dev.starling.netfilter.Buckets;
 import dev.starling.speaker.core.balance.Balance;
@@ -187,9 +188,7 @@ final class Divider {
     }
     problems =
         List.of(
-            new Problem(
-                "balance_rules_refused",
-                "",
+            ProblemCode.BALANCE_RULES_REFUSED.of(
                 "this node serves its balanced IPs alone: the kernel refuses the table "
                     + table.name()
                     + ": "

@@ -2,6 +2,7 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Detour;
 import dev.starling.netfilter.Family;
@@ -189,9 +190,7 @@ final class Forwarder {
       written = null;
       problems =
           List.of(
-              new Problem(
-                  "connections_rules_refused",
-                  "",
+              ProblemCode.CONNECTIONS_RULES_REFUSED.of(
                   "connections are not kept: the kernel refuses the table "
                       + table.name()
                       + ": "

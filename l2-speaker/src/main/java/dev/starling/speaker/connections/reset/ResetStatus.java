@@ -1,6 +1,7 @@
 package dev.starling.speaker.connections.reset;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.reset.Replication;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.util.ArrayList;
@@ -20,10 +21,8 @@ public record ResetStatus(ConnectionsStatus.@Nullable Reset counts, String failu
     List<Problem> problems = new ArrayList<>();
     if (counts != null && counts.overflow() > 0) {
       problems.add(
-          new Problem(
-              "connections_list_full",
-              "",
-              "some clients of a dead node would not be woken: this node lists at most "
+          ProblemCode.CONNECTIONS_LIST_FULL.of(
+              "some connections of a dead node would not be reset: this node lists at most "
                   + Replication.LISTED_MAX
                   + " connections of its own, and "
                   + Replication.REPLICATED_MAX
@@ -32,10 +31,8 @@ public record ResetStatus(ConnectionsStatus.@Nullable Reset counts, String failu
     }
     if (!failure.isEmpty()) {
       problems.add(
-          new Problem(
-              "connections_not_listed",
-              "",
-              "this node cannot list its connections, so its clients would not be woken: "
+          ProblemCode.CONNECTIONS_NOT_LISTED.of(
+              "this node cannot list its connections, so they would not be reset if it died: "
                   + failure,
               "load the kernel module nf_conntrack_netlink, and run 'starling doctor'"));
     }

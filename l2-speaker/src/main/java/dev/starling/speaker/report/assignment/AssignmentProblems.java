@@ -3,6 +3,7 @@ package dev.starling.speaker.report.assignment;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.model.Finding;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.status.why.KubernetesReasons;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,35 +29,35 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
 
   private enum Kind {
     FAILING(
-        "assign_failing",
+        ProblemCode.ASSIGN_FAILING,
         "cannot be updated",
         "Check the API server, and that the speakers have the rights of the component assign."),
     PENDING(
-        "service_pending",
+        ProblemCode.SERVICE_PENDING,
         "is pending",
         "Add addresses to a pool, or correct what the Service requests."),
     CONTESTED(
-        "assign_contested",
+        ProblemCode.ASSIGN_CONTESTED,
         "is also written by another allocator",
         "Remove the other allocator, or give each a loadBalancerClass of its own."),
     KEPT(
-        "ip_kept",
+        ProblemCode.IP_KEPT,
         "has an IP that the pools do not allow",
         "Restore the pool, or request another pool or IP on the Service."),
     UNMET(
-        "request_invalid",
+        ProblemCode.REQUEST_INVALID,
         "keeps its IP, but its request is invalid",
         "Correct what the Service requests."),
     EXTERNAL(
-        "external_ip",
+        ProblemCode.EXTERNAL_IP,
         "has an external IP in a pool that is not announced",
         KubernetesReasons.finding(Finding.Cause.EXTERNAL_IP.word()).remedy());
 
-    private final String cause;
+    private final ProblemCode cause;
     private final String predicate;
     private final String remedy;
 
-    Kind(String cause, String predicate, String remedy) {
+    Kind(ProblemCode cause, String predicate, String remedy) {
       this.cause = cause;
       this.predicate = predicate;
       this.remedy = remedy;
@@ -86,9 +87,7 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
     List<Problem> problems = new ArrayList<>();
     if (!status.waitingFor().isEmpty()) {
       problems.add(
-          new Problem(
-              "assign_waiting",
-              "",
+          ProblemCode.ASSIGN_WAITING.of(
               sentence("This speaker assigns no IPs: " + status.waitingFor()),
               status.metallbRuns() ? "Remove MetalLB's controller." : Kind.FAILING.remedy));
     }
@@ -108,9 +107,7 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
   }
 
   private static Problem faultyPool(String pool, String fault) {
-    return new Problem(
-        "pool_faulty",
-        "",
+    return ProblemCode.POOL_FAULTY.of(
         sentence("Pool " + pool + " gives out no IP: " + fault),
         "Correct the pool. Until then every Service keeps its IPs.");
   }
@@ -130,7 +127,7 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
     Finding first = findings.getFirst();
     String more = findings.size() == 1 ? "" : " (and " + (findings.size() - 1) + " more)";
     String head = "Service " + first.service() + more + " " + kind.predicate + ". ";
-    return new Problem(kind.cause, "", sentence(head + first.text()), kind.remedy);
+    return kind.cause.of(sentence(head + first.text()), kind.remedy);
   }
 
   private static String sentence(String text) {

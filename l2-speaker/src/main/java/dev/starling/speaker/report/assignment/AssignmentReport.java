@@ -6,6 +6,7 @@ import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Usage;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.AssignReview;
 import dev.starling.speaker.core.explain.MappedList;
@@ -67,7 +68,7 @@ public final class AssignmentReport {
     return Stream.concat(
             AssignReview.warnings(config).stream(),
             AssignReview.outsideSubnets(config, subnets, ofPeers).stream())
-        .map(each -> new Problem("assign_settings", "", each.problem(), each.remedy()))
+        .map(each -> ProblemCode.ASSIGN_SETTINGS.of(each.problem(), each.remedy()))
         .toList();
   }
 

@@ -3,6 +3,7 @@ package dev.starling.speaker.report.assignment;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,9 +50,7 @@ public final class UnadvertisedServices implements Supplier<List<Problem>> {
 
   private static Problem problem(List<String> services) {
     int more = services.size() - NAMES_MAX;
-    return new Problem(
-        "service_unadvertised",
-        "",
+    return ProblemCode.SERVICE_UNADVERTISED.of(
         "No advertisement selects "
             + (services.size() == 1 ? "Service " : "the Services ")
             + String.join(", ", services.stream().limit(NAMES_MAX).toList())

@@ -1,6 +1,7 @@
 package dev.starling.speaker.report.node;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -33,7 +34,7 @@ public final class BindLinkProblems implements Supplier<List<Problem>> {
   public List<Problem> get() {
     List<Problem> all = membership.get();
     List<Problem> others =
-        all.stream().filter(each -> !each.cause().equals("peer_silent")).toList();
+        all.stream().filter(each -> each.code() != ProblemCode.PEER_SILENT).toList();
     if (others.size() == all.size()) {
       return all;
     }
@@ -44,9 +45,7 @@ public final class BindLinkProblems implements Supplier<List<Problem>> {
   }
 
   private Problem problem(String link) {
-    return new Problem(
-        "bind_link_down",
-        "",
+    return ProblemCode.BIND_LINK_DOWN.of(
         "This host's link %s (%s) has no carrier, so the speaker hears no peer."
             .formatted(link, bind.getHostAddress()),
         "Check this host's cable and switch port, and that %s is up.".formatted(link));

@@ -1,6 +1,7 @@
 package dev.starling.speaker.report.node;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.restart.Grace;
 import java.util.List;
 import java.util.function.Supplier;
@@ -21,7 +22,7 @@ public final class GraceFilter implements Supplier<List<Problem>> {
   public List<Problem> get() {
     List<String> absent = graces.get().stream().map(Grace::node).toList();
     return problems.get().stream()
-        .filter(each -> !(each.cause().equals("peer_silent") && absent.contains(each.peer())))
+        .filter(each -> !(each.code() == ProblemCode.PEER_SILENT && absent.contains(each.peer())))
         .toList();
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.speaker.report.node;
 
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -89,9 +90,7 @@ public final class HostProbeMonitor implements Supplier<List<Problem>> {
   }
 
   private static Problem noSocket(String failure) {
-    return new Problem(
-        "host_probe_socket",
-        "",
+    return ProblemCode.HOST_PROBE_SOCKET.of(
         "This speaker sends no host probes, because it cannot open a raw ICMP socket: "
             + failure
             + ".",
@@ -100,8 +99,7 @@ public final class HostProbeMonitor implements Supplier<List<Problem>> {
   }
 
   private static Problem unanswered(String node) {
-    return new Problem(
-        "host_probe_unanswered",
+    return ProblemCode.HOST_PROBE_UNANSWERED.about(
         node,
         "The kernel of "
             + node
@@ -112,8 +110,7 @@ public final class HostProbeMonitor implements Supplier<List<Problem>> {
   }
 
   private static Problem waiting(String node) {
-    return new Problem(
-        "host_probe_waiting",
+    return ProblemCode.HOST_PROBE_WAITING.about(
         node,
         "The host probe is not in use, because " + node + " does not have it switched on.",
         "Set `detection.hostProbe: true` on " + node + " and restart its speaker.");

@@ -3,6 +3,7 @@ package dev.starling.speaker.report.node;
 import dev.starling.arpndp.link.Interfaces;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -13,7 +14,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 /** Drops address conflicts with this host's own cards. The core knows only the service links. */
 @Internal
 public final class OwnCardFilter implements Supplier<List<Problem>> {
-  private static final String CAUSE = "address_conflict";
 
   private final Supplier<List<Problem>> source;
   private final Supplier<Set<String>> ownMacs;
@@ -33,13 +33,16 @@ public final class OwnCardFilter implements Supplier<List<Problem>> {
   public List<Problem> get() {
     List<Problem> all = source.get();
     List<String> macs =
-        all.stream().filter(each -> each.cause().equals(CAUSE)).map(Problem::peer).toList();
+        all.stream()
+            .filter(each -> each.code() == ProblemCode.ADDRESS_CONFLICT)
+            .map(Problem::peer)
+            .toList();
     if (!macs.equals(judged)) {
       judged = macs;
       own = macs.isEmpty() ? Set.of() : ownMacs.get();
     }
     return all.stream()
-        .filter(it -> !it.cause().equals(CAUSE) || !own.contains(it.peer()))
+        .filter(it -> it.code() != ProblemCode.ADDRESS_CONFLICT || !own.contains(it.peer()))
         .toList();
   }
 

@@ -2,6 +2,7 @@ package dev.starling.speaker.report.node;
 
 import dev.starling.membership.Membership;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.SpeakerState;
 import java.time.Duration;
 import java.util.List;
@@ -72,9 +73,7 @@ public final class ProgressDeadline implements Supplier<List<Problem>> {
   }
 
   private Problem stuck(String wait) {
-    return new Problem(
-        "speaker_stuck",
-        "",
+    return ProblemCode.SPEAKER_STUCK.of(
         "This speaker has waited for more than %s s, and is still %s."
             .formatted(limit.toSeconds(), wait),
         "Restart it. If that happens again, look for packet loss and CPU starvation on this host.");

@@ -4,6 +4,7 @@ import dev.starling.election.Eligibility;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.core.ServicePlan;
@@ -150,11 +151,9 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     return balanced == null ? null : Division.of(balanced);
   }
 
-  /** The problem's message names the first IPs that the machine uses. */
   private @Nullable String conflict(String ip) {
     return node.problems().stream()
-        .filter(it -> it.cause().equals("address_conflict"))
-        .filter(it -> it.message().replace(',', ' ').contains(" " + ip + " "))
+        .filter(it -> it.code() == ProblemCode.ADDRESS_CONFLICT && it.ips().contains(ip))
         .map(it -> it.peer())
         .findFirst()
         .orElse(null);

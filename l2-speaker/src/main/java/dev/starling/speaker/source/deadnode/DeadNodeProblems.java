@@ -1,6 +1,7 @@
 package dev.starling.speaker.source.deadnode;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
 import java.util.ArrayList;
@@ -13,17 +14,13 @@ final class DeadNodeProblems {
   private DeadNodeProblems() {}
 
   static Problem ended(String cause) {
-    return new Problem(
-        "dead_node_marking_ended",
-        "",
+    return ProblemCode.DEAD_NODE_MARKING_ENDED.of(
         "An internal error has ended the marking of dead nodes' Pods: " + cause + ".",
         "Restart this speaker, and report the error with its log.");
   }
 
   static Problem notAvoided(String cause) {
-    return new Problem(
-        "dead_pods_not_avoided",
-        "",
+    return ProblemCode.DEAD_PODS_NOT_AVOIDED.of(
         "Requests to a dead node's Pods will fail until those are marked, or else for about 50 s, because "
             + cause
             + ".",
@@ -47,9 +44,7 @@ final class DeadNodeProblems {
     List<Problem> problems = new ArrayList<>();
     if (!misspelt.isEmpty()) {
       problems.add(
-          new Problem(
-              "dead_node_annotation_invalid",
-              "",
+          ProblemCode.DEAD_NODE_ANNOTATION_INVALID.of(
               "The annotation "
                   + Scope.ANNOTATION
                   + " of "
@@ -62,17 +57,13 @@ final class DeadNodeProblems {
       problems.add(rightMissing(status.denied(), allServices, home, account));
     } else if (!status.refusal().isEmpty()) {
       problems.add(
-          new Problem(
-              "dead_node_mark_refused",
-              "",
+          ProblemCode.DEAD_NODE_MARK_REFUSED.of(
               "The API server has refused to mark a Pod: " + status.refusal() + ".",
               "Check the RoleBinding, and the admission policies and webhooks for pods/status."));
     }
     if (!status.unprobed().isEmpty()) {
       problems.add(
-          new Problem(
-              "dead_node_probe_unanswered",
-              "",
+          ProblemCode.DEAD_NODE_PROBE_UNANSWERED.of(
               "No probe is answered by "
                   + listed(status.unprobed())
                   + ", so Pods there are never marked.",
@@ -80,9 +71,7 @@ final class DeadNodeProblems {
     }
     if (!status.paused().isEmpty()) {
       problems.add(
-          new Problem(
-              "dead_node_marks_paused",
-              "",
+          ProblemCode.DEAD_NODE_MARKS_PAUSED.of(
               "The Pods of "
                   + listed(status.paused())
                   + " get no mark for up to five minutes, because they outlived"
@@ -97,9 +86,7 @@ final class DeadNodeProblems {
     String binding =
         "%1$s --clusterrole=%1$s --serviceaccount=%2$s:%3$s"
             .formatted(account + "-dead-nodes", home, account);
-    return new Problem(
-        "dead_node_right_missing",
-        "",
+    return ProblemCode.DEAD_NODE_RIGHT_MISSING.of(
         (allServices ? "Marking is on for all Services" : "A Service opts in to marking")
             + ", but the speakers may not patch pods/status in "
             + listed(denied)

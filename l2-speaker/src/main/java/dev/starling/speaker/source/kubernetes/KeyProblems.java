@@ -1,6 +1,7 @@
 package dev.starling.speaker.source.kubernetes;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.kube.SecretWatch;
 
@@ -15,15 +16,11 @@ final class KeyProblems {
   Problem of(SecretWatch.Trouble trouble) {
     return switch (trouble) {
       case SecretWatch.Trouble.Missing() ->
-          new Problem(
-              "key_secret_missing",
-              "",
+          ProblemCode.KEY_SECRET_MISSING.of(
               "The " + secret + " does not exist, so no new speaker can start.",
               "Apply the manifests again, or create the Secret empty.");
       case SecretWatch.Trouble.Unwritable(String why) ->
-          new Problem(
-              "key_secret_unwritable",
-              "",
+          ProblemCode.KEY_SECRET_UNWRITABLE.of(
               "The " + secret + " is empty, and writing a key failed: " + why + ".",
               "Give the speakers the Role of components/generate-key, or write a key yourself.");
       case SecretWatch.Trouble.Unreadable(String why) -> unreadable(why);
@@ -32,25 +29,19 @@ final class KeyProblems {
   }
 
   Problem unreadable(String why) {
-    return new Problem(
-        "key_secret_unreadable",
-        "",
+    return ProblemCode.KEY_SECRET_UNREADABLE.of(
         "The key file is empty, and the " + secret + " cannot be read: " + why + ".",
         "Check that this node reaches the API server, and may get and watch the Secret.");
   }
 
   Problem malformed(String why) {
-    return new Problem(
-        "key_secret_malformed",
-        "",
+    return ProblemCode.KEY_SECRET_MALFORMED.of(
         "The key in the " + secret + " is refused: " + why + ".",
         "Replace the entry secretkey, or remove it so that the speakers generate a key.");
   }
 
   Problem pending() {
-    return new Problem(
-        "key_pending",
-        "",
+    return ProblemCode.KEY_PENDING.of(
         "The speaker waits for the key of the " + secret + ".",
         "If this lasts, check that this node reaches the API server.");
   }

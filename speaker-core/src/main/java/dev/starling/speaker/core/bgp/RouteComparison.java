@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Export;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.time.Delays;
@@ -97,8 +98,7 @@ final class RouteComparison {
       how =
           "in `ips` or `announce`: it announces " + foreign + " to routers, and this file does not";
     }
-    return new Problem(
-        "routes_differ",
+    return ProblemCode.ROUTES_DIFFER.about(
         peer,
         "The settings file of " + peer + " differs from this node's " + how + ".",
         "Give all hosts the same services, and limit a service to some hosts with `nodes`.");

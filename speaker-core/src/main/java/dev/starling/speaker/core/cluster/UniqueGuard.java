@@ -5,6 +5,7 @@ import static dev.starling.speaker.core.time.Instants.NEVER;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Effect;
@@ -323,9 +324,7 @@ public final class UniqueGuard implements Part {
       return List.of();
     }
     return List.of(
-        new Problem(
-            "unique_needs_observers",
-            "",
+        ProblemCode.UNIQUE_NEEDS_OBSERVERS.of(
             "No node serves the IPs with the policy `unique`, because there are more peers than"
                 + " observers and these nodes run a release without quorum leases: "
                 + String.join(", ", new TreeSet<>(olderNodes))

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.connections;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.kernel.HolderReport;
 import dev.starling.speaker.core.kernel.Hop;
 import dev.starling.speaker.core.kernel.KernelReport;
@@ -42,8 +43,7 @@ final class ConnectionProblems {
   }
 
   private static Problem noSegment(String peer) {
-    return new Problem(
-        "connections_no_segment",
+    return ProblemCode.CONNECTIONS_NO_SEGMENT.about(
         peer,
         "connections are neither kept nor reset in a move to "
             + peer
@@ -58,9 +58,7 @@ final class ConnectionProblems {
     List<Problem> problems = new ArrayList<>();
     if (rings.tooLarge) {
       problems.add(
-          new Problem(
-              "connections_ring_too_large",
-              "",
+          ProblemCode.CONNECTIONS_RING_TOO_LARGE.of(
               "more than "
                   + Hop.WIDE_SIZE_MAX
                   + " nodes hold one IP, so a move breaks some connections",
@@ -68,10 +66,8 @@ final class ConnectionProblems {
     }
     if (own.serving().size() + own.draining().size() > keysMax) {
       problems.add(
-          new Problem(
-              "connections_too_many_ips",
-              "",
-              "this node holds more IPs with connections.drain than it can tell its peers of",
+          ProblemCode.CONNECTIONS_TOO_MANY_IPS.of(
+              "this node has too many IPs with connections.drain to report them all to its peers",
               "set connections.drain only on the services that need it"));
     }
     return problems;

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.l2;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
@@ -180,7 +181,7 @@ final class AddressConflicts {
         byLink.values().stream().flatMap(Collection::stream).distinct().sorted().toList();
     String named = ips.stream().limit(3).map(ServiceIp::text).collect(Collectors.joining(", "));
     return new Problem(
-        "address_conflict",
+        ProblemCode.ADDRESS_CONFLICT.word(),
         mac,
         "Another machine (%s) uses %s%s on %s, so clients may reach it instead of %s."
             .formatted(
@@ -190,7 +191,8 @@ final class AddressConflicts {
                 String.join(" and ", byLink.keySet()),
                 node),
         "Find that MAC address in the switch's table. Remove the IP from that machine and from DHCP"
-            + " pools, stop its announcer or ARP proxy, or change the service IP.");
+            + " pools, stop its announcer or ARP proxy, or change the service IP.",
+        ips.stream().map(ServiceIp::text).toList());
   }
 
   /** Returns one problem for each MAC address. */

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.linkcheck;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.ServicePlan;
 import java.util.ArrayList;
@@ -35,9 +36,7 @@ final class LinkProblems {
         if (!names.isEmpty()
             && names.stream().map(links::get).allMatch(link -> link != null && !link.present())) {
           return List.of(
-              new Problem(
-                  "interface_missing",
-                  "",
+              ProblemCode.INTERFACE_MISSING.of(
                   "This host has no interface %s, which the service %s names, so it cannot own that service's IPs."
                       .formatted(join(names, " or "), service.name()),
                   "Correct `interfaces` in the settings file (`ip link` lists the names), or leave this host out with `nodes`."));
@@ -67,22 +66,22 @@ final class LinkProblems {
         });
     return Stream.of(
             problem(
-                "address_lost",
+                ProblemCode.ADDRESS_LOST,
                 "The interface %s, so the host cannot reply to clients there." + DEMOTED,
                 lost,
                 "Give the interface an address in that subnet (check DHCP and the VLAN). If the address has moved to a bridge or macvlan, name that interface in `interfaces`."),
             problem(
-                "link_dead",
+                ProblemCode.LINK_DEAD,
                 "The interface %s." + DEMOTED,
                 dead,
                 "Check the switch port: its VLAN, its uplink, and whether spanning tree still blocks it. The IPs return when the link answers."),
             problem(
-                "link_silent",
-                "The interface %s. No other node reaches more there, so no IP has moved.",
+                ProblemCode.LINK_SILENT,
+                "The interface %s. No other node has a better link, so no IP has moved.",
                 silent,
                 "Check the switch and the router of that network. If it has no gateway, name a neighbour as `witness`, so that the nodes can tell whose link is dead."),
             problem(
-                "witness_silent",
+                ProblemCode.WITNESS_SILENT,
                 "The witness %s does not answer. If this node also loses its peers, it may stop serving.",
                 unwitnessed,
                 "Check that host, or name a neighbour that is always on as `witness`."))
@@ -91,10 +90,10 @@ final class LinkProblems {
   }
 
   private static Optional<Problem> problem(
-      String cause, String message, List<String> subjects, String remedy) {
+      ProblemCode cause, String message, List<String> subjects, String remedy) {
     return subjects.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Problem(cause, "", message.replace("%s", join(subjects, "; ")), remedy));
+        : Optional.of(cause.of(message.replace("%s", join(subjects, "; ")), remedy));
   }
 
   private static String describe(String link, LinkEvidence of) {

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.linkcheck;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +34,7 @@ final class OffSegment {
   }
 
   private static Problem of(ServiceIp ip) {
-    return new Problem(
-        "owner_off_segment",
-        "",
+    return ProblemCode.OWNER_OFF_SEGMENT.of(
         "This node owns "
             + ip.text()
             + " as a last resort, but has no address in its subnet, so clients may not reach it.",

@@ -3,6 +3,7 @@ package dev.starling.speaker.core.linkcheck;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.ownership.IpRanking;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides from the kernel's routing whether the host can serve the clients on a link. */
 final class ReplyCheck {
-  private static final String ROUTE = "link_no_route";
 
   private Map<String, ReplyPath> paths = Map.of();
   private Set<String> onLoopback = Set.of();
@@ -62,7 +62,7 @@ final class ReplyCheck {
     ReplyPath.Vrf vrf = path.vrf();
     if (vrf != null && isOutside(vrf, ranking)) {
       return problem(
-          "address_outside_vrf",
+          ProblemCode.ADDRESS_OUTSIDE_VRF,
           link + " is in the VRF " + vrf.name() + ", which does not see the service IPs on lo.",
           "Put the IPs on a dummy interface in that VRF, and set `address: none`.");
     }
@@ -85,7 +85,7 @@ final class ReplyCheck {
       case ReplyPath.Via via when via.carrier() && !unanswered.contains(via.link()) -> null;
       case ReplyPath.Via(String egress, boolean carrier) ->
           problem(
-              ROUTE,
+              ProblemCode.LINK_NO_ROUTE,
               "Replies to "
                   + subnet
                   + " on "
@@ -96,18 +96,18 @@ final class ReplyCheck {
               "Repair " + egress + ". For two cards in one subnet, use a bond.");
       case ReplyPath.NoRoute _ ->
           problem(
-              ROUTE,
+              ProblemCode.LINK_NO_ROUTE,
               "The host has no route for replies to " + subnet + " on " + link + ".",
               "Restore the route; see `ip route` and `ip rule`.");
       case ReplyPath.NoDefaultRoute _ ->
           problem(
-              ROUTE,
+              ProblemCode.LINK_NO_ROUTE,
               "The host has lost its default route through " + subnet + " on " + link + ".",
               "Restore the route. If you removed it on purpose, restart the speaker.");
     };
   }
 
-  private static Problem problem(String cause, String message, String remedy) {
-    return new Problem(cause, "", message + LinkProblems.DEMOTED, remedy);
+  private static Problem problem(ProblemCode cause, String message, String remedy) {
+    return cause.of(message + LinkProblems.DEMOTED, remedy);
   }
 }

@@ -1,15 +1,13 @@
 package dev.starling.speaker.core.paths;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.kernel.PathProbe.Reach;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the results of the path tests into words. */
 public final class PathProblems {
-  public static final String OUTPUT_FILTERED = "connections_output_filtered";
-  public static final String PATH_FAILED = "connections_path_failed";
-  public static final String DRAIN_DIFFERS = "connections_drain_differs";
 
   private PathProblems() {}
 
@@ -27,9 +25,7 @@ public final class PathProblems {
 
   static Problem of(Reach fault, String peer, String link) {
     if (fault == Reach.BLOCKED) {
-      return new Problem(
-          OUTPUT_FILTERED,
-          "",
+      return ProblemCode.CONNECTIONS_OUTPUT_FILTERED.of(
           "connections are not drained: this host's queueing discipline or firewall"
               + " drops the packets that it forwards",
           "replace the queueing discipline fq if the status names it; otherwise let the firewall"
@@ -37,8 +33,7 @@ public final class PathProblems {
               + " 'ct state untracked accept' in nftables, or 'iptables -I OUTPUT -m conntrack"
               + " --ctstate UNTRACKED -j ACCEPT' and the same with ip6tables");
     }
-    return new Problem(
-        PATH_FAILED,
+    return ProblemCode.CONNECTIONS_PATH_FAILED.about(
         peer,
         "connections break when an IP moves to or from %s: on %s, %s"
             .formatted(peer, link, reason(fault)),
@@ -54,8 +49,7 @@ public final class PathProblems {
 
   static Problem lacking(String peer, SortedSet<String> services) {
     String more = services.size() > 1 ? " and " + (services.size() - 1) + " more" : "";
-    return new Problem(
-        DRAIN_DIFFERS,
+    return ProblemCode.CONNECTIONS_DRAIN_DIFFERS.about(
         peer,
         "connections break when an IP moves to or from %s, which lacks connections.drain for %s%s"
             .formatted(peer, services.first(), more),

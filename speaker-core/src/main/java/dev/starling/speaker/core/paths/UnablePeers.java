@@ -2,6 +2,7 @@ package dev.starling.speaker.core.paths;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.kernel.HolderReport;
 import dev.starling.speaker.core.time.Instants;
@@ -79,10 +80,7 @@ public final class UnablePeers {
   }
 
   private static Problem problem(String peer, String why, String remedy) {
-    return new Problem(
-        "connections_peer_unable",
-        peer,
-        "connections break when an IP moves to or from " + peer + ", which " + why,
-        remedy);
+    return ProblemCode.CONNECTIONS_PEER_UNABLE.about(
+        peer, "connections break when an IP moves to or from " + peer + ", which " + why, remedy);
   }
 }

@@ -3,6 +3,7 @@ package dev.starling.speaker.core.placement;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
@@ -37,9 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class Placement implements Part, FieldSource {
 
   private static final Problem TOO_LARGE =
-      new Problem(
-          "placement_too_large",
-          "",
+      ProblemCode.PLACEMENT_TOO_LARGE.of(
           "This node's placement does not fit into one message, so checks, together, prefer and"
               + " failback are ignored for some IPs.",
           "Give these settings to fewer services, or divide the services among several clusters.");
@@ -375,8 +374,7 @@ public final class Placement implements Part, FieldSource {
   public List<Problem> problems() {
     if (used && !older.isEmpty()) {
       return List.of(
-          new Problem(
-              "placement_waiting",
+          ProblemCode.PLACEMENT_WAITING.about(
               older.getFirst(),
               "The election ignores "
                   + (fromFile ? "checks, together" : "cordons, terminating Pods")

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.placement;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
@@ -72,8 +73,7 @@ final class RulesComparison {
         (peer, due) -> {
           if (Instants.hasCome(due, nowNanos)) {
             found.add(
-                new Problem(
-                    "placement_differs",
+                ProblemCode.PLACEMENT_DIFFERS.about(
                     peer,
                     "The settings file of "
                         + peer

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.probe;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,9 +15,7 @@ final class ProbeProblems {
     List<Problem> problems = new ArrayList<>();
     if (rounds.proxy.hasFailed()) {
       problems.add(
-          new Problem(
-              "service_proxy_unhealthy",
-              "",
+          ProblemCode.SERVICE_PROXY_UNHEALTHY.of(
               "this node ranks last: its kube-proxy reports that it cannot apply changes, while"
                   + " that of another node is healthy",
               "read the log of kube-proxy on this node, and restart it"));
@@ -26,9 +25,7 @@ final class ProbeProblems {
         .forEach(
             it ->
                 problems.add(
-                    new Problem(
-                        "service_probe_failed",
-                        "",
+                    ProblemCode.SERVICE_PROBE_FAILED.of(
                         ("this node ranks last for %s: it fails the probes of %s,"
                                 + " which another node has passed")
                             .formatted(rounds.target(it.getKey()).service(), it.getKey().text()),

@@ -3,6 +3,7 @@ package dev.starling.speaker.core.servicelist;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.ownership.IpRanking;
 import java.util.ArrayList;
@@ -42,8 +43,7 @@ final class Difference implements Supplier<Problem> {
   public Problem get() {
     if (problem == null) {
       problem =
-          new Problem(
-              "settings_differ",
+          ProblemCode.SETTINGS_DIFFER.about(
               peer,
               "The settings file of %s differs from this node's: %s."
                   .formatted(peer, String.join("; ", differences())),

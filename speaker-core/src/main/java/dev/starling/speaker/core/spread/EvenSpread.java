@@ -3,6 +3,7 @@ package dev.starling.speaker.core.spread;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.LocalMemberState;
@@ -38,9 +39,7 @@ public final class EvenSpread implements Part {
   private static final long DESCRIBE_NANOS = 250_000_000L;
 
   private static final Problem TOO_LARGE =
-      new Problem(
-          "spread_too_large",
-          "",
+      ProblemCode.SPREAD_TOO_LARGE.of(
           "This node's share does not fit into one message, so the hash places some IPs.",
           "Add nodes, or remove spread: even.");
 
@@ -345,8 +344,8 @@ public final class EvenSpread implements Part {
   }
 
   private static Problem waitingFor(String peer, String cause, String remedy) {
-    return new Problem(
-        "spread_waiting", peer, "spread: even is not in effect, because " + cause + ".", remedy);
+    return ProblemCode.SPREAD_WAITING.about(
+        peer, "spread: even is not in effect, because " + cause + ".", remedy);
   }
 
   @Override

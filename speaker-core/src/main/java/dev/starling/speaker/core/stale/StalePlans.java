@@ -6,6 +6,7 @@ import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
@@ -35,9 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StalePlans implements ElectionPart, FieldSource {
   private static final Problem YIELDS =
-      new Problem(
-          "plan_stale",
-          "",
+      ProblemCode.PLAN_STALE.of(
           "This node has missed changes from the API server, so it announces only the IPs that no"
               + " other node can serve.",
           "Repair its path to the API server; `starling doctor` there names the error.");

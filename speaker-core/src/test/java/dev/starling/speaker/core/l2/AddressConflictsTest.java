@@ -67,6 +67,13 @@ class AddressConflictsTest {
   }
 
   @Test
+  void theProblemHasTheIpsThatItsMessageOmits() {
+    otherHas.addAll(ips(4));
+    own(ips(4));
+    assertThat(after(11).getFirst().ips()).hasSize(4).endsWith("10.1.0.3");
+  }
+
+  @Test
   void aSilentMachineThatWasThereFirstIsReportedUntilItIsGone() {
     otherHas.add(IP);
     own(List.of(IP));

@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
@@ -59,8 +60,7 @@ final class ClusterVerdict {
   private void judgeStart() {
     String self = state.status().node();
     findings.add(
-        WARNING,
-        "node_settling",
+        ProblemCode.NODE_SETTLING.word(),
         List.of(self),
         self + " is starting, and cannot tell yet which nodes announce the IPs.",
         "Wait a few seconds, or ask a speaker on another node.");
@@ -97,8 +97,7 @@ final class ClusterVerdict {
       List<String> names =
           rows.stream().limit(NAMED_MAX).map(row -> row.ip() + " (" + row.service() + ")").toList();
       findings.add(
-          CRITICAL,
-          "ip_unannounced",
+          ProblemCode.IP_UNANNOUNCED.word(),
           List.of(),
           (lacksQuorum() ? "No node that " + state.status().node() + " reaches" : "No node")
               + " announces "
@@ -129,8 +128,7 @@ final class ClusterVerdict {
     } else {
       // Several nodes rarely fail at once, and this speaker knows only its side of a partition.
       findings.add(
-          WARNING,
-          "no_quorum",
+          ProblemCode.NO_QUORUM.word(),
           down,
           "%s reaches only %s of %s nodes, which is no quorum. %s may be running behind a partition."
               .formatted(self, state.members(), expected, Findings.listed(down, down.size())),
@@ -139,13 +137,13 @@ final class ClusterVerdict {
               + ", and ask a speaker on another node too. IPs with the policy `unique` need a quorum.");
     }
     findings.addAbout(
-        "node_restarting",
+        ProblemCode.NODE_RESTARTING,
         inGrace(/* planned= */ true),
         "is restarting its speaker, and keeps its IPs.",
         "are restarting their speakers, and keep their IPs.",
         "Wait for the new speaker. The IPs move if the restart grace ends first.");
     findings.addAbout(
-        "speaker_crashed",
+        ProblemCode.SPEAKER_CRASHED,
         inGrace(/* planned= */ false),
         "has lost its speaker, and keeps its IPs while its host answers.",
         "have lost their speakers, and keep their IPs while their hosts answer.",
@@ -166,7 +164,7 @@ final class ClusterVerdict {
     Optional<Problem> silence = down.stream().findFirst().flatMap(problems::silenceOf);
     String more = silence.map(it -> " " + it.message()).orElse("") + quorum;
     findings.addAbout(
-        "node_down",
+        ProblemCode.NODE_DOWN,
         down,
         "is not in the cluster." + more,
         "are not in the cluster." + more,
@@ -182,37 +180,37 @@ final class ClusterVerdict {
 
   private void judgeStates() {
     findings.addAbout(
-        "node_isolated",
+        ProblemCode.NODE_ISOLATED,
         inState("ISOLATED"),
         "reaches neither a peer nor its witness.",
         "reach neither a peer nor their witness.",
         "Check the cable and the gateway.");
     findings.addAbout(
-        "node_stalled",
+        ProblemCode.NODE_STALLED,
         inState("LOCAL_STALL"),
         "has lost its lease.",
         "have lost their lease.",
         "Run `starling doctor` there: the node lacks CPU time, or loses heartbeats.");
     findings.addAbout(
-        "node_yielding",
+        ProblemCode.NODE_YIELDING,
         inState("YIELDING"),
         "is silent until it merges with a larger group.",
         "are silent until they merge with a larger group.",
         "Wait a few seconds.");
     findings.addAbout(
-        "node_settling",
+        ProblemCode.NODE_SETTLING,
         inState("SETTLING"),
         "is starting, and answers for no IP yet.",
         "are starting, and answer for no IP yet.",
         "Wait a few seconds; then run `starling status` there.");
     findings.addAbout(
-        "node_draining",
+        ProblemCode.NODE_DRAINING,
         named(node -> node.state().equals("DRAINING") && !node.isExcluded()),
         "is drained.",
         "are drained.",
-        "After the maintenance, run `starling undrain` there, or end the reason that its status gives.");
+        "After the maintenance, run `starling undrain` there, or remove the cause that its status names.");
     findings.addAbout(
-        "node_unexpected",
+        ProblemCode.NODE_UNEXPECTED,
         named(node -> !node.expected()),
         "is a member, but is not among this node's peers.",
         "are members, but are not among this node's peers.",
@@ -221,13 +219,13 @@ final class ClusterVerdict {
                 + " API server."
             : "Give all nodes the same peers.");
     findings.addAbout(
-        "link_down",
+        ProblemCode.LINK_DOWN,
         named(ClusterVerdict::hasUnusableLink),
         "has a service link that it cannot use.",
         "have a service link that they cannot use.",
         "Check the cable and `ip link`, then run `starling doctor` there.");
     findings.addAbout(
-        "cpu_starved",
+        ProblemCode.CPU_STARVED,
         named(node -> node.reported().strained()),
         "is short of CPU time, so its speaker may stall.",
         "are short of CPU time, so their speakers may stall.",
@@ -244,8 +242,7 @@ final class ClusterVerdict {
   private void judgeExclusions() {
     if (state.nodes().stream().allMatch(ClusterState.Node::isExcluded)) {
       findings.add(
-          WARNING,
-          "nodes_excluded",
+          ProblemCode.NODES_EXCLUDED.word(),
           List.of(),
           "No node may announce an IP: each has the label"
               + " node.kubernetes.io/exclude-from-external-load-balancers.",
@@ -279,16 +276,14 @@ final class ClusterVerdict {
     List<String> faults = report.settings().faults();
     if (!faults.isEmpty()) {
       findings.add(
-          WARNING,
-          "settings_refused",
+          ProblemCode.SETTINGS_REFUSED.word(),
           nodes,
           "The speaker has refused its changed settings: " + faults.getFirst(),
           "Do as the message says; `starling check` tests a file. The earlier settings stay in force.");
     }
     if (!report.apiServer().isEmpty()) {
       findings.add(
-          WARNING,
-          "api_server",
+          ProblemCode.API_SERVER.word(),
           nodes,
           "The speaker cannot follow the cluster: " + report.apiServer(),
           "Run `starling doctor` there. Failover works meanwhile, but that node learns of no change.");
@@ -309,7 +304,7 @@ final class ClusterVerdict {
     if (groups.size() > 1) {
       String rest = " another kubernetes.loadBalancerClass than " + groups.getFirst().getFirst();
       findings.addAbout(
-          "settings_differ",
+          ProblemCode.SETTINGS_DIFFER,
           groups.stream().skip(1).flatMap(List::stream).toList(),
           "has" + rest + ".",
           "have" + rest + ".",
@@ -327,8 +322,7 @@ final class ClusterVerdict {
     withheldServices += services ? count : 0;
     String objects = group.first() + (count > 1 ? " and " + (count - 1) + " more" : "");
     findings.add(
-        WARNING,
-        "not_announced",
+        ProblemCode.NOT_ANNOUNCED.word(),
         nodes,
         "Starling cannot use " + objects + " as asked: " + group.reason() + ".",
         services

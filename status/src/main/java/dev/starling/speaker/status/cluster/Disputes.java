@@ -1,6 +1,8 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
+import dev.starling.membership.ProblemCode.Blame;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,31 +13,17 @@ import java.util.Set;
 
 /** Finds the nodes at fault for the problems that nodes report about one another. */
 final class Disputes {
-  /** The reporter knows that the peer lacks something. Any other fault may be at either end. */
-  private static final Set<String> ONE_SIDED =
-      Set.of(
-          "balance_older_speaker",
-          "balance_node_idle",
-          "balance_no_return_route",
-          "connections_peer_unable",
-          "connections_drain_differs",
-          "host_probe_waiting",
-          "placement_waiting",
-          "spread_waiting");
-
-  private static final String INBOUND = "udp_blocked_inbound";
-  private static final String OUTBOUND = "udp_blocked_outbound";
 
   /** A problem whose peer is another node. */
   record Complaint(String reporter, Problem problem) {
     /** A blocked datagram is most likely dropped by its receiver's firewall. */
     String suspect() {
-      return problem.cause().equals(INBOUND) ? reporter : problem.peer();
+      return problem.code() == ProblemCode.UDP_BLOCKED_INBOUND ? reporter : problem.peer();
     }
 
     /** Returns the nodes that can be at fault. */
     List<String> parties() {
-      return ONE_SIDED.contains(problem.cause())
+      return problem.code().blame() == Blame.PEER
           ? List.of(problem.peer())
           : List.of(reporter, problem.peer());
     }
@@ -65,10 +53,9 @@ final class Disputes {
   static List<Fault> settle(List<Complaint> complaints) {
     Map<String, List<Complaint>> byCause = new LinkedHashMap<>();
     for (Complaint each : complaints) {
-      String cause = each.problem().cause();
-      byCause
-          .computeIfAbsent(cause.equals(OUTBOUND) ? INBOUND : cause, _ -> new ArrayList<>())
-          .add(each);
+      boolean outbound = each.problem().code() == ProblemCode.UDP_BLOCKED_OUTBOUND;
+      String cause = outbound ? ProblemCode.UDP_BLOCKED_INBOUND.word() : each.problem().cause();
+      byCause.computeIfAbsent(cause, _ -> new ArrayList<>()).add(each);
     }
     List<Fault> faults = new ArrayList<>();
     for (List<Complaint> open : byCause.values()) {
@@ -98,7 +85,7 @@ final class Disputes {
     Score rival = scores.get(other);
     boolean tie =
         worst.getValue().opponents.size() == 1
-            && !ONE_SIDED.contains(open.getFirst().problem().cause())
+            && open.getFirst().problem().code().blame() != Blame.PEER
             && rival != null
             && WORSE.compare(rival, worst.getValue()) == 0;
     return tie ? List.of(node, other) : List.of(node);

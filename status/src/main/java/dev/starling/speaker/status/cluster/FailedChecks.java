@@ -1,5 +1,6 @@
 package dev.starling.speaker.status.cluster;
 
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.ServicePlan;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,8 +47,7 @@ final class FailedChecks {
     String fails = "The health check " + check.name() + " of " + check.service() + " fails";
     String why = "Run `starling why " + check.service() + "` for the check's error.";
     findings.add(
-        Findings.WARNING,
-        "check_failing",
+        ProblemCode.CHECK_FAILING.word(),
         nodes,
         fails + (everywhere ? " everywhere, so no node is a better owner." : "."),
         everywhere

@@ -1,6 +1,8 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
+import dev.starling.membership.ProblemCode.Blame;
 import dev.starling.speaker.status.cluster.Disputes.Complaint;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,48 +15,6 @@ import java.util.stream.Stream;
 
 /** Turns the problems that the nodes report into findings that mark only the node at fault. */
 final class ReportedProblems {
-  private static final String SILENT = "peer_silent";
-
-  /** Each of these keeps a running speaker out of the group. */
-  private static final Set<String> KEEPS_OUT =
-      Set.of(
-          "key_mismatch",
-          "cluster_mismatch",
-          "clock_offset",
-          "udp_blocked_inbound",
-          "udp_blocked_outbound",
-          "datagrams_altered",
-          "other_protocol",
-          "node_name_mismatch",
-          "duplicate_node_name",
-          "peer_not_joined");
-
-  /** The node that reports one of these hears no peer, through its own fault. */
-  private static final Set<String> CUTS_OFF = Set.of("bind_link_down", "cannot_bind");
-
-  /** The fault is in an object of the cluster, or in a host that the message names. */
-  private static final Set<String> NOT_THE_REPORTER =
-      Set.of(
-          "address_conflict",
-          "unique_needs_observers",
-          "fast_withdrawal_waiting",
-          "bgp_rejected",
-          "assign_contested",
-          "assign_settings",
-          "pool_faulty",
-          "service_pending",
-          "service_unadvertised",
-          "ip_kept",
-          "request_invalid",
-          "external_ip",
-          "key_secret_missing",
-          "key_secret_malformed",
-          "key_secret_unwritable",
-          "dead_node_annotation_invalid",
-          "dead_node_right_missing",
-          "dead_node_probe_unanswered",
-          "dead_node_marks_paused",
-          "unexpected_sender");
 
   private final String self;
   private final Set<String> absent = new HashSet<>();
@@ -88,17 +48,16 @@ final class ReportedProblems {
     String peer = problem.peer();
     boolean bySelf = complaint.reporter().equals(self);
     // Every member reports a missing share in the same words, also the node that lacks it.
-    boolean aboutItself =
-        peer.equals(complaint.reporter()) && !problem.cause().startsWith("balance_");
+    boolean aboutItself = peer.equals(complaint.reporter()) && !problem.concernsBalance();
     if (!names.contains(peer) || aboutItself) {
       own.add(complaint);
-      cutOff |= bySelf && CUTS_OFF.contains(problem.cause());
+      cutOff |= bySelf && problem.code().blame() == Blame.CUTS_OFF;
     } else if (!absent.contains(peer)) {
       aboutPeers.add(complaint);
-    } else if (KEEPS_OUT.contains(problem.cause())) {
+    } else if (problem.code().blame() == Blame.KEEPS_OUT) {
       aboutPeers.add(complaint);
       keptOut.add(peer);
-    } else if (bySelf && problem.cause().equals(SILENT)) {
+    } else if (bySelf && problem.code() == ProblemCode.PEER_SILENT) {
       silences.put(peer, problem);
     }
     // Any other complaint about an absent node only repeats that it is absent.
@@ -119,22 +78,21 @@ final class ReportedProblems {
     Map<String, Complaint> strangers = new HashMap<>();
     for (Complaint each : own) {
       Problem problem = each.problem();
-      String cause = problem.cause();
       String message = problem.message();
-      if (cause.equals("unexpected_sender")) {
+      if (problem.code() == ProblemCode.UNEXPECTED_SENDER) {
         Complaint first = strangers.computeIfAbsent(problem.peer(), _ -> each);
         problem = first.problem();
         message = quoted(first);
       }
-      boolean blameless = NOT_THE_REPORTER.contains(cause) || isSilentForAll(problem);
+      boolean blameless = problem.code().blame() == Blame.NO_NODE || isSilentForAll(problem);
       List<String> nodes = blameless ? List.of() : List.of(each.reporter());
-      findings.add(Findings.WARNING, cause, nodes, message, problem.remedy());
+      findings.add(problem.cause(), nodes, message, problem.remedy());
     }
   }
 
   /** A witness that answers no node is at fault itself. */
   private boolean isSilentForAll(Problem problem) {
-    return problem.cause().equals("witness_silent")
+    return problem.code() == ProblemCode.WITNESS_SILENT
         && reporters > 1
         && own.stream().filter(each -> each.problem().equals(problem)).count() == reporters;
   }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.status.cluster;
 
+import dev.starling.membership.ProblemCode;
 import java.util.List;
 
 /**
@@ -17,5 +18,9 @@ public record Verdict(String level, String summary, long findingCount, List<Find
       List<String> nodes,
       int nodeCount,
       String message,
-      String remedy) {}
+      String remedy) {
+    public ProblemCode code() {
+      return ProblemCode.parse(cause);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.status.json;
 
+import dev.starling.membership.Problem;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -50,7 +51,10 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
           component.isAnnotationPresent(Json.Inline.class),
           component.isAnnotationPresent(Json.Ignore.class),
           component.isAnnotationPresent(Json.OmitNull.class),
-          component.isAnnotationPresent(Json.OmitEmpty.class));
+          component.isAnnotationPresent(Json.OmitEmpty.class)
+              // The module of Problem lies below these annotations.
+              || (component.getDeclaringRecord() == Problem.class
+                  && component.getName().equals("ips")));
     }
 
     @Nullable Object valueIn(Record record) {

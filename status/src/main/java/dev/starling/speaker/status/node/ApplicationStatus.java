@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.node;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.status.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +27,7 @@ public record ApplicationStatus(
         .filter(each -> each.state().equals("failed"))
         .map(
             each ->
-                new Problem(
-                    "command_failed",
-                    "",
+                ProblemCode.COMMAND_FAILED.of(
                     "The command %s of %s failed, so the application may be in the wrong role."
                         .formatted(each.command(), each.service()),
                     "`starling status` on that node shows the error. Correct it; a restart of the speaker"

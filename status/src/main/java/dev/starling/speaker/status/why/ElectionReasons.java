@@ -14,7 +14,7 @@ public final class ElectionReasons {
 
   private static final Reason CARD_LOST =
       new Reason(
-          "the group has no quorum, and a card of the service fails",
+          "the group has no quorum, and one of the service's interfaces has failed",
           "Repair the link that starling status names.");
 
   private static final Reason IP_OF_LINK =
@@ -162,7 +162,7 @@ public final class ElectionReasons {
               "Give all hosts the same services.");
       case "UNHEALTHY" ->
           new Reason(
-              "a health check fails, or the address cannot be held",
+              "a health check fails, or the node cannot add the address",
               "Repair the application, or correct the check.");
       case "CHECK_FAILED" ->
           new Reason(

@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube.frrk8s.rules;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import java.util.stream.Stream;
@@ -40,9 +41,7 @@ final class FrrK8sProblems {
     }
     Observed.Node node = seen.node();
     if (node == null || node.hostname().isEmpty()) {
-      return new Problem(
-          "frr_k8s_failed",
-          "",
+      return ProblemCode.FRR_K8S_FAILED.of(
           "No FRRConfiguration can select the Node %s, which is deleted or lacks the label %s."
               .formatted(target.node(), FrrK8sReaders.HOSTNAME),
           "Restart its kubelet, which registers the Node with that label.");
@@ -53,9 +52,7 @@ final class FrrK8sProblems {
           "frr-k8s does not run on this node: there is no FRRNodeState " + target.node() + ".");
     }
     if (!state.failure().isEmpty()) {
-      return new Problem(
-          "frr_k8s_failed",
-          "",
+      return ProblemCode.FRR_K8S_FAILED.of(
           "frr-k8s cannot " + state.failure() + "." + FROZEN,
           "Read 'kubectl get frrnodestate %s -o yaml', and correct the peer or the other FRRConfiguration."
               .formatted(target.node()));
@@ -88,24 +85,20 @@ final class FrrK8sProblems {
       return refused(
           message, "Remove the named setting, or upgrade frr-k8s; a second local AS needs 0.0.24.");
     }
-    return new Problem(
-        "frr_k8s_unreachable",
-        "",
+    return ProblemCode.FRR_K8S_UNREACHABLE.of(
         message,
         "Restore the connection to the API server. Until then the status shows the last known sessions.");
   }
 
   private Problem missing(String message) {
-    return new Problem(
-        "frr_k8s_missing",
-        "",
+    return ProblemCode.FRR_K8S_MISSING.of(
         message,
         "Check that frr-k8s 0.0.20 or newer and its CRDs are installed, and that its Pod runs on this node in the namespace %s (bgp.frrK8s.namespace)."
             .formatted(target.namespace()));
   }
 
   private static Problem refused(String message, String remedy) {
-    return new Problem("frr_k8s_refused", "", message, remedy);
+    return ProblemCode.FRR_K8S_REFUSED.of(message, remedy);
   }
 
   /** Returns what the plan asks for and frr-k8s cannot do. */
@@ -115,8 +108,7 @@ final class FrrK8sProblems {
             .filter(peer -> peer.port() > Translation.PORT_MAX)
             .map(
                 peer ->
-                    new Problem(
-                        "frr_k8s_unsupported",
+                    ProblemCode.FRR_K8S_UNSUPPORTED.about(
                         peer.address().text(),
                         "The peer %s is left out, because frr-k8s takes no port above %s."
                             .formatted(peer.name(), Translation.PORT_MAX),
@@ -127,9 +119,7 @@ final class FrrK8sProblems {
             .limit(1)
             .map(
                 service ->
-                    new Problem(
-                        "frr_k8s_unsupported",
-                        "",
+                    ProblemCode.FRR_K8S_UNSUPPORTED.of(
                         "frr-k8s cannot keep the policy unique of %s: a node keeps its route while it lacks the API server or its speaker."
                             .formatted(service.name()),
                         "Use the policy available, or the backend frr."));

@@ -8,6 +8,7 @@ import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.StaticBfdPeer;
 import dev.starling.frr.state.FrrState;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.Rejection;
@@ -101,8 +102,7 @@ final class BgpProblems {
         String name = daemon.daemon().word();
         String error = daemon.error().isEmpty() ? "it does not answer" : daemon.error();
         out.add(
-            new Problem(
-                "frr_daemon_missing",
+            ProblemCode.FRR_DAEMON_MISSING.about(
                 name,
                 "FRR's " + name + " is not available: " + sentence(error),
                 daemon.daemon() == Daemon.ZEBRA
@@ -116,9 +116,7 @@ final class BgpProblems {
       String first = frr.refused().getFirst().message();
       boolean omitted = frr.refused().getFirst().omitted();
       out.add(
-          new Problem(
-              "frr_command_refused",
-              "",
+          ProblemCode.FRR_COMMAND_REFUSED.of(
               (omitted ? "FRR lacks a part of the settings: " : "FRR refuses ")
                   + sentence(first + more(frr.refused().size() - 1)),
               omitted
@@ -143,8 +141,7 @@ final class BgpProblems {
         }
       } else if (session != null && keepsResetting(address, session, nowNanos)) {
         out.add(
-            new Problem(
-                "bgp_session_down",
+            ProblemCode.BGP_SESSION_DOWN.about(
                 address,
                 "The BGP session with %s is reset again and again (last error: %s)."
                     .formatted(title(peer), session.lastError()),
@@ -157,15 +154,13 @@ final class BgpProblems {
                 ? SessionDiagnosis.NO_ZEBRA
                 : diagnose(peer, session, nowNanos);
         out.add(
-            new Problem(
-                "bgp_session_down",
+            ProblemCode.BGP_SESSION_DOWN.about(
                 address,
                 "The BGP session with " + title(peer) + " is down: " + diagnosis.cause() + ".",
                 diagnosis.remedy()));
       } else if (session != null && hasOldHoldTime(peer, session)) {
         out.add(
-            new Problem(
-                "bgp_hold_time_pending",
+            ProblemCode.BGP_HOLD_TIME_PENDING.about(
                 address,
                 "The BGP session with %s keeps its hold time of %s s; the new one of %s s applies from the next session."
                     .formatted(title(peer), session.holdSeconds(), peer.timers().hold()),
@@ -184,8 +179,7 @@ final class BgpProblems {
   }
 
   private static Problem downInFrrK8s(Neighbor peer, FrrState.SessionState session) {
-    return new Problem(
-        "bgp_session_down",
+    return ProblemCode.BGP_SESSION_DOWN.about(
         peer.address().text(),
         "The BGP session with %s is down: frr-k8s last reported it as %s."
             .formatted(title(peer), session.state()),
@@ -222,7 +216,7 @@ final class BgpProblems {
     if (session == null) {
       return new SessionDiagnosis(
           "FRR does not have it",
-          "Look for a command that FRR refuses. Without one, FRR is still being configured.");
+          "Look for a command that FRR refuses. If there is none, wait until FRR is configured.");
     }
     if (session.state().equals("Connect")) {
       connectingNanos.put(peer.address(), nowNanos);
@@ -259,16 +253,14 @@ final class BgpProblems {
     FrrState.BfdState state = report.frr().bfd().get(peer.text());
     if (!new Recipients(report).isBfdUp(peer)) {
       out.add(
-          new Problem(
-              "bfd_down",
+          ProblemCode.BFD_DOWN.about(
               peer.text(),
               "The BFD session with " + peer.text() + " is down, so " + effect + ".",
               SessionDiagnosis.bfdRemedy(
                   profile, multihop || (state != null && state.multihop()))));
     } else if (profile.echo() && state != null && state.echoesLost()) {
       out.add(
-          new Problem(
-              "bfd_echo_lost",
+          ProblemCode.BFD_ECHO_LOST.about(
               peer.text(),
               "No BFD echo has returned from "
                   + peer.text()
@@ -297,9 +289,7 @@ final class BgpProblems {
 
   private static Problem unsent(List<BgpStatus.Route> routes) {
     BgpStatus.Route first = routes.getFirst();
-    return new Problem(
-        "bgp_route_unsent",
-        "",
+    return ProblemCode.BGP_ROUTE_UNSENT.of(
         "This node has no peer for %s (%s)%s."
             .formatted(first.ip(), first.service().name(), more(routes.size() - 1)),
         "Give this node a peer that the service selects and that carries the address family (see"
@@ -310,9 +300,7 @@ final class BgpProblems {
     if (status.fastWithdrawal() == BgpStatus.FastWithdrawal.WAITING) {
       List<String> nodes = status.waitingFor();
       out.add(
-          new Problem(
-              "fast_withdrawal_waiting",
-              "",
+          ProblemCode.FAST_WITHDRAWAL_WAITING.of(
               "Fast withdrawal is inactive because of "
                   + nodes.stream().limit(LISTED_MAX).collect(Collectors.joining(", "))
                   + more(nodes.size() - LISTED_MAX)
@@ -327,8 +315,7 @@ final class BgpProblems {
         .limit(LISTED_MAX)
         .map(
             each ->
-                new Problem(
-                    "bgp_rejected",
+                ProblemCode.BGP_REJECTED.about(
                     each.what(),
                     each.what() + " is rejected: " + sentence(each.detail()),
                     "Correct it or remove it. The other peers and objects stay in force."))

@@ -1,6 +1,7 @@
 package dev.starling.speaker.announce.bgp.observe;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.config.SpeakerSettings;
 import java.util.List;
 
@@ -17,9 +18,7 @@ public final class UnusedPeers {
       return List.of();
     }
     return List.of(
-        new Problem(
-            "bgp_no_service",
-            "",
+        ProblemCode.BGP_NO_SERVICE.of(
             "The routers in bgp.peers get no route, because no service is announced by BGP.",
             "Give a service announce: [bgp], or remove bgp.peers."));
   }
