@@ -20,7 +20,13 @@ public final class PageTable {
 
   /** Compares the table with the page's. */
   public static void check(String name, List<List<String>> rows) throws IOException {
-    Path file = PAGES.resolve(name + ".md");
+    check(name, name, rows);
+  }
+
+  /** Compares one of several tables on a page. */
+  public static void check(String pageName, String name, List<List<String>> rows)
+      throws IOException {
+    Path file = PAGES.resolve(pageName + ".md");
     String begin = "<!-- " + name + ":begin -->\n";
     String end = "<!-- " + name + ":end -->";
     String page = Files.readString(file, UTF_8);

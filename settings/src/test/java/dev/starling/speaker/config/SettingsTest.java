@@ -15,18 +15,35 @@ class SettingsTest {
   @Test
   void thePageHasTheTable() throws IOException {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("Setting", "Form", "Default", "Limits", "Change needs", "Meaning"));
+    rows.add(List.of("Setting", "Form", "Default", "Meaning"));
+    List<String> previous = List.of();
     for (Setting setting : Settings.ALL) {
-      rows.add(
-          List.of(
-              "`" + setting.key() + "`",
-              setting.kind().words(),
-              setting.fallback(),
-              setting.limits(),
-              setting.live() ? "" : "restart",
-              setting.doc()));
+      String keys = "`" + setting.key() + "`" + (setting.live() ? "" : " (restart)");
+      List<String> cells = cells(setting);
+      if (cells.equals(previous)) {
+        keys = rows.removeLast().getFirst() + ", " + keys;
+      }
+      rows.add(List.of(keys, cells.get(0), cells.get(1), cells.get(2)));
+      previous = cells;
     }
     PageTable.check("settings", rows);
+  }
+
+  /** Settings that only repeat others get equal cells, so that they share a row. */
+  private static List<String> cells(Setting setting) {
+    String doc = setting.doc();
+    if (setting.key().contains(".serviceSelectors[].")) {
+      return List.of("", "", "As in `namespaceSelectors`.");
+    }
+    if (doc.matches("As `[^`]+`\\.")) {
+      return List.of("", "", doc.replaceFirst("As (.+)\\.\\w+`", "As in $1`"));
+    }
+    String limits = setting.limits();
+    boolean plain = limits.isEmpty() || limits.endsWith(" bytes") || limits.endsWith(" elements");
+    return List.of(
+        setting.kind().words() + (plain ? "" : ", " + limits),
+        setting.fallback(),
+        doc.replaceFirst("that gives `\\w+`", "that gives this field of the peer"));
   }
 
   @Test
