@@ -25,8 +25,8 @@ class ConflictAnswerTest {
     var problem = conflict(List.of("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.80"));
     var status = new StatusAssembler(Samples.status()).problems(List.of(problem)).build();
     Answerer answerer = WhySamples.answerer(status, BgpReport.NONE, List.of());
-    assertThat(Json.text(answerer.answer(new Subject("web"), true))).contains(MAC);
-    assertThat(Json.text(answerer.answer(new Subject("mail"), true))).doesNotContain(MAC);
+    assertThat(Json.text(answerer.answer(Subject.of("web"), true))).contains(MAC);
+    assertThat(Json.text(answerer.answer(Subject.of("mail"), true))).doesNotContain(MAC);
   }
 
   @Test
