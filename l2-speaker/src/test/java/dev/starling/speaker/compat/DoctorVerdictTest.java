@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
-import java.lang.classfile.constantpool.StringEntry;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -47,11 +46,7 @@ class DoctorVerdictTest {
     Set<String> constants = new HashSet<>();
     for (ClassModel type : ProductClasses.all()) {
       if (!type.thisClass().asInternalName().matches(TOOLS)) {
-        for (var entry : type.constantPool()) {
-          if (entry instanceof StringEntry string) {
-            constants.add(string.stringValue());
-          }
-        }
+        constants.addAll(ProductClasses.constants(type));
       }
     }
     assertThat(rows().stream().flatMap(row -> row.causes().stream()))

@@ -1,10 +1,12 @@
 package dev.starling.speaker.compat;
 
+import dev.starling.membership.ProblemCode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.FieldRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.constantpool.StringEntry;
 import java.nio.file.FileSystem;
@@ -47,10 +49,21 @@ final class ProductClasses {
             .flatMap(record -> record.components().stream())
             .forEach(component -> strings.add(component.name().stringValue()));
       }
-      for (PoolEntry entry : model.constantPool()) {
-        if (entry instanceof StringEntry string) {
-          strings.add(string.stringValue());
-        }
+      strings.addAll(constants(model));
+    }
+    return strings;
+  }
+
+  /** The string constants of a class, and the problem codes that it takes from the catalogue. */
+  static Set<String> constants(ClassModel model) {
+    Set<String> strings = new HashSet<>();
+    for (PoolEntry entry : model.constantPool()) {
+      if (entry instanceof StringEntry string) {
+        strings.add(string.stringValue());
+      } else if (entry instanceof FieldRefEntry field
+          && field.owner().asInternalName().endsWith("/ProblemCode")
+          && !field.owner().equals(model.thisClass())) {
+        strings.add(ProblemCode.valueOf(field.name().stringValue()).word());
       }
     }
     return strings;
