@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A key as the operator configures it: free text that is not obviously weak.
+ * A key as the operator configures it: free text that is not obviously weak. Quotes stay part of a
+ * key, because stripping them would change a running cluster's key during an upgrade.
  *
  * @param text without surrounding blanks
  */

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * ever replaced, because kernels before 6.17 can miss it meanwhile.
  *
  * <p>Operators save the table with their firewall. Each rule must therefore load again from the
- * output of {@code nft list ruleset}, on a host that has none of its links yet.
+ * output of {@code nft list ruleset}, on a host that has none of its links yet. The rules use dup,
+ * which needs no IP forwarding. The table flag owner would survive a flush, but a saved ruleset
+ * would then fail to load.
  */
 public final class ForwardingTable implements AutoCloseable {
   private static final String PREFIX = "starling-";

@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
 /**
  * The table that makes kube-proxy draw again when it has picked an avoided Pod
  * (design-kubernetes.md). It undoes the DNAT of a flow's first packet, and sends a copy through
- * {@code lo}. For one thread.
+ * {@code lo}. For one thread. The copy carries a packet priority, because network plugins use all
+ * bits of the mark. Translating it in the output hook would bypass a local Pod's network policy.
  */
 public final class RedrawTable implements AutoCloseable {
   private static final String PREFIX = "starling_pods-";

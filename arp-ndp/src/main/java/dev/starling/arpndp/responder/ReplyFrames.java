@@ -9,7 +9,10 @@ import dev.starling.arpndp.wire.NeighborAdvertisement;
 import dev.starling.arpndp.wire.Octets;
 import java.util.Arrays;
 
-/** Writes answers into a reusable buffer. Allocates nothing. */
+/**
+ * Writes answers into a reusable buffer. Allocates nothing. An ARP reply goes to the sender that
+ * the request names, even if another MAC address sent the frame. Microsoft NLB needs that.
+ */
 final class ReplyFrames {
   /** Length of an advertisement with one link-layer option. */
   static final int ADVERTISEMENT = Ethernet.HEADER + Icmpv6.OPTIONS + 8;

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The route maps of bgpd. A prefix has the tag of its class, and each neighbor's outbound map has
  * one entry for each tag. One {@code network} command therefore changes all peers and attributes of
- * a prefix at once.
+ * a prefix at once. No entry is ever edited, because FRR applies an edited route map only after
+ * seconds.
  */
 final class RouteClasses {
   /** The most classes that prefixes may ask for. */

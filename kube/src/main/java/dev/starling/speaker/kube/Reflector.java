@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>After a restore of etcd, a watch from a resource version that the server has not reached stays
  * silent. So after a watch has timed out or failed, the reflector checks the server's version, and
- * relists if the server is behind.
+ * relists if the server is behind. Informers build whole objects first, so 5,000 Nodes would not
+ * fit the heap.
  */
 @Internal
 public final class Reflector<T> implements Runnable {

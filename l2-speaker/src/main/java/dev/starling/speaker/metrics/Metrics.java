@@ -55,13 +55,17 @@ public final class Metrics {
           "cause");
   static final Metric FAILOVER_MAX =
       TABLE.gauge(
-          "starling_failover_duration_seconds_max", "The longest of the last minutes.", "cause");
+          "starling_failover_duration_seconds_max",
+          "The maximum over the last few minutes.",
+          "cause");
   static final Metric FAILOVER_PHASE =
       TABLE.histogram(
-          "starling_failover_phase_seconds", "From the same beginning to each phase.", "phase");
+          "starling_failover_phase_seconds",
+          "Time from the start of a failover to each phase.",
+          "phase");
   static final Metric FAILOVER_PHASE_MAX =
       TABLE.gauge(
-          "starling_failover_phase_seconds_max", "The longest of the last minutes.", "phase");
+          "starling_failover_phase_seconds_max", "The maximum over the last few minutes.", "phase");
   static final Metric CHECK_PASSING =
       TABLE.gauge(
           "starling_check_passing",

@@ -11,7 +11,9 @@ import java.util.function.Predicate;
 
 /**
  * The alerts that this member has raised or received. An alert is an observer's report that a
- * member, its subject, is silent. It counts for {@link #windowNanos} after its last repetition.
+ * member, its subject, is silent. It counts for {@link #windowNanos} after its last repetition. An
+ * unreachable observer counts only after two timeouts. Otherwise 20 to 30 % packet loss would evict
+ * members that still have a lease.
  */
 final class Alerts {
   private final long windowNanos;

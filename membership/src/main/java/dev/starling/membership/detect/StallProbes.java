@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Distinguishes a stalled speaker from a dead host, by probing the kernel of each observed member
  * whose heartbeat is late (docs/explanation/design-detection.md). This class sends echo requests;
  * the speaker sends ARP or NDP requests. A reply of either kind extends {@link
- * Subjects#timeoutNanos}.
+ * Subjects#timeoutNanos}. A member that has never answered gets no grace, or each view of a
+ * partition would start another one.
  */
 final class StallProbes {
   /** The first probe number: high, because {@link HostProbes} shares the socket and starts at 1. */

@@ -3,7 +3,8 @@ package dev.starling.membership.jgroups;
 /**
  * Publishes the end of this speaker's lease ({@link
  * dev.starling.membership.detect.Detector#permitUntilNanos}) to all threads. Only one thread at a
- * time may move it.
+ * time may move it. A new view restores a lost lease only after the event loop has acted on that
+ * view. Otherwise a node that was just cut off would answer for its old IPs.
  */
 final class PublishedLease {
   private volatile long untilNanos;

@@ -50,10 +50,11 @@ class RoutesConfigTest {
       quoteCharacter = '"',
       textBlock =
           """
-          to: default, via: 10.0.0.1                 | 0.0.0.0/1 via 10.0.0.1        | false
+          to: default, via: 10.0.0.1                 | 0.0.0.0/1 metric 946 via 10.0.0.1 | false
           to: default, via: 'fd00::1'                | ::/0 metric 1 via fd00::1     | true
           to: 10.1.0.5, interface: e, table: main    | 10.1.0.5/32 dev e             | false
-          to: default, interface: e, source: 10.0.0.80 | 0.0.0.0/1 dev e src 10.0.0.80 | true
+          to: default, interface: e, source: 10.0.0.80 | \
+            0.0.0.0/1 metric 946 dev e src 10.0.0.80 | true
           """)
   void aRouteGetsItsDefaults(String keys, String text, boolean expires) {
     ServiceRoute route = routes("routes: [{" + keys + "}]").getFirst();

@@ -9,7 +9,11 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the objects for BGP in a file beside the cache file, which older speakers ignore. */
+/**
+ * Keeps the objects for BGP in a file beside the cache file, which older speakers ignore. The
+ * passwords are not encrypted with the cluster key, because a rotation would make the file
+ * unreadable.
+ */
 public final class BgpCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpCache.class);
   private static final long BYTES_MAX = HeapShare.of64(8);

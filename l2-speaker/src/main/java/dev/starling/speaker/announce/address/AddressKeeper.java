@@ -36,7 +36,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings the host's addresses in line with the core's last request. It changes only addresses of
  * the form that it adds itself, never the operator's. For one thread; any thread may read the
- * problems, the links and the count of errors.
+ * problems, the links and the count of errors. A metric marks an address on a card, because
+ * IFA_PROTO needs Linux 5.18 and labels are IPv4-only. The sysctls are set through netlink, because
+ * /proc/sys is read-only in a Pod.
  */
 final class AddressKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(AddressKeeper.class);

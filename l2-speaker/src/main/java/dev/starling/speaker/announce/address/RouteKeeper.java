@@ -29,7 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings the kernel's routes in line with the core's last request. For one thread; any thread may
- * read the status and the problems.
+ * read the status and the problems. The keeper never replaces a route, because the kernel might
+ * replace another program's. A refused route demotes no node, because all hosts would usually fail
+ * alike.
  */
 final class RouteKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(RouteKeeper.class);

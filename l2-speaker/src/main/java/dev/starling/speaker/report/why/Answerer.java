@@ -12,6 +12,7 @@ import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.explain.RankingReasons;
 import dev.starling.speaker.core.explain.RankingReasons.Decider;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.placement.Unfitness;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.source.ClusterService;
@@ -220,7 +221,13 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         whole ? status.candidates() : null,
         whole ? excluded : null,
         unfit == null || unfit == Unfitness.UNHEALTHY ? null : unfit.code,
+        reserved(ip),
         grace(ip));
+  }
+
+  private IpFacts.@Nullable Reserved reserved(ServiceIp ip) {
+    Reservation found = outcome == null ? null : outcome.reserved().get(ip);
+    return found == null ? null : new IpFacts.Reserved(found.node(), found.reason().name());
   }
 
   private IpFacts.@Nullable Spread spread(List<String> candidates) {

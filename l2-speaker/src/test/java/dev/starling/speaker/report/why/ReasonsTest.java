@@ -6,6 +6,7 @@ import dev.starling.election.Exclusion;
 import dev.starling.ipam.model.Finding;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.balance.BalanceStatus;
+import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.kube.plan.Absence;
@@ -24,6 +25,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReasonsTest {
+  @Test
+  void everyReservationIsExplained() {
+    assertExplained(
+        Stream.of(Reservation.Reason.values()).map(Enum::name),
+        code -> ElectionReasons.reservation(code, "n2"));
+  }
+
   @Test
   void everySilenceIsExplained() {
     assertExplained(Stream.of(Silence.values()).map(Silence::name), ElectionReasons::silence);

@@ -11,7 +11,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Fast withdrawal: all members announce with one MED, the level, and the survivors of a death lower
- * it, so that a router prefers their routes to the stale ones.
+ * it, so that a router prefers their routes to the stale ones. A member waits for acknowledgements
+ * before it uses a new level, or it could die with one that no survivor knows.
  */
 final class MedLevel {
   /** At one death a second this lasts 126 years. */

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.division;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
@@ -23,9 +24,7 @@ final class BalanceReports {
   private static final long LASTING_NANOS = 10_000_000_000L;
 
   private static final Problem FLOWS_TAKEN =
-      new Problem(
-          "balance_flows_taken",
-          "",
+      ProblemCode.BALANCE_FLOWS_TAKEN.of(
           "this node serves its balanced IPs alone: another program, such as IPVS, takes the"
               + " flows that it passes on",
           "use kube-proxy in mode nftables or iptables, or turn balance off; on a host, delete"
@@ -82,8 +81,7 @@ final class BalanceReports {
   }
 
   private static Problem olderSpeaker(String peer) {
-    return new Problem(
-        "balance_older_speaker",
+    return ProblemCode.BALANCE_OLDER_SPEAKER.about(
         peer,
         "the owners of balanced IPs serve alone, because " + peer + " runs an older release",
         "upgrade the speaker of " + peer);
@@ -94,16 +92,14 @@ final class BalanceReports {
     return switch (why) {
       case NOT_OFFERED ->
           Optional.of(
-              new Problem(
-                  "balance_node_idle",
+              ProblemCode.BALANCE_NODE_IDLE.about(
                   node,
                   node + " gets no flows of a balanced IP, because it does not offer to serve it",
                   "give all nodes the same setting balance, and read 'starling status' on "
                       + node));
       case NO_RETURN_ROUTE ->
           Optional.of(
-              new Problem(
-                  "balance_no_return_route",
+              ProblemCode.BALANCE_NO_RETURN_ROUTE.about(
                   node,
                   node
                       + " gets no flows of a balanced IP, because its replies to clients behind a"

@@ -13,7 +13,8 @@ import java.util.function.Function;
 /**
  * Decides which checks an {@link Effect.RunChecks} covers, and when their verdicts are up to date.
  * A verdict is up to date once it has changed, or a run that began after the request agrees with
- * it.
+ * it. A repeated check never counts as a further failure, because that would shorten the time that
+ * fall tolerates.
  *
  * @param <K> identifies the runs of a check
  */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when one router gets a request from a claimed IP, from which it learns even if it ignores
  * announcements (RFC 826; RFC 4861, section 7.2.3). It then tests the result with one of the IPs.
+ * The request is a unicast, because the old owner of a planned move would defend the IP against a
+ * broadcast.
  */
 @Internal
 public final class RouterUpdate {

@@ -10,7 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Decides from the kernel's routing whether the host can serve the clients on a link. */
+/**
+ * Decides from the kernel's routing whether the host can serve the clients on a link. The route may
+ * use any live link, because asymmetric routing is common. Owning an IP must not worsen the result,
+ * or the IP would flap.
+ */
 final class ReplyCheck {
 
   private Map<String, ReplyPath> paths = Map.of();

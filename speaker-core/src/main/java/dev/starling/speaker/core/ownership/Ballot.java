@@ -41,6 +41,7 @@ final class Ballot {
   final List<Proposal> proposals = new ArrayList<>();
   final List<Objection> objections = new ArrayList<>();
   final Map<ServiceIp, Retained> retained = new HashMap<>();
+  final Map<ServiceIp, Reservation> reserved = new HashMap<>();
 
   /** The IPs that this node owned last, and has neither won nor retained. */
   final List<ServiceIp> lost = new ArrayList<>();
@@ -146,6 +147,9 @@ final class Ballot {
       Objection objection = firstObjection(rules, proposal);
       if (objection != null) {
         objections.add(objection);
+        if (objection.rule instanceof LastOwners rule) {
+          reserved.computeIfAbsent(proposal.ip(), _ -> rule.find(proposal));
+        }
       }
       changes.set(proposal.ip(), proposal.previous, objection == null ? proposal.winner : null);
     }

@@ -40,7 +40,8 @@ public final class OwnerTable {
       SortedMap<ServiceIp, String> owners,
       SortedMap<ServiceIp, Long> sinceNanos,
       Standings standings,
-      Set<String> stale) {
+      Set<String> stale,
+      Map<ServiceIp, Reservation> reserved) {
 
     /** Returns how long {@code ip} has had its current owner, or has been without one. */
     public long sinceMillis(ServiceIp ip, long nowNanos) {
@@ -65,6 +66,7 @@ public final class OwnerTable {
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
 
   private boolean anyRetained;
+  private Map<ServiceIp, Reservation> reserved = Map.of();
 
   /** The IPs left without an owner, because their {@code together} service would have two. */
   private Set<ServiceIp> withheld = Set.of();
@@ -224,6 +226,7 @@ public final class OwnerTable {
   void apply(Ballot ballot, long nowNanos) {
     OwnerChanges next = ballot.changes;
     withheld = ballot.withheld;
+    reserved = ballot.reserved;
     anyRetained = !ballot.retained.isEmpty();
     owners = next.apply();
     copySinceIfShared();
@@ -267,7 +270,7 @@ public final class OwnerTable {
   /** Returns a snapshot that any thread may read. */
   public Outcome outcome() {
     sinceIsShared = true;
-    return new Outcome(rankings, owners, sinceNanos, standings, stale);
+    return new Outcome(rankings, owners, sinceNanos, standings, stale, reserved);
   }
 
   private void copySinceIfShared() {

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * Acts as the proxy of an absent node: answers ARP and NDP for its IPs with its MAC address, and
  * probes its kernel. The proxy of an IP is the node that the election would give it to, so the
  * rules that allow one owner also allow one proxy, and each proxy decides alone when the grace
- * ends.
+ * ends. The proxy sends from its own MAC address, so that no switch learns the absent node on the
+ * wrong port.
  */
 public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final String node;

@@ -10,7 +10,9 @@ import java.util.SortedMap;
 
 /**
  * What a speaker leaves to the next one on its node. If all speakers restart together, no peer is
- * left that knows the owners. The times are of the host's monotonic clock.
+ * left that knows the owners. The times are of the host's monotonic clock. The state is stored only
+ * when the speaker ends, so that no failover waits for a disk. A reboot voids it, because two hosts
+ * could remember being the primary.
  *
  * @param endNanos when this node's grace ends
  * @param hashKeys for each IP of a {@code together} service, the IP that stands for it in the hash

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An older or newer speaker may have written the input. Reading therefore ignores unknown
  * fields. A field that is absent or has another type becomes null if its component is {@code
  * Nullable}, and otherwise empty, false or zero. Lists and maps drop such elements.
+ * jackson-databind would cost 0.4 s of CPU time and 11 MB at its first use, and jackson-jr refuses
+ * a wrong type.
  */
 public final class Json {
 

@@ -124,6 +124,19 @@ public final class ElectionReasons {
     };
   }
 
+  /** Explains for whom the winner leaves an IP free. */
+  public static Reason reservation(String code, String node) {
+    return switch (code) {
+      case "RECONNECTED" -> Reason.harmless("it was just cut off, so an absent owner may be alive");
+      case "ABSENT" -> Reason.harmless(node + " has left the group, but may be alive");
+      case "STALLED" -> Reason.harmless(node + " is still within its stall grace");
+      case "RESTARTING" -> Reason.harmless("the speaker of " + node + " is restarting");
+      case "STARTING" -> Reason.harmless(node + " held it before a restart, and is still starting");
+      case "RESETTLING", "ARRIVING" -> Reason.harmless(node + " ranks higher, and is rejoining");
+      default -> Reason.unknown(code);
+    };
+  }
+
   /** Explains why a node is no candidate, or only a last resort. */
   public static Reason exclusion(String code) {
     return switch (code) {

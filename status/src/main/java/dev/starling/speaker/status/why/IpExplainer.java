@@ -60,6 +60,7 @@ final class IpExplainer {
     shares = ShareExplainer.of(ip, self, owner.isEmpty() ? routing : List.of(owner), facts);
     if (view.elected()) {
       owner(mute);
+      reservations();
       candidates();
       disagreement();
     }
@@ -102,6 +103,16 @@ final class IpExplainer {
                 ip,
                 Prose.list(Objects.requireNonNullElse(own.links(), List.of())),
                 Prose.age(own.sinceMillis())));
+  }
+
+  private void reservations() {
+    for (String node : facts.keySet()) {
+      IpFacts.Reserved it = of(node).reserved();
+      if (it != null) {
+        String why = ElectionReasons.reservation(it.reason(), it.node()).clause();
+        details.add(node + " leaves " + ip + " free because " + why + ".");
+      }
+    }
   }
 
   private void conflict() {

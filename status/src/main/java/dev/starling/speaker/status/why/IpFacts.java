@@ -56,6 +56,7 @@ public record IpFacts(
       @Nullable List<String> candidates,
       @Nullable Map<String, String> excluded,
       @Json.OmitNull @Nullable String demotion,
+      @Json.OmitNull @Nullable Reserved reserved,
       @Json.Inline @Nullable Grace grace) {
 
     static final Election NONE = Json.empty(Election.class);
@@ -64,6 +65,9 @@ public record IpFacts(
       return grace != null && grace.proxying();
     }
   }
+
+  /** Why the node leaves an IP free that it has won, and for which node. */
+  public record Reserved(String node, String reason) {}
 
   /** The IPs of the node, and the fewest and the most of any candidate. */
   public record Spread(int owned, int least, int most) {}

@@ -15,6 +15,16 @@ import org.junit.jupiter.api.Test;
 
 class ExplainerTest {
   @Test
+  void aWinnerThatWaitsNamesItsReservation() throws IOException {
+    String json =
+        "{'elected':true,'silence':'AWAITING_OWNER',"
+            + "'reserved':{'node':'n1','reason':'RESTARTING'}}";
+    var facts = new TreeMap<>(Map.of("n2", read(json, IpFacts.class)));
+    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of()).sentences())
+        .contains("n2 leaves 10.0.0.9 free because the speaker of n1 is restarting.");
+  }
+
+  @Test
   void eachDrainingNodeIsNamedOnceWithItsOwnCount() throws IOException {
     SortedMap<String, IpFacts> facts = new TreeMap<>();
     facts.put("n1", read("{'drains':[{'node':'n2'},{'node':'n3','absent':true}]}", IpFacts.class));

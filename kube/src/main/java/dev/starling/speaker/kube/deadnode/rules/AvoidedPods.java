@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Selects the addresses that get no new flows while their hosts are silent. */
+/**
+ * Selects the addresses that get no new flows while their hosts are silent. The addresses come from
+ * the EndpointSlices, because Calico ignores a Node's podCIDRs.
+ */
 public final class AvoidedPods {
   /** A mark removes a Pod from its slices before kube-proxy and conntrack have forgotten it. */
   private static final long RETAIN_MILLIS = 60_000;

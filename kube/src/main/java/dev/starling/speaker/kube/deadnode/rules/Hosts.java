@@ -9,7 +9,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The view, and the other nodes' hosts. It schedules their probes. */
+/**
+ * The view, and the other nodes' hosts. It schedules their probes. A missed probe counts only if
+ * the host has answered one before. Otherwise a firewall would make a frozen speaker look like a
+ * dead host.
+ */
 final class Hosts {
   /** The oldest members probe, so that enough remain after a failure at any cluster size. */
   private static final int PROBERS = 5;
