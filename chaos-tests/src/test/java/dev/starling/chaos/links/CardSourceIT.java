@@ -1,5 +1,6 @@
 package dev.starling.chaos.links;
 
+import dev.starling.speaker.core.address.RouteWish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Lab;
@@ -111,7 +112,7 @@ class CardSourceIT {
       cards.put(ServiceIp.of(ip), card);
     }
     var wanted = new TreeSet<>(services.keySet());
-    return new SetAddresses(1, services, wanted, new TreeSet<>(), 200, cards);
+    return new SetAddresses(1, services, wanted, new TreeSet<>(), 200, cards, RouteWish.NONE);
   }
 
   /** Repeats the request meanwhile, as the core does. */

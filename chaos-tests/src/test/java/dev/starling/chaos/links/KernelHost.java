@@ -1,5 +1,7 @@
 package dev.starling.chaos.links;
 
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.ownership.HashOrders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -78,7 +80,7 @@ final class KernelHost {
             PlacementRules.NONE,
             Map.of("web", address),
             BgpPlan.NONE,
-            ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule)));
+            ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule)), HashOrders.NONE, List.of(), ProbePlan.NONE);
     namespace.call(Executors.callable(() -> worker.plan(plan), true));
   }
 

@@ -1,5 +1,7 @@
 package dev.starling.speaker.jvm;
 
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.arpndp.link.FrameHandler;
 import dev.starling.arpndp.link.InMemoryLink;
 import dev.starling.arpndp.link.Link;
@@ -150,7 +152,7 @@ final class FailoverWarmUp {
             placement,
             Map.of(),
             BgpPlan.NONE,
-            kept));
+            kept, HashOrders.NONE, List.of(), ProbePlan.NONE));
     queue.post(new Event.LinksConfigured());
     setAddress(ADDRESS);
   }

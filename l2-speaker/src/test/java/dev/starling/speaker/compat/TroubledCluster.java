@@ -1,5 +1,7 @@
 package dev.starling.speaker.compat;
 
+import dev.starling.speaker.core.probe.ProbeStatus;
+import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.MembershipStatus;
@@ -182,7 +184,7 @@ final class TroubledCluster implements AutoCloseable {
                 graces,
                 StallStatus.NONE,
                 ConnectionStatus.NONE,
-                List.of()))
+                List.of(), List.of(), PathStatus.NONE, Map.of(), ProbeStatus.NONE))
         .warnings(List.of(new Problem("address", "", "It is odd.", "Look.")))
         .applications(kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing())
         .kubernetes(kubernetes ? KUBERNETES : null)

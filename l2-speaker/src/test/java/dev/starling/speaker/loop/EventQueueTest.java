@@ -1,5 +1,8 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.ownership.HashOrders;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.Configs;
@@ -72,7 +75,7 @@ class EventQueueTest {
   @Test
   void aPlanKeepsItsPlacementRules() throws InterruptedException {
     var rules = new PlacementRules(new Preference(List.of("n2"), null), new TreeMap<>());
-    var change = new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), true, true, rules);
+    var change = new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), true, true, rules, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE);
 
     queue.post(change);
 

@@ -55,16 +55,6 @@ public sealed interface Effect {
       Map<ServiceIp, CardAddress> cards,
       RouteWish routes)
       implements Effect {
-    /** A request without routes. */
-    public SetAddresses(
-        long number,
-        SortedMap<ServiceIp, String> services,
-        SortedSet<ServiceIp> wanted,
-        SortedSet<ServiceIp> fading,
-        int lifetimeSeconds,
-        Map<ServiceIp, CardAddress> cards) {
-      this(number, services, wanted, fading, lifetimeSeconds, cards, RouteWish.NONE);
-    }
   }
 
   /**

@@ -67,94 +67,15 @@ public sealed interface Event {
       List<ServiceRoute> serviceRoutes,
       ProbePlan probes)
       implements Event {
-    /** A plan whose services have no kernel routes and no probes. */
-    public PlanChanged(
-        Plan plan,
-        LinkPolicy linkPolicy,
-        boolean asked,
-        boolean fromFile,
-        PlacementRules placement,
-        Map<String, AddressMode> addresses,
-        BgpPlan bgp,
-        Map<ServiceIp, ConnectionRule> connections,
-        HashOrders orders) {
-      this(
-          plan,
-          linkPolicy,
-          asked,
-          fromFile,
-          placement,
-          addresses,
-          bgp,
-          connections,
-          orders,
-          List.of(),
-          ProbePlan.NONE);
-    }
 
-    /** A plan whose hashes the speaker computes itself. */
-    public PlanChanged(
-        Plan plan,
-        LinkPolicy linkPolicy,
-        boolean asked,
-        boolean fromFile,
-        PlacementRules placement,
-        Map<String, AddressMode> addresses,
-        BgpPlan bgp,
-        Map<ServiceIp, ConnectionRule> connections) {
-      this(
-          plan,
-          linkPolicy,
-          asked,
-          fromFile,
-          placement,
-          addresses,
-          bgp,
-          connections,
-          HashOrders.NONE);
-    }
 
-    /** A plan that keeps no connections. */
-    public PlanChanged(
-        Plan plan,
-        LinkPolicy linkPolicy,
-        boolean asked,
-        boolean fromFile,
-        PlacementRules placement,
-        Map<String, AddressMode> addresses,
-        BgpPlan bgp) {
-      this(plan, linkPolicy, asked, fromFile, placement, addresses, bgp, Map.of());
-    }
 
-    /** A plan without BGP. */
-    public PlanChanged(
-        Plan plan,
-        LinkPolicy linkPolicy,
-        boolean asked,
-        boolean fromFile,
-        PlacementRules placement,
-        Map<String, AddressMode> addresses) {
-      this(plan, linkPolicy, asked, fromFile, placement, addresses, BgpPlan.NONE);
-    }
 
-    /** A plan whose addresses the speaker does not manage. */
-    public PlanChanged(
-        Plan plan,
-        LinkPolicy linkPolicy,
-        boolean asked,
-        boolean fromFile,
-        PlacementRules placement) {
-      this(plan, linkPolicy, asked, fromFile, placement, Map.of());
-    }
 
-    /** A plan without placement settings. */
-    public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked, boolean fromFile) {
-      this(plan, linkPolicy, asked, fromFile, PlacementRules.NONE);
-    }
 
     /** A plan from a source that all nodes share. */
     public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) {
-      this(plan, linkPolicy, asked, false);
+      this(plan, linkPolicy, asked, false, PlacementRules.NONE, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE);
     }
 
     /** Whether the IP has a connection drain. */
@@ -191,14 +112,10 @@ public sealed interface Event {
   @Internal
   record HealthChanged(String service, ServiceHealth health, int weight, int failing, long lagNanos)
       implements Event {
-    /** The result of checks that cannot be repeated, which applies at once. */
-    public HealthChanged(String service, ServiceHealth health, int weight) {
-      this(service, health, weight, 0, 0);
-    }
 
     /** The result of checks without weights. */
     public HealthChanged(String service, ServiceHealth health) {
-      this(service, health, ServiceHealth.FULL_WEIGHT);
+      this(service, health, ServiceHealth.FULL_WEIGHT, 0, 0);
     }
   }
 

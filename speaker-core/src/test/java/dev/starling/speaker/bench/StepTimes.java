@@ -1,5 +1,6 @@
 package dev.starling.speaker.bench;
 
+import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
@@ -159,7 +160,7 @@ public final class StepTimes {
             Map.of(),
             BgpPlan.NONE,
             Map.of(),
-            orders));
+            orders, List.of(), ProbePlan.NONE));
     step(new Event.LinksConfigured());
   }
 

@@ -1,5 +1,10 @@
 package dev.starling.speaker.core;
 
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.ownership.HashOrders;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import java.util.Map;
+import dev.starling.speaker.core.placement.PlacementRules;
 import static dev.starling.speaker.core.Cast.setOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +34,7 @@ class SpeakerAddressTest {
   private SortedSet<Subnet> lost = new TreeSet<>();
 
   SpeakerAddressTest() {
-    hand.step(new Event.PlanChanged(PLAN, Cast.linkPolicy("a"), true, true));
+    hand.step(new Event.PlanChanged(PLAN, Cast.linkPolicy("a"), true, true, PlacementRules.NONE, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE));
     address("eth1", "203.0.113.11/24", "2001:db8::11/64");
     address("eth2", "198.51.100.11/24");
     step(new Event.LinkSeen(Cast.link("eth1", true, false)));
@@ -75,7 +80,7 @@ class SpeakerAddressTest {
   void aPeersHostOnTheHeartbeatLinkSpeaksForEveryLinkOfASpeakerThatStartsAlone() {
     ServiceIp peer = ServiceIp.of("192.0.2.2");
     var alone = new Hand(0);
-    alone.step(new Event.PlanChanged(PLAN, Cast.linkPolicy("a"), true, true));
+    alone.step(new Event.PlanChanged(PLAN, Cast.linkPolicy("a"), true, true, PlacementRules.NONE, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE));
     alone.step(
         new Event.LinkAddressed(
             "eth2", List.of(new LinkAddress(ServiceIp.of("192.0.2.1"), 24)), List.of()));

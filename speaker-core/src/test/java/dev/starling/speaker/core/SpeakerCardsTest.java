@@ -1,5 +1,8 @@
 package dev.starling.speaker.core;
 
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.ownership.HashOrders;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import static dev.starling.speaker.core.Cast.setOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,7 +61,7 @@ class SpeakerCardsTest {
             true,
             true,
             PlacementRules.NONE,
-            Map.of("web", AddressMode.LINK)));
+            Map.of("web", AddressMode.LINK), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE));
     step(new Event.LinksConfigured());
     CARDS.forEach(card -> step(new Event.LinkSeen(Cast.link(card, true, false))));
     step(new Event.ViewInstalled(PAIR));

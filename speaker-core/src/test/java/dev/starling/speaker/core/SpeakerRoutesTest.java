@@ -1,5 +1,7 @@
 package dev.starling.speaker.core;
 
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.ownership.HashOrders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
@@ -76,7 +78,7 @@ class SpeakerRoutesTest {
             true,
             new PlacementRules(Preference.NONE, checked),
             Map.of(),
-            bgp));
+            bgp, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE));
   }
 
   private void start(RoutedService... services) {

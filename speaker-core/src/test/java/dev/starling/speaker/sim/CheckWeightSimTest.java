@@ -108,7 +108,7 @@ class CheckWeightSimTest {
     for (String service : services) {
       cluster.step(
           cluster.nodes.get(index),
-          new Event.HealthChanged(service, ServiceHealth.DEMOTED, weight));
+          new Event.HealthChanged(service, ServiceHealth.DEMOTED, weight, 0, 0));
     }
   }
 }

@@ -108,7 +108,7 @@ class ClusterDemotionSimTest {
     if (level > 0) {
       ips.forEach(ip -> demotions.put(ip, LEVELS.get(level - 1)));
     }
-    return new PlacementRules(rules.defaults(), rules.services(), false, demotions);
+    return new PlacementRules(rules.defaults(), rules.services(), false, demotions, false);
   }
 
   @Test

@@ -203,7 +203,7 @@ class ConnectionsSimTest {
         DRAIN,
         run -> {
           run.drainOwner();
-          var failure = new Event.HealthChanged("web", ServiceHealth.DEMOTED, 15);
+          var failure = new Event.HealthChanged("web", ServiceHealth.DEMOTED, 15, 0, 0);
           run.cluster.step(run.cluster.nodes.get(run.owner), failure);
           run.talk(5_000);
           run.expectDelivered();

@@ -1,5 +1,8 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.ownership.HashOrders;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
@@ -128,7 +131,7 @@ class PlacementStatusSimTest {
     var rule = new ServiceRule(Preference.NONE, null, ServiceHealth.EXCLUDED);
     var rules = new PlacementRules(Preference.NONE, new TreeMap<>(Map.of(name, rule)));
     return new Event.PlanChanged(
-        Cast.plan(Cast.setOf("a"), service), Cast.linkPolicy("a"), true, true, rules);
+        Cast.plan(Cast.setOf("a"), service), Cast.linkPolicy("a"), true, true, rules, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE);
   }
 
   @Test

@@ -54,6 +54,6 @@ class SharedBalanceSimTest {
         rules.services(),
         false,
         run.cluster.ips.stream()
-            .collect(Collectors.toMap(ip -> ip, _ -> ClusterDemotion.PROXY_NOT_READY)));
+            .collect(Collectors.toMap(ip -> ip, _ -> ClusterDemotion.PROXY_NOT_READY)), false);
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.announce.address;
 
+import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.HostNetwork.Address;
 import dev.starling.arpndp.link.HostNetwork.Arp;
@@ -166,7 +167,7 @@ final class AddressKeeper {
     if (isActive()) {
       var none = new TreeSet<ServiceIp>();
       apply(
-          new SetAddresses(appliedNumber, new TreeMap<>(), none, none, 0, Map.of()), requestNanos);
+          new SetAddresses(appliedNumber, new TreeMap<>(), none, none, 0, Map.of(), RouteWish.NONE), requestNanos);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.speaker.announce.address;
 
+import dev.starling.speaker.core.address.RouteWish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.link.HostNetwork;
@@ -58,7 +59,7 @@ class AddressKeeperTest {
             new TreeSet<>(wish == Wish.WANTED ? Set.of(ip) : Set.of()),
             new TreeSet<>(wish == Wish.FADING ? Set.of(ip) : Set.of()),
             5,
-            cards),
+            cards, RouteWish.NONE),
         nanos);
     return host.changes;
   }

@@ -42,10 +42,6 @@ public record BucketTable(
    */
   public record Search(ServiceIp next, int hops, boolean open) {}
 
-  /** A table whose flows follow their buckets. */
-  public BucketTable(String link, boolean byClient, int buckets, List<Server> servers) {
-    this(link, byClient, buckets, servers, null);
-  }
 
   /** Whether this node gets new flows. */
   public boolean serves() {

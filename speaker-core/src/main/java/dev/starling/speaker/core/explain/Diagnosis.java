@@ -50,30 +50,8 @@ public record Diagnosis(
           List.of(),
           StallStatus.NONE,
           ConnectionStatus.NONE,
-          List.of());
+          List.of(), List.of(), PathStatus.NONE, Map.of(), ProbeStatus.NONE);
 
-  /** One without peers' subnets, paths and balanced IPs. */
-  public Diagnosis(
-      SortedMap<String, LinkEvidence> links,
-      List<Problem> linkProblems,
-      List<Supplier<Problem>> differences,
-      List<Grace> graces,
-      StallStatus stalls,
-      ConnectionStatus connections,
-      List<FailbackDelay> failbackDelays) {
-    this(
-        links,
-        linkProblems,
-        differences,
-        graces,
-        stalls,
-        connections,
-        failbackDelays,
-        List.of(),
-        PathStatus.NONE,
-        Map.of(),
-        ProbeStatus.NONE);
-  }
 
   /** Returns all problems. The first call may take long. */
   public List<Problem> problems() {

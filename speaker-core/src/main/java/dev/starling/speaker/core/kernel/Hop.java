@@ -35,10 +35,6 @@ public record Hop(
   /** A larger ring would need the TTLs with which distant clients arrive. */
   public static final int WIDE_SIZE_MAX = 23;
 
-  /** A hop whose chain has only the tail. */
-  public Hop(String link, int size, @Nullable ServiceIp next, @Nullable ServiceIp tail) {
-    this(link, size, next, tail, tail, false);
-  }
 
   /** Returns the highest TTL of a packet in a ring. */
   public static int ttlMax(boolean wide) {

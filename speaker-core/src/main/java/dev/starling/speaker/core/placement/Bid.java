@@ -19,12 +19,9 @@ record Bid(
   static final Bid NEUTRAL = new Bid(ServiceHealth.HEALTHY, true, UNLISTED);
 
   Bid(ServiceHealth health, boolean stable, int preference) {
-    this(health, stable, preference, ServiceHealth.FULL_WEIGHT);
+    this(health, stable, preference, ServiceHealth.FULL_WEIGHT, null);
   }
 
-  Bid(ServiceHealth health, boolean stable, int preference, int weight) {
-    this(health, stable, preference, weight, null);
-  }
 
   /**
    * Returns the worst bid, which also loses to a node whose checks fail; without a verdict, this
@@ -42,7 +39,7 @@ record Bid(
   }
 
   Bid withWeight(int failing) {
-    return health == ServiceHealth.DEMOTED ? new Bid(health, stable, preference, failing) : this;
+    return health == ServiceHealth.DEMOTED ? new Bid(health, stable, preference, failing, null) : this;
   }
 
   boolean isWeighted() {

@@ -32,17 +32,10 @@ public record PlacementRules(
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
   }
 
-  public PlacementRules(
-      Preference defaults,
-      SortedMap<String, ServiceRule> services,
-      boolean even,
-      Map<ServiceIp, ClusterDemotion> demotions) {
-    this(defaults, services, even, demotions, false);
-  }
 
   public PlacementRules(
       Preference defaults, SortedMap<String, ServiceRule> services, boolean even) {
-    this(defaults, services, even, Map.of());
+    this(defaults, services, even, Map.of(), false);
   }
 
   public PlacementRules(Preference defaults, SortedMap<String, ServiceRule> services) {

@@ -30,7 +30,7 @@ public final class Standings {
 
   /** No node has placement settings. */
   public static final Standings NONE =
-      new Standings("", List.of(Standing.NEUTRAL), new TreeMap<>(), new TreeMap<>());
+      new Standings("", List.of(Standing.NEUTRAL), new TreeMap<>(), new TreeMap<>(), true);
 
   private final String self;
   private final List<Standing> own;
@@ -41,14 +41,6 @@ public final class Standings {
   private final boolean fromFile;
   private final Map<String, List<Standing>> versions = new HashMap<>();
 
-  /** The standings of hosts. */
-  Standings(
-      String self,
-      List<Standing> own,
-      SortedMap<String, Standing> peers,
-      SortedMap<String, ServiceRule> shared) {
-    this(self, own, peers, shared, true);
-  }
 
   /**
    * Creates a snapshot; the caller must not change the maps afterwards.

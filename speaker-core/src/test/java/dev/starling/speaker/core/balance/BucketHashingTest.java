@@ -17,7 +17,7 @@ class BucketHashingTest {
   private static List<String> nodesOf(Map<String, Integer> weights) {
     List<Server> servers = new ArrayList<>();
     new TreeMap<>(weights).forEach((node, weight) -> servers.add(new Server(node, weight, null)));
-    var table = new BucketTable("eth0", false, BucketTable.BUCKETS_MAX, servers);
+    var table = new BucketTable("eth0", false, BucketTable.BUCKETS_MAX, servers, null);
     return new BucketHashing().serversOf(table).stream().map(Server::node).toList();
   }
 

@@ -16,7 +16,7 @@ public final class PeerStandings {
   public static Standings of(String self, Map<String, SortedMap<ServiceIp, Integer>> shares) {
     SortedMap<String, Standing> peers = new TreeMap<>();
     shares.forEach((peer, ips) -> peers.put(peer, Standing.NEUTRAL.with(new Share(ips), 16_000)));
-    return new Standings(self, List.of(Standing.NEUTRAL), peers, new TreeMap<>());
+    return new Standings(self, List.of(Standing.NEUTRAL), peers, new TreeMap<>(), true);
   }
 
   /** Returns the field of a node with a failback time; {@code share} is null without the spread. */

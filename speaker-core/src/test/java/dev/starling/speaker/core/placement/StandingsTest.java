@@ -52,6 +52,6 @@ class StandingsTest {
 
   private static Standings with(Standing ofB) {
     return new Standings(
-        "a", List.of(Standing.NEUTRAL), new TreeMap<>(Map.of("b", ofB)), new TreeMap<>());
+        "a", List.of(Standing.NEUTRAL), new TreeMap<>(Map.of("b", ofB)), new TreeMap<>(), true);
   }
 }
