@@ -137,6 +137,7 @@ final class NetlinkReply {
         device == HostNetwork.LOOPBACK
             ? length == 8 * bytes.length && (flags & marks) == marks
             : in.hostIntOr(metric, 0) == NetlinkRequests.MANAGED_METRIC;
+    // The speaker adopts no permanent address, which would then expire after a rollback.
     boolean managed = marked && (flags & IFA_F_PERMANENT) == 0 && valid <= LIFETIME_MAX_SECONDS;
     boolean hostScope = in.u8(BODY, 3) == RT_SCOPE_HOST;
     try {

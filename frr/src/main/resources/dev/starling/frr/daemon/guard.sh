@@ -291,6 +291,7 @@ renew() {
   local next_port=${BASH_REMATCH[3]} words=${BASH_REMATCH[4]}
   [[ -z $only || $id == "$only" ]] || exit 0
   if [[ $id != "$lease" ]]; then
+    # Each lease gets new daemons, so that a speaker never meets an old configuration.
     end_lease 'another speaker began'
     exec 4<&-
     lease=$id

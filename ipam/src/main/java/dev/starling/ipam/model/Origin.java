@@ -20,6 +20,7 @@ public enum Origin {
 
   /** Returns the value of {@link Annotations#ORIGIN} for a Service with these IPs. */
   public String record(List<ServiceIp> ips) {
+    // The record names the IPs, so that it lapses when another load balancer changes them.
     return ips.stream().map(ip -> " " + ip.text()).collect(Collectors.joining("", word, ""));
   }
 

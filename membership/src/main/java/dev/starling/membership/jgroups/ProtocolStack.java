@@ -22,6 +22,7 @@ record ProtocolStack(
   /** The step of JGroups' coarse clock, which only ages idle connections, over minutes. */
   private static final long CLOCK_STEP_MILLIS = 10_000;
 
+  // The gossip must go on at rest, because it also reveals the loss of a last broadcast.
   private static final int STABLE_GOSSIP_MILLIS = 5000;
   private static final int STABLE_BYTES_MAX = 1_000_000;
   private static final int FRAGMENT_BYTES = 1200;

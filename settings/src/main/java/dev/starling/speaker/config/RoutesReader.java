@@ -90,6 +90,7 @@ final class RoutesReader {
       return null;
     }
     boolean ipv6 = to.first().isIpv6();
+    // IPv6 needs a metric of its own, because the kernel merges routes with equal metrics.
     var key = new ServiceRoute.Key(to, Objects.requireNonNullElse(metric, ipv6 ? 1L : 0L), table);
     ServiceIp ip = source != null ? source : ips.getFirst();
     var route = new ServiceRoute(service, ip, key, via, link, source, onLink);

@@ -113,6 +113,7 @@ public final class SystemdNotifier {
     String status = sources.status().get();
     long turnNanos = sources.turnNanos().getAsLong();
     // Only a loop that has run since the last report feeds the watchdog.
+    // The watchdog ignores links, peers and checks, because a restart would repair none of them.
     String message =
         (settled && !ready ? "READY=1\n" : "")
             + (status.equals(reportedStatus) ? "" : "STATUS=" + status + "\n")
