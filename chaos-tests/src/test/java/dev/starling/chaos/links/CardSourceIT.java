@@ -1,6 +1,5 @@
 package dev.starling.chaos.links;
 
-import dev.starling.speaker.core.address.RouteWish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Lab;
@@ -16,6 +15,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.Effect.SetAddresses;
 import dev.starling.speaker.core.address.CardAddress;
+import dev.starling.speaker.core.address.RouteWish;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,5 @@
 package dev.starling.chaos.links;
 
-import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.ownership.HashOrders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +16,9 @@ import dev.starling.speaker.core.kernel.Hop;
 import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.link.LinkPolicy;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.probe.ProbePlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +80,10 @@ final class KernelHost {
             PlacementRules.NONE,
             Map.of("web", address),
             BgpPlan.NONE,
-            ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule)), HashOrders.NONE, List.of(), ProbePlan.NONE);
+            ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule)),
+            HashOrders.NONE,
+            List.of(),
+            ProbePlan.NONE);
     namespace.call(Executors.callable(() -> worker.plan(plan), true));
   }
 

@@ -1,7 +1,5 @@
 package dev.starling.speaker.jvm;
 
-import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.arpndp.link.FrameHandler;
 import dev.starling.arpndp.link.InMemoryLink;
 import dev.starling.arpndp.link.Link;
@@ -36,10 +34,12 @@ import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.l2.LinkAddresses;
 import dev.starling.speaker.core.link.LinkAddress;
 import dev.starling.speaker.core.link.LinkPolicy;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
+import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
@@ -152,7 +152,10 @@ final class FailoverWarmUp {
             placement,
             Map.of(),
             BgpPlan.NONE,
-            kept, HashOrders.NONE, List.of(), ProbePlan.NONE));
+            kept,
+            HashOrders.NONE,
+            List.of(),
+            ProbePlan.NONE));
     queue.post(new Event.LinksConfigured());
     setAddress(ADDRESS);
   }

@@ -1,7 +1,5 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.core.probe.ProbeStatus;
-import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.MembershipStatus;
@@ -19,6 +17,8 @@ import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.core.paths.PathStatus;
+import dev.starling.speaker.core.probe.ProbeStatus;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.ring.ConnectionStatus;
 import dev.starling.speaker.core.stall.StallStatus;
@@ -184,7 +184,11 @@ final class TroubledCluster implements AutoCloseable {
                 graces,
                 StallStatus.NONE,
                 ConnectionStatus.NONE,
-                List.of(), List.of(), PathStatus.NONE, Map.of(), ProbeStatus.NONE))
+                List.of(),
+                List.of(),
+                PathStatus.NONE,
+                Map.of(),
+                ProbeStatus.NONE))
         .warnings(List.of(new Problem("address", "", "It is odd.", "Look.")))
         .applications(kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing())
         .kubernetes(kubernetes ? KUBERNETES : null)

@@ -1,15 +1,15 @@
 package dev.starling.speaker.loop;
 
-import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.ownership.HashOrders;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.core.probe.ProbePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,19 @@ class EventQueueTest {
   @Test
   void aPlanKeepsItsPlacementRules() throws InterruptedException {
     var rules = new PlacementRules(new Preference(List.of("n2"), null), new TreeMap<>());
-    var change = new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), true, true, rules, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE);
+    var change =
+        new Event.PlanChanged(
+            plan("n1"),
+            Configs.clusterPolicy(),
+            true,
+            true,
+            rules,
+            Map.of(),
+            BgpPlan.NONE,
+            Map.of(),
+            HashOrders.NONE,
+            List.of(),
+            ProbePlan.NONE);
 
     queue.post(change);
 

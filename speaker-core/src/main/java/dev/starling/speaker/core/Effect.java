@@ -54,8 +54,7 @@ public sealed interface Effect {
       int lifetimeSeconds,
       Map<ServiceIp, CardAddress> cards,
       RouteWish routes)
-      implements Effect {
-  }
+      implements Effect {}
 
   /**
    * Run checks of a service ahead of their interval, and post {@link Event.ChecksRan}.

@@ -68,14 +68,20 @@ public sealed interface Event {
       ProbePlan probes)
       implements Event {
 
-
-
-
-
-
     /** A plan from a source that all nodes share. */
     public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) {
-      this(plan, linkPolicy, asked, false, PlacementRules.NONE, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE);
+      this(
+          plan,
+          linkPolicy,
+          asked,
+          false,
+          PlacementRules.NONE,
+          Map.of(),
+          BgpPlan.NONE,
+          Map.of(),
+          HashOrders.NONE,
+          List.of(),
+          ProbePlan.NONE);
     }
 
     /** Whether the IP has a connection drain. */

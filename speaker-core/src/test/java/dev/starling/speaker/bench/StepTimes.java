@@ -1,6 +1,5 @@
 package dev.starling.speaker.bench;
 
-import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
@@ -17,6 +16,7 @@ import dev.starling.speaker.core.placement.PeerStandings;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.Share;
+import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import java.lang.management.ManagementFactory;
@@ -160,7 +160,9 @@ public final class StepTimes {
             Map.of(),
             BgpPlan.NONE,
             Map.of(),
-            orders, List.of(), ProbePlan.NONE));
+            orders,
+            List.of(),
+            ProbePlan.NONE));
     step(new Event.LinksConfigured());
   }
 

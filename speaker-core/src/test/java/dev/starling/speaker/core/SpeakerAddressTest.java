@@ -1,18 +1,18 @@
 package dev.starling.speaker.core;
 
-import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.ownership.HashOrders;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
-import java.util.Map;
-import dev.starling.speaker.core.placement.PlacementRules;
 import static dev.starling.speaker.core.Cast.setOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.link.LinkAddress;
+import dev.starling.speaker.core.ownership.HashOrders;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.probe.ProbePlan;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -34,7 +34,19 @@ class SpeakerAddressTest {
   private SortedSet<Subnet> lost = new TreeSet<>();
 
   SpeakerAddressTest() {
-    hand.step(new Event.PlanChanged(PLAN, Cast.linkPolicy("a"), true, true, PlacementRules.NONE, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE));
+    hand.step(
+        new Event.PlanChanged(
+            PLAN,
+            Cast.linkPolicy("a"),
+            true,
+            true,
+            PlacementRules.NONE,
+            Map.of(),
+            BgpPlan.NONE,
+            Map.of(),
+            HashOrders.NONE,
+            List.of(),
+            ProbePlan.NONE));
     address("eth1", "203.0.113.11/24", "2001:db8::11/64");
     address("eth2", "198.51.100.11/24");
     step(new Event.LinkSeen(Cast.link("eth1", true, false)));
@@ -80,7 +92,19 @@ class SpeakerAddressTest {
   void aPeersHostOnTheHeartbeatLinkSpeaksForEveryLinkOfASpeakerThatStartsAlone() {
     ServiceIp peer = ServiceIp.of("192.0.2.2");
     var alone = new Hand(0);
-    alone.step(new Event.PlanChanged(PLAN, Cast.linkPolicy("a"), true, true, PlacementRules.NONE, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE));
+    alone.step(
+        new Event.PlanChanged(
+            PLAN,
+            Cast.linkPolicy("a"),
+            true,
+            true,
+            PlacementRules.NONE,
+            Map.of(),
+            BgpPlan.NONE,
+            Map.of(),
+            HashOrders.NONE,
+            List.of(),
+            ProbePlan.NONE));
     alone.step(
         new Event.LinkAddressed(
             "eth2", List.of(new LinkAddress(ServiceIp.of("192.0.2.1"), 24)), List.of()));

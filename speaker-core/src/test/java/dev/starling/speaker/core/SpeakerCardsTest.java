@@ -1,8 +1,5 @@
 package dev.starling.speaker.core;
 
-import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.ownership.HashOrders;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import static dev.starling.speaker.core.Cast.setOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,9 +8,12 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.link.LinkAddress;
 import dev.starling.speaker.core.link.LinkPolicy;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.probe.ProbePlan;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -61,7 +61,12 @@ class SpeakerCardsTest {
             true,
             true,
             PlacementRules.NONE,
-            Map.of("web", AddressMode.LINK), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE));
+            Map.of("web", AddressMode.LINK),
+            BgpPlan.NONE,
+            Map.of(),
+            HashOrders.NONE,
+            List.of(),
+            ProbePlan.NONE));
     step(new Event.LinksConfigured());
     CARDS.forEach(card -> step(new Event.LinkSeen(Cast.link(card, true, false))));
     step(new Event.ViewInstalled(PAIR));

@@ -1,7 +1,5 @@
 package dev.starling.speaker.core;
 
-import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.ownership.HashOrders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
@@ -20,10 +18,12 @@ import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.l2.LinkPlan;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
+import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +78,11 @@ class SpeakerRoutesTest {
             true,
             new PlacementRules(Preference.NONE, checked),
             Map.of(),
-            bgp, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE));
+            bgp,
+            Map.of(),
+            HashOrders.NONE,
+            List.of(),
+            ProbePlan.NONE));
   }
 
   private void start(RoutedService... services) {

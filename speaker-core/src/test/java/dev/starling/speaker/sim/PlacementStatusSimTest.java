@@ -1,8 +1,5 @@
 package dev.starling.speaker.sim;
 
-import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.ownership.HashOrders;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
@@ -11,11 +8,14 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.LocalHealth;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
+import dev.starling.speaker.core.probe.ProbePlan;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -131,7 +131,17 @@ class PlacementStatusSimTest {
     var rule = new ServiceRule(Preference.NONE, null, ServiceHealth.EXCLUDED);
     var rules = new PlacementRules(Preference.NONE, new TreeMap<>(Map.of(name, rule)));
     return new Event.PlanChanged(
-        Cast.plan(Cast.setOf("a"), service), Cast.linkPolicy("a"), true, true, rules, Map.of(), BgpPlan.NONE, Map.of(), HashOrders.NONE, List.of(), ProbePlan.NONE);
+        Cast.plan(Cast.setOf("a"), service),
+        Cast.linkPolicy("a"),
+        true,
+        true,
+        rules,
+        Map.of(),
+        BgpPlan.NONE,
+        Map.of(),
+        HashOrders.NONE,
+        List.of(),
+        ProbePlan.NONE);
   }
 
   @Test

@@ -119,7 +119,11 @@ class RouteRankSimTest {
           node -> {
             ClusterDemotion own = demotions.get(node.index);
             return new PlacementRules(
-                Preference.NONE, new TreeMap<>(), false, own == null ? Map.of() : Map.of(WEB, own), false);
+                Preference.NONE,
+                new TreeMap<>(),
+                false,
+                own == null ? Map.of() : Map.of(WEB, own),
+                false);
           };
       routed.startAll();
       routed.lossless = List.of(WEB);

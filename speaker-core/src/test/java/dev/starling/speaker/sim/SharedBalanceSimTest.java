@@ -54,6 +54,7 @@ class SharedBalanceSimTest {
         rules.services(),
         false,
         run.cluster.ips.stream()
-            .collect(Collectors.toMap(ip -> ip, _ -> ClusterDemotion.PROXY_NOT_READY)), false);
+            .collect(Collectors.toMap(ip -> ip, _ -> ClusterDemotion.PROXY_NOT_READY)),
+        false);
   }
 }

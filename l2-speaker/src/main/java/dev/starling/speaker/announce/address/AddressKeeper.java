@@ -1,6 +1,5 @@
 package dev.starling.speaker.announce.address;
 
-import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.HostNetwork.Address;
 import dev.starling.arpndp.link.HostNetwork.Arp;
@@ -10,6 +9,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Effect.SetAddresses;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.speaker.host.AddressAudit;
 import dev.starling.speaker.host.AddressFindings;
 import dev.starling.speaker.host.AddressFindings.Kind;
@@ -167,7 +167,8 @@ final class AddressKeeper {
     if (isActive()) {
       var none = new TreeSet<ServiceIp>();
       apply(
-          new SetAddresses(appliedNumber, new TreeMap<>(), none, none, 0, Map.of(), RouteWish.NONE), requestNanos);
+          new SetAddresses(appliedNumber, new TreeMap<>(), none, none, 0, Map.of(), RouteWish.NONE),
+          requestNanos);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.starling.speaker.announce.address;
 
-import dev.starling.speaker.core.address.RouteWish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.link.HostNetwork;
@@ -10,6 +9,7 @@ import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Effect.SetAddresses;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.address.CardAddress;
+import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.speaker.host.FakeHost;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,8 @@ class AddressKeeperTest {
             new TreeSet<>(wish == Wish.WANTED ? Set.of(ip) : Set.of()),
             new TreeSet<>(wish == Wish.FADING ? Set.of(ip) : Set.of()),
             5,
-            cards, RouteWish.NONE),
+            cards,
+            RouteWish.NONE),
         nanos);
     return host.changes;
   }

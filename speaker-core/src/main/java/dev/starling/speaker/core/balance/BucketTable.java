@@ -42,7 +42,6 @@ public record BucketTable(
    */
   public record Search(ServiceIp next, int hops, boolean open) {}
 
-
   /** Whether this node gets new flows. */
   public boolean serves() {
     return servers.stream().anyMatch(it -> it.address == null);

@@ -50,8 +50,11 @@ public record Diagnosis(
           List.of(),
           StallStatus.NONE,
           ConnectionStatus.NONE,
-          List.of(), List.of(), PathStatus.NONE, Map.of(), ProbeStatus.NONE);
-
+          List.of(),
+          List.of(),
+          PathStatus.NONE,
+          Map.of(),
+          ProbeStatus.NONE);
 
   /** Returns all problems. The first call may take long. */
   public List<Problem> problems() {

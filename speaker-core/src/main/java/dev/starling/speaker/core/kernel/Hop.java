@@ -35,7 +35,6 @@ public record Hop(
   /** A larger ring would need the TTLs with which distant clients arrive. */
   public static final int WIDE_SIZE_MAX = 23;
 
-
   /** Returns the highest TTL of a packet in a ring. */
   public static int ttlMax(boolean wide) {
     return TTL_BASE + (wide ? WIDE_SIZE_MAX : SIZE_MAX);

@@ -22,7 +22,6 @@ record Bid(
     this(health, stable, preference, ServiceHealth.FULL_WEIGHT, null);
   }
 
-
   /**
    * Returns the worst bid, which also loses to a node whose checks fail; without a verdict, this
    * one.
@@ -39,7 +38,9 @@ record Bid(
   }
 
   Bid withWeight(int failing) {
-    return health == ServiceHealth.DEMOTED ? new Bid(health, stable, preference, failing, null) : this;
+    return health == ServiceHealth.DEMOTED
+        ? new Bid(health, stable, preference, failing, null)
+        : this;
   }
 
   boolean isWeighted() {

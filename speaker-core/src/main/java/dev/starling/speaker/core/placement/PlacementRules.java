@@ -32,7 +32,6 @@ public record PlacementRules(
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
   }
 
-
   public PlacementRules(
       Preference defaults, SortedMap<String, ServiceRule> services, boolean even) {
     this(defaults, services, even, Map.of(), false);

@@ -41,7 +41,6 @@ public final class Standings {
   private final boolean fromFile;
   private final Map<String, List<Standing>> versions = new HashMap<>();
 
-
   /**
    * Creates a snapshot; the caller must not change the maps afterwards.
    *

@@ -46,7 +46,8 @@ class NodeSorterTest {
               "a",
               List.of(Standing.NEUTRAL.with(Share.EMPTY, 99)),
               new TreeMap<>(peers),
-              new TreeMap<>(), true);
+              new TreeMap<>(),
+              true);
       NodeSorter sorter = now.sorter(NODES, before);
       for (ServiceIp ip : IPS) {
         List<String> expected = new ArrayList<>(Rendezvous.order(ip, NODES));

@@ -28,7 +28,11 @@ class StandingFuzzTest {
 
     var standings =
         new Standings(
-            "a", List.of(Standing.NEUTRAL), new TreeMap<>(Map.of("b", read)), new TreeMap<>(), true);
+            "a",
+            List.of(Standing.NEUTRAL),
+            new TreeMap<>(Map.of("b", read)),
+            new TreeMap<>(),
+            true);
     for (ServiceIp ip : read.entries().keySet().stream().limit(8).toList()) {
       assertThat(standings.order(ip, Cast.service(false, ip), List.of("a", "b", "c")))
           .containsExactlyInAnyOrder("a", "b", "c");
