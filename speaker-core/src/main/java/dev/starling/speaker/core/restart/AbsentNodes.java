@@ -107,22 +107,23 @@ final class AbsentNodes {
       }
       var absent = new AbsentNode(departure, peersAtDeparture, nowNanos + DECLARE_NANOS, nowNanos);
       absent.moved.addAll(owners.unclaimedBy(node, nowNanos));
-      begin(absent, out);
+      begin(absent, nowNanos, out);
     }
   }
 
   /** For a settled speaker; see {@link MissedRestarts#resume}. */
   void resume(
       Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos, StepEffects out) {
-    missed.resume(addresses, nowNanos + DECLARE_NANOS).forEach(each -> begin(each, out));
+    missed.resume(addresses, nowNanos + DECLARE_NANOS).forEach(each -> begin(each, nowNanos, out));
   }
 
-  private void begin(AbsentNode absent, StepEffects out) {
+  private void begin(AbsentNode absent, long nowNanos, StepEffects out) {
     AbsentNode.Departure left = absent.departure;
     if (byNode.size() < RestartField.ABSENT_MAX
         && byNode.putIfAbsent(left.node(), absent) == null) {
       revision++;
-      out.note(new Note.GraceBegan(left.node(), left.planned(), left.graceMillis()));
+      int millis = (int) Instants.millisBetween(nowNanos, absent.endNanos);
+      out.note(new Note.GraceBegan(left.node(), left.planned(), millis));
     }
   }
 

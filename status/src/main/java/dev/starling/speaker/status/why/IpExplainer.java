@@ -167,7 +167,7 @@ final class IpExplainer {
     List<String> holders = where(Election::isProxying);
     announced |= !holders.isEmpty();
     headlines.add(
-        "%s keeps %s while its speaker restarts, %s %s with its MAC address."
+        "%s keeps %s while its speaker restarts, %s %s with %1$s's MAC address."
             .formatted(
                 owner,
                 ip,

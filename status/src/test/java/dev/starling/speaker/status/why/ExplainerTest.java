@@ -93,7 +93,8 @@ class ExplainerTest {
     assertThat(answered.isAnnounced()).isTrue();
     assertThat(answered.sentences().getFirst())
         .isEqualTo(
-            "n2 keeps 10.0.0.9 while its speaker restarts, and n3 answers ARP with its MAC address.");
+            "n2 keeps 10.0.0.9 while its speaker restarts, and n3 answers ARP with"
+                + " n2's MAC address.");
     assertThat(answered.remedies()).isEmpty();
 
     facts.put("n1", read("{\"elected\":true,\"owner\":\"n3\"}", IpFacts.class));
