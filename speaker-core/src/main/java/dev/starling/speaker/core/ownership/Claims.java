@@ -86,7 +86,10 @@ final class Claims {
           }
           owned.put(ip, service);
           if (!self.equals(before.get(ip))) {
-            String previous = resuming || firstClaims.has(ip) ? null : table.ledger.lastElected(ip);
+            String previous =
+                resuming || firstClaims.has(ip)
+                    ? null
+                    : before.getOrDefault(ip, table.ledger.replaced(ip));
             previous = previous == null || wonWithoutServing(previous, ip, table) ? null : previous;
             FlightRecord.Cause cause =
                 causeOf(previous, facts, leavers, trigger, node -> table.hasLostSubnet(node, ip));

@@ -25,6 +25,9 @@ public final class OwnerLedger {
 
     /** The owner before this speaker restarted. */
     @Nullable String stored;
+
+    /** The owner before {@link #elected}, for the log. */
+    @Nullable String replaced;
   }
 
   private static final Entry UNKNOWN = new Entry();
@@ -44,6 +47,7 @@ public final class OwnerLedger {
     gained.forEach(
         (ip, owner) -> {
           Entry entry = entry(ip);
+          entry.replaced = entry.elected;
           entry.elected = owner;
           entry.announced = owner.equals(ballot.round.node()) ? owner : entry.announced;
         });
@@ -111,6 +115,10 @@ public final class OwnerLedger {
   /** Whether {@link #lastOwner} is known to have served. */
   boolean isCertain(ServiceIp ip) {
     return entries.getOrDefault(ip, UNKNOWN).served != null;
+  }
+
+  @Nullable String replaced(ServiceIp ip) {
+    return entries.getOrDefault(ip, UNKNOWN).replaced;
   }
 
   @Nullable String announcer(ServiceIp ip) {

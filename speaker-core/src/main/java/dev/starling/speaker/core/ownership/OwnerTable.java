@@ -229,6 +229,7 @@ public final class OwnerTable {
     reserved = ballot.reserved;
     anyRetained = !ballot.retained.isEmpty();
     owners = next.apply();
+    ledger.elected(ballot);
     copySinceIfShared();
     next.gained.keySet().forEach(ip -> sinceNanos.put(ip, nowNanos));
     next.lost.forEach(ip -> sinceNanos.replace(ip, nowNanos));

@@ -213,7 +213,6 @@ public final class OwnershipReconciler implements ElectionPart {
     claims.resume(inputs.resuming());
     ViewChange view = step.viewChange();
     Claims.Outcome outcome = claims.compare(before, table, inputs.facts(), view.leavers(), trigger);
-    table.ledger.elected(ballot);
     answersUnique |= outcome.owned().values().stream().anyMatch(ServicePlan::unique);
     followFirstClaims(inputs);
     assignment =
