@@ -37,6 +37,6 @@ public record Reservation(Reason reason, String node, Set<ServiceIp> ips) {
   /** Leaves out the IPs, which may be thousands, because each step calls it. */
   @Override
   public int hashCode() {
-    return node.hashCode() + reason.ordinal();
+    return node.hashCode() + reason.name().hashCode();
   }
 }
