@@ -154,7 +154,7 @@ public final class FrrK8sClient implements AutoCloseable {
             new ApiRequest(method, path + OPTIONS, type, body),
             FrrK8sReaders::configuration,
             WRITE_MILLIS);
-    // Cache the response, or a lagging watch would look like somebody else's edit.
+    // Cache the response, or a lagging watch would look like another client's edit.
     configuration.store.changed(answer);
     return answer.kept();
   }

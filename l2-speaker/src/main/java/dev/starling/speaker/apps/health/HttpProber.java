@@ -37,7 +37,7 @@ final class HttpProber implements Prober {
     this.dialer = dialer;
     this.timeout = timeout;
     String host = Objects.requireNonNullElse(probe.host(), dialer.endpoint().toString());
-    // Each run connects anew: a kept connection would hide a server that accepts no more clients.
+    // The prober reuses no connection, which would hide a server that refuses new clients.
     request =
         ("GET " + probe.target() + " HTTP/1.1\r\nHost: " + host + "\r\n")
             .concat("User-Agent: starling\r\nAccept: */*\r\nConnection: close\r\n\r\n")
