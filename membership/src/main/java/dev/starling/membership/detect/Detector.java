@@ -303,6 +303,9 @@ public final class Detector {
     List<Effect> effects = new ArrayList<>();
     // Measures how late this tick is. A delayed port probe does not count: it misses no timeout.
     subjects.ticked(nextRoundNanos, nowNanos);
+    if (lease.awaitFirstPeer(nowNanos)) {
+      updateLeaseEnd(nowNanos);
+    }
     boolean round = nowNanos - nextRoundNanos >= 0;
     subjects.endTemporaryProbes(nowNanos);
     stalls.probe(nowNanos, effects);

@@ -88,10 +88,30 @@ final class Lease {
   void observedBy(SortedSet<MemberId> next, long nowNanos) {
     long until = untilNanos(nowNanos);
     boolean valid = until == Long.MAX_VALUE || until - nowNanos > 0;
+    boolean pairs = observers.isEmpty() && next.size() == 1;
     observers.keySet().retainAll(next);
     observers.values().forEach(Observer::viewInstalled);
     long startNanos = nowNanos - validNanos() + (valid ? 2 * settings.intervalNanos() : 0);
     next.forEach(id -> observers.computeIfAbsent(id, _ -> new Observer(startNanos)));
+    observers.values().forEach(each -> each.joinsLoneMember = pairs);
+  }
+
+  /**
+   * Treats the first peer of a lone member as stalled until it confirms the lease, because a cold
+   * JVM is slow. An eviction would only leave both alone again. A pause of this member still ends
+   * the lease.
+   *
+   * @return whether the lease may have changed
+   */
+  boolean awaitFirstPeer(long nowNanos) {
+    boolean awaits =
+        !observers.isEmpty()
+            && observers.firstEntry().getValue().joinsLoneMember
+            && untilNanos(nowNanos) - nowNanos > 0;
+    if (awaits) {
+      kernelAnswered(observers.firstKey(), nowNanos);
+    }
+    return awaits;
   }
 
   /** Records when we acknowledged the heartbeat {@code number} of {@code observer}. Ignores 0. */
@@ -145,6 +165,7 @@ final class Lease {
     private long confirmedNanos;
     private long kernelNanos;
     private boolean accusing;
+    private boolean joinsLoneMember;
     private long lastProbe;
     private boolean hadAck;
     private @Nullable Long viewDueNanos;
@@ -188,6 +209,7 @@ final class Lease {
       int slot = slot(number);
       if (number != 0 && numbers[slot] == number && sentNanos[slot] - confirmedNanos > 0) {
         confirmedNanos = sentNanos[slot];
+        joinsLoneMember = false;
       }
     }
 

@@ -3,10 +3,13 @@ package dev.starling.membership.detect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.StallPolicy;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaseTest {
   private static final MemberId OBSERVER = new MemberId(1, 1);
@@ -33,6 +36,20 @@ class LeaseTest {
         OBSERVER, new Signal.Probe(++number, lastAck, false, 0, false, false), nowNanos);
     lease.acknowledged(OBSERVER, number, nowNanos);
     return lease.untilNanos(nowNanos) > nowNanos;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 50, true", "true, 50, false", "false, 250, false"})
+  void aLoneMemberKeepsItsLeaseForASlowJoinerUnlessItIsSealedOrPauses(
+      boolean sealed, long tickMillis, boolean kept) {
+    lease.policy(new StallPolicy(3_000_000_000L, sealed, true));
+    lease.observedBy(new TreeSet<>(), nowNanos);
+    install();
+    for (int tick = 0; tick < 10; tick++) {
+      nowNanos += tickMillis * 1_000_000;
+      lease.awaitFirstPeer(nowNanos);
+    }
+    assertThat(lease.untilNanos(nowNanos) > nowNanos).isEqualTo(kept);
   }
 
   @Test
