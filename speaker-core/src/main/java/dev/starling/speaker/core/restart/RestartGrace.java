@@ -250,9 +250,12 @@ public final class RestartGrace implements Part, FieldSource {
    * every member has described itself, this node cannot send its standing either.
    */
   private boolean mayInherit() {
+    // After a merge the peers settle again, and so do not count as established.
+    View view = members.view();
+    boolean running = members.isEstablished() || (view != null && view.isMerge());
     return (placement.declaresIps() || placement.field() != null)
         && !knowsPeers()
-        && (members.isEstablished() || members.others().stream().noneMatch(members::knows));
+        && (running || members.others().stream().noneMatch(members::knows));
   }
 
   private void inherit() {
