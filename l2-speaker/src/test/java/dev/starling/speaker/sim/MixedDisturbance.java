@@ -133,11 +133,6 @@ final class MixedDisturbance {
               && one.fault.host != other.fault.host
               && other.choice.blindsAStandby(),
           Limit.LOST_LEASE);
-      allowIf(
-          one.fault.kind == Kind.STALL
-              && other.fault.strikes(one.fault.host)
-              && !other.fault.hitsTheSpeaker(),
-          Limit.MISSED_PROBES);
     } else if (one.fault.hitsTheSpeaker()) {
       allowIf(
           other.choice.blindsAStandby()

@@ -65,8 +65,6 @@ public sealed interface Line {
     LOST_LEASE,
     /** A standby returns while the primary's speaker is away, and waits only for its head start. */
     EARLY_RETURN,
-    /** A standby stalls while it is cut off, and so misses the answers to its probes. */
-    MISSED_PROBES,
     /** A fault begins before a join or a merge has finished. */
     UNFINISHED_MERGE
   }

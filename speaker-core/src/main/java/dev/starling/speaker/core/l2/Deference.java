@@ -9,12 +9,9 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.step.StepEffects;
 import java.net.InetAddress;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Deference {
   private final MemberTable members;
-  private final SortedMap<String, SortedSet<MacAddress>> macsByNode = new TreeMap<>();
+  private final HiddenOwners peers;
+  private Set<MacAddress> macs = Set.of();
   private long membersRevision = -1;
   private Set<InetAddress> speakers = Set.of();
   private Effect.Defer current = Effect.Defer.NONE;
@@ -34,7 +32,8 @@ final class Deference {
   private @Nullable SortedSet<ServiceIp> allIps;
   private boolean stale;
 
-  Deference(MemberTable members) {
+  Deference(MemberTable members, HiddenOwners peers) {
+    this.peers = peers;
     this.members = members;
   }
 
@@ -57,9 +56,7 @@ final class Deference {
 
   /** Whether an expected node had this MAC address when it was last a member. */
   boolean isPeer(String mac) {
-    return MacAddress.parse(mac)
-        .filter(address -> macsByNode.values().stream().anyMatch(macs -> macs.contains(address)))
-        .isPresent();
+    return MacAddress.parse(mac).filter(macs::contains).isPresent();
   }
 
   boolean defers(ServiceIp ip) {
@@ -75,16 +72,14 @@ final class Deference {
   void update(SortedSet<ServiceIp> ips, StepEffects out) {
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
-      macsByNode.putAll(members.macsByNode());
-      macsByNode.keySet().retainAll(new HashSet<>(members.knownNodes()));
+      macs = peers.peerMacs();
       stale = true;
     }
     if (ips.isEmpty() ? current.ips().isEmpty() : ips == current.ips() && !stale) {
       return;
     }
     stale = false;
-    Set<MacAddress> macs =
-        macsByNode.values().stream().flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
+
     current = ips.isEmpty() ? Effect.Defer.NONE : new Effect.Defer(ips, macs, speakers);
     out.frame(current);
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   ELSEWHERE  not claimed, another host answers --  30 ms of silence  -->  CLEAR
  *   CLEAR      claimed, or about to be           --  a foreign claim   -->  ELSEWHERE
  *
- * A host outside the view that has answered repeatedly gets a second round of probes half a second
+ * A host outside the view that has served the IP gets a second round of probes half a second
  * later, because the first may have fallen into an outage of this node.
  *
  * While a host with many IPs (LargeOwners) may have the IP, 30 ms of silence are not enough: that
@@ -78,9 +78,9 @@ public final class DuplicateAddressProbe {
   private static final long RETRY_NANOS = 250_000_000L;
 
   /**
-   * The wait before a second round, when a host outside the view falls silent after answering
-   * twice. After a short outage that host has resumed by then, and after a longer one this speaker
-   * knows that it was cut off itself.
+   * The wait before a second round, when a host outside the view falls silent. After a short outage
+   * that host has resumed by then, and after a longer one this speaker knows that it was cut off
+   * itself.
    */
   static final long SECOND_ROUND_NANOS = 500_000_000L;
 
@@ -130,6 +130,7 @@ public final class DuplicateAddressProbe {
   private final NavigableSet<Check> scheduled = new TreeSet<>();
   private final ProbeQueue waiting = new ProbeQueue();
   private List<ServiceIp> repeated = new ArrayList<>();
+  private final List<ServiceIp> silent = new ArrayList<>();
   private final SplittableRandom jitter;
   private final ListeningClock clock;
   private final PauseDetector pauses = new PauseDetector();
@@ -307,12 +308,12 @@ public final class DuplicateAddressProbe {
    * Records which host has answered for the IP; call it before {@link #heard}. Only a host outside
    * the view gets a second round of probes when it falls silent.
    */
-  void answeredBy(ServiceIp ip, String mac, boolean member, long nowNanos) {
+  void answeredBy(ServiceIp ip, String mac, boolean member, boolean lastOwner, long nowNanos) {
     Check check = checks.get(ip);
     if (check != null) {
       check.answeredBy = mac;
-      // Require a repeated answer: a single claim may come from a speaker that yielded at once.
-      check.needsSecondRound |= !member && check.phase == Phase.ELSEWHERE && check.probes > 0;
+      // Any other host must answer twice: it may be a speaker that yielded at once.
+      check.needsSecondRound |= lastOwner || (check.phase == Phase.ELSEWHERE && check.probes > 0);
       check.needsSecondRound &= !member;
       if (!member) {
         largeOwners.heard(mac, ip, clock.when(nowNanos));
@@ -393,6 +394,13 @@ public final class DuplicateAddressProbe {
     }
   }
 
+  /** Returns the IPs whose wait for a second round has begun since the last call. */
+  List<ServiceIp> pollSilent() {
+    List<ServiceIp> ips = List.copyOf(silent);
+    silent.clear();
+    return ips;
+  }
+
   /** Returns the IPs to probe now, and records their probes as sent. */
   public List<ServiceIp> dueProbes(long nowNanos) {
     List<ServiceIp> probes = repeated;
@@ -455,6 +463,10 @@ public final class DuplicateAddressProbe {
         && check.needsSecondRound
         && check.silentRounds == 0) {
       check.needsSecondRound = false;
+      // On a card, the kernel has answered throughout the owner's grace.
+      if (!onCards.contains(check.ip)) {
+        silent.add(check.ip);
+      }
       at(check, nowNanos + SECOND_ROUND_NANOS);
       return;
     }

@@ -53,6 +53,7 @@ public final class L2Advertiser implements Advertiser {
   private final PlannedMoves moves = new PlannedMoves();
   private final DrainHandover handover = new DrainHandover();
   private final Deference deference;
+  private final HiddenOwners hidden;
   private final AddressConflicts conflicts;
   private SortedSet<String> deadLinks = Collections.emptySortedSet();
 
@@ -73,7 +74,13 @@ public final class L2Advertiser implements Advertiser {
    * @param seed for the jitter of announcements and probes
    */
   public L2Advertiser(
-      StepContext step, MemberTable members, OwnerTable table, LinkTable links, long seed) {
+      StepContext step,
+      MemberTable members,
+      OwnerTable table,
+      LinkTable links,
+      HiddenOwners hidden,
+      long seed) {
+    this.hidden = hidden;
     this.step = step;
     this.members = members;
     this.table = table;
@@ -82,7 +89,7 @@ public final class L2Advertiser implements Advertiser {
     listening = step.listening();
     configuration = new LinkConfiguration(node);
     announcer = new Announcer(seed);
-    deference = new Deference(members);
+    deference = new Deference(members, hidden);
     conflicts = new AddressConflicts(node, this::isClusterMac);
     probe = new DuplicateAddressProbe(seed, listening);
     segment = new SegmentCheck(step, links, configuration, probe, deference);
@@ -234,7 +241,8 @@ public final class L2Advertiser implements Advertiser {
     boolean lower = link.mac() != null && claim.mac().compareTo(link.mac()) < 0;
     lastClaim = claim;
     boolean member = members.memberWithMac(claim.mac()) != null;
-    probe.answeredBy(claim.ip(), claim.mac(), member, listening.at(nowNanos));
+    probe.answeredBy(
+        claim.ip(), claim.mac(), member, hidden.isByLastOwner(claim), listening.at(nowNanos));
     boolean defers = deference.defers(claim.ip());
     // The larger group may have a quorum, and then it does not yield to a lower MAC address.
     boolean losesTie = lower || defers || (segment.yields() && !member);
@@ -271,6 +279,8 @@ public final class L2Advertiser implements Advertiser {
     }
     deadLinks = links.demotion().deadLinks();
     segment.prepare(now, nowNanos);
+    probe.pollSilent().forEach(ip -> hidden.fellSilent(ip, nowNanos));
+    hidden.update(segment.isRequired(), nowNanos, out);
     draining = now.draining();
     lacksWitness = now.lacksWitness();
     // Keep answering for a moved IP only if no probes are needed. Without a quorum the next owner

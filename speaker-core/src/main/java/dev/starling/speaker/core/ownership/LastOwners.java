@@ -42,6 +42,7 @@ record LastOwners(Set<Reservation> reservations) implements ClaimRule {
     return switch (reservation.reason()) {
       case RECONNECTED -> away;
       case ABSENT -> away && (last == null || peer.equals(last));
+      case HIDDEN -> away && peer.equals(last);
       case STALLED -> away && reservation.ips().contains(ip);
       // A speaker that has started after a crash knows no last owner.
       case RESTARTING ->

@@ -15,6 +15,8 @@ public record Reservation(Reason reason, String node, Set<ServiceIp> ips) {
     RECONNECTED,
     /** It is outside the view, and has shown a sign of life. */
     ABSENT,
+    /** It is outside the view, its speaker is silent, and its host answers. */
+    HIDDEN,
     /** It was evicted before the end of its stall grace. */
     STALLED,
     /** Its speaker restarts, and not all members honour its grace. */

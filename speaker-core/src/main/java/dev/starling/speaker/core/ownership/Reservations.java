@@ -40,6 +40,10 @@ public final class Reservations {
     return List.of(reasons).contains(it.reason()) && nodes.test(it.node());
   }
 
+  public boolean hasHeadStart(String node) {
+    return has(_ -> true, Reason.RECONNECTED) || has(node::equals, Reason.ABSENT);
+  }
+
   void expire(long nowNanos) {
     untilNanos.values().removeIf(end -> Instants.hasCome(end, nowNanos));
   }

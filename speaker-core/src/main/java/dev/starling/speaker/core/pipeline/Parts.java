@@ -15,6 +15,7 @@ import dev.starling.speaker.core.damping.Shares;
 import dev.starling.speaker.core.division.Admission;
 import dev.starling.speaker.core.division.Graces;
 import dev.starling.speaker.core.explain.StateTracker;
+import dev.starling.speaker.core.l2.HiddenOwners;
 import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
@@ -87,7 +88,8 @@ final class Parts {
     local.exchange().withholdFrom(guard::withholdsAckFrom);
     linkChecks = new LinkChecks(node, members, table);
     placement = new Placement(node, members, local.exchange());
-    l2 = new L2Advertiser(step, members, table, links, seed);
+    var hidden = new HiddenOwners(step, local, table, linkChecks::addressesOf);
+    l2 = new L2Advertiser(step, members, table, links, hidden, seed);
     bgp = new BgpAdvertiser(step, local, table, placement.rank(), this::isRestartAwaited);
     var peers =
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
@@ -119,7 +121,7 @@ final class Parts {
     candidacy = newCandidacy();
     handover = new Handover(local, restarts, table);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
-    all = inOrder(rules, proxies);
+    all = inOrder(rules, proxies, hidden);
     electionParts = ofType(ElectionPart.class);
     fieldSources = ofType(FieldSource.class);
     advertisers = ofType(Advertiser.class);
@@ -129,7 +131,7 @@ final class Parts {
    * Lists the parts. Each part sees this step's results of the parts before it, and the previous
    * step's results of those after it.
    */
-  private List<Part> inOrder(ClaimRules rules, ProxyAdvertiser proxies) {
+  private List<Part> inOrder(ClaimRules rules, ProxyAdvertiser proxies, HiddenOwners hidden) {
     return List.of(
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
         // plan.
@@ -153,6 +155,7 @@ final class Parts {
         // What this node answers, announces and asks of its kernel.
         stalls,
         proxies,
+        hidden,
         l2,
         bgp,
         connections,

@@ -116,7 +116,7 @@ class LargeOwnersTest {
       probe.evaluate(true, nowNanos);
       for (ServiceIp ip : probe.dueProbes(nowNanos)) {
         if (answered.test(ip)) {
-          probe.answeredBy(ip, "02:00:00:00:00:01", false, nowNanos);
+          probe.answeredBy(ip, "02:00:00:00:00:01", false, false, nowNanos);
           probe.heard(ip, true, nowNanos);
         }
       }

@@ -1,0 +1,137 @@
+package dev.starling.speaker.core.l2;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.cluster.LocalNode;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.ownership.Reservation;
+import dev.starling.speaker.core.step.Part;
+import dev.starling.speaker.core.step.StepContext;
+import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the stall grace to a last owner outside the view, while this speaker has no quorum. The
+ * grace begins with a head start, or when the owner stops answering for an IP. It lasts while the
+ * owner's host answers and its speaker does not, because that speaker may stall or restart.
+ */
+public final class HiddenOwners implements Part {
+  private static final long INTERVAL_NANOS = 100_000_000L;
+  private static final int GRACES_MAX = 8;
+
+  private static final class Host {
+    Set<MacAddress> macs = Set.of();
+    Map<String, ServiceIp> addresses = Map.of();
+    boolean hasHeadStart;
+  }
+
+  private final StepContext step;
+  private final LocalNode local;
+  private final OwnerTable table;
+  private final Function<String, Map<String, ServiceIp>> addresses;
+  private final SortedMap<String, Host> hosts = new TreeMap<>();
+  private final SortedMap<String, Long> graceEnds = new TreeMap<>();
+  private long membersRevision = -1;
+  private long dueNanos = Instants.NEVER;
+
+  /** {@code addresses} finds a member's address on each local link. */
+  public HiddenOwners(
+      StepContext step,
+      LocalNode local,
+      OwnerTable table,
+      Function<String, Map<String, ServiceIp>> addresses) {
+    this.step = step;
+    this.local = local;
+    this.table = table;
+    this.addresses = addresses;
+  }
+
+  /** Whether the node had this MAC address when it was last a member. */
+  private boolean hasMac(@Nullable String node, String mac) {
+    Host host = node == null ? null : hosts.get(node);
+    return host != null && MacAddress.parse(mac).filter(host.macs::contains).isPresent();
+  }
+
+  boolean isByLastOwner(Event.ForeignClaim claim) {
+    return hasMac(table.ledger.lastOwner(claim.ip()), claim.mac());
+  }
+
+  Set<MacAddress> peerMacs() {
+    return hosts.values().stream().flatMap(it -> it.macs.stream()).collect(Collectors.toSet());
+  }
+
+  void fellSilent(ServiceIp ip, long nowNanos) {
+    begin(table.ledger.lastOwner(ip), nowNanos);
+  }
+
+  private void begin(@Nullable String node, long nowNanos) {
+    if (node != null && graceEnds.size() < GRACES_MAX) {
+      graceEnds.putIfAbsent(node, nowNanos + step.stallGraceNanos());
+    }
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    if (event instanceof Event.ForeignClaim claim && claim.states()) {
+      graceEnds.keySet().removeIf(node -> hasMac(node, claim.mac()));
+    } else if (event instanceof Event.ProbeAnswered reply) {
+      for (var grace : graceEnds.entrySet()) {
+        if (hasMac(grace.getKey(), reply.mac().toString())) {
+          long endNanos = Instants.earlier(grace.getValue(), nowNanos + 3 * INTERVAL_NANOS);
+          table.reservations.put(Reservation.Reason.HIDDEN.of(grace.getKey()), endNanos);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
+    MemberTable members = local.members();
+    if (membersRevision != members.revision()) {
+      membersRevision = members.revision();
+      for (var member : members.macsByNode().entrySet()) {
+        Host host = hosts.computeIfAbsent(member.getKey(), _ -> new Host());
+        Map<String, ServiceIp> found = addresses.apply(member.getKey());
+        host.macs = member.getValue();
+        host.addresses = found.isEmpty() ? host.addresses : found;
+      }
+      hosts.keySet().retainAll(new HashSet<>(members.knownNodes()));
+    }
+  }
+
+  /** Begins and ends graces, and probes their hosts. */
+  void update(boolean lacksQuorum, long nowNanos, StepEffects out) {
+    boolean applies = lacksQuorum && !local.isolation().isCutOff();
+    boolean due = dueNanos == Instants.NEVER || Instants.hasCome(dueNanos, nowNanos);
+    graceEnds.values().removeIf(end -> !applies || Instants.hasCome(end, nowNanos));
+    hosts.forEach(
+        (node, host) -> {
+          boolean before = host.hasHeadStart;
+          host.hasHeadStart = applies && table.reservations.hasHeadStart(node);
+          if (host.hasHeadStart && !before) {
+            begin(node, nowNanos);
+          }
+          for (MacAddress mac :
+              due && graceEnds.containsKey(node) ? host.macs : Set.<MacAddress>of()) {
+            host.addresses.forEach((link, ip) -> out.frame(new Effect.ProbeLink(link, ip, mac)));
+          }
+        });
+    dueNanos = graceEnds.isEmpty() ? Instants.NEVER : due ? nowNanos + INTERVAL_NANOS : dueNanos;
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return dueNanos;
+  }
+}
