@@ -123,10 +123,10 @@ final class Host implements AutoCloseable {
       verdict = MissingNode.getInstance();
     }
     String level = verdict.path("level").asText("nothing");
+    String summary = verdict.path("summary").asText("its HTTP port gives no verdict");
     return level.equals("healthy")
         ? Optional.empty()
-        : Optional.of(
-            level + ": " + verdict.path("summary").asText("its HTTP port gives no verdict"));
+        : Optional.of(level + ": " + summary + " " + verdict.findValuesAsText("cause"));
   }
 
   /** How the speaker has failed by itself, if it has. */
