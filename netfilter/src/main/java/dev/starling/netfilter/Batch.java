@@ -76,9 +76,13 @@ final class Batch {
 
   /** Creates a chain that a hook calls, or deletes its rules. */
   void emptyHook(Family family, String chain, int hook, int priority) {
+    emptyHook(family, chain, "filter", hook, priority);
+  }
+
+  void emptyHook(Family family, String chain, String type, int hook, int priority) {
     add(NEW_CHAIN, family)
         .text(CHAIN_NAME, chain)
-        .text(CHAIN_TYPE, "filter")
+        .text(CHAIN_TYPE, type)
         .nest(CHAIN_HOOK)
         .u32(HOOK_NUMBER, hook)
         .u32(HOOK_PRIORITY, priority)

@@ -12,6 +12,7 @@ import java.util.Arrays;
 final class Rule {
   static final int CT_INVALID = 0x1;
   static final int CT_ESTABLISHED = 0x2;
+  static final int CT_RELATED = 0x4;
   static final int CT_NEW = 0x8;
   static final int CT_UNTRACKED = 0x40;
   static final String LOOPBACK = "lo";
@@ -27,6 +28,7 @@ final class Rule {
   private static final int NETWORK_HEADER = 1;
   private static final int TRANSPORT_HEADER = 2;
   private static final int META_PRIORITY = 2;
+  private static final int META_MARK = 3;
   private static final int META_IIF = 4;
   private static final int META_IIFNAME = 6;
   private static final int META_OIFNAME = 7;
@@ -152,6 +154,20 @@ final class Rule {
   Rule setPriority(int value) {
     immediate(REGISTER, Request.hostOrder(value));
     return end(expression("meta").u32(3, REGISTER).u32(2, META_PRIORITY));
+  }
+
+  /** Matches the replies of flows whose destination, before any DNAT, is in the set. */
+  Rule repliesFrom(String set) {
+    end(expression("ct").u32(1, REGISTER).u32(2, CT_DIRECTION)).compare(EQUAL, CT_REPLY);
+    return end(expression("ct").u32(1, REGISTER).u32(2, ctSource() + 1).bytes(3, CT_ORIGINAL))
+        .in(set);
+  }
+
+  /** Matches if these bits of the mark have the value {@code from}, and changes only them. */
+  Rule replaceMark(int bits, int from, int to) {
+    meta(META_MARK).mask(Request.hostOrder(bits)).compare(EQUAL, Request.hostOrder(from));
+    meta(META_MARK).bitwise(Request.hostOrder(~bits), Request.hostOrder(to));
+    return end(expression("meta").u32(3, REGISTER).u32(2, META_MARK));
   }
 
   Rule tcpWithoutSyn() {
@@ -440,9 +456,13 @@ final class Rule {
   }
 
   private Rule mask(byte... bits) {
+    return bitwise(bits, new byte[bits.length]);
+  }
+
+  private Rule bitwise(byte[] bits, byte[] xor) {
     expression("bitwise").u32(1, REGISTER).u32(2, REGISTER).u32(3, bits.length);
     data(4, bits);
-    return end(data(5, new byte[bits.length]));
+    return end(data(5, xor));
   }
 
   private Rule compare(int operator, byte... value) {

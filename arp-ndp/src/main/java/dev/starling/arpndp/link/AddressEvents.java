@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class AddressEvents implements AutoCloseable {
   private static final int RTMGRP_LINK = 0x1;
   private static final int RTMGRP_IPV4_AND_IPV6_IFADDR = 0x10 | 0x100;
+  private static final int RTMGRP_IPV4_AND_IPV6_RULE = 0x80 | 0x4_0000;
 
   private static final int NLMSG_NOOP = 1;
 
@@ -57,6 +58,12 @@ public final class AddressEvents implements AutoCloseable {
   /** Returns a subscription that also reports each new or changed link. */
   public static AddressEvents withLinks() {
     return new AddressEvents(subscribe(RTMGRP_IPV4_AND_IPV6_IFADDR | RTMGRP_LINK));
+  }
+
+  /** Returns a subscription that also reports changes of links and of routing rules. */
+  public static AddressEvents withLinksAndRules() {
+    return new AddressEvents(
+        subscribe(RTMGRP_IPV4_AND_IPV6_IFADDR | RTMGRP_LINK | RTMGRP_IPV4_AND_IPV6_RULE));
   }
 
   private static @Nullable NetlinkSocket subscribe(int groups) {

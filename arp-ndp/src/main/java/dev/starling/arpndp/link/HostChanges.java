@@ -18,7 +18,7 @@ public final class HostChanges implements AutoCloseable {
   /** A fallback that ends the thread if {@link #close} fails to wake it. */
   private static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
-  private final AddressEvents events = AddressEvents.withLinks();
+  private final AddressEvents events;
   private final AtomicBoolean changed = new AtomicBoolean();
   private volatile boolean closed;
 
@@ -28,6 +28,12 @@ public final class HostChanges implements AutoCloseable {
    * @param wake runs after a change, and must not block
    */
   public HostChanges(String threadName, Duration interval, Runnable wake) {
+    this(AddressEvents.withLinks(), threadName, interval, wake);
+  }
+
+  /** Follows another subscription, and closes it in the end. */
+  public HostChanges(AddressEvents events, String threadName, Duration interval, Runnable wake) {
+    this.events = events;
     Thread.ofPlatform().daemon().name(threadName).start(() -> run(interval.toNanos(), wake));
   }
 

@@ -100,8 +100,13 @@ public final class Netlink implements HostNetwork {
       change(NetlinkRequests.acceptLocal(LOOPBACK), 0);
     }
     if (Math.max(sysctl("ipv4/conf/all/rp_filter"), sysctl("ipv4/conf/lo/rp_filter")) == 1) {
-      change(NetlinkRequests.looseReversePath(LOOPBACK), 0);
+      setReversePathFilter(LOOPBACK, 2);
     }
+  }
+
+  /** Sets {@code rp_filter} of a link, unless it has vanished. */
+  public void setReversePathFilter(int device, int mode) throws IOException {
+    change(NetlinkRequests.reversePathFilter(device, mode), NetlinkException.ENODEV);
   }
 
   @Override

@@ -104,8 +104,8 @@ final class NetlinkRequests {
     return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_ACCEPT_LOCAL, 1));
   }
 
-  static Request looseReversePath(int device) {
-    return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_RP_FILTER, 2));
+  static Request reversePathFilter(int device, int mode) {
+    return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_RP_FILTER, mode));
   }
 
   static Request setArp(int device, HostNetwork.Arp arp) {

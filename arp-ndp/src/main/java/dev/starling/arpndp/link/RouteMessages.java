@@ -20,6 +20,7 @@ final class RouteMessages {
   private static final int RTM_F_CLONED = 0x200;
   private static final int RTM_F_FIB_MATCH = 0x2000;
   private static final int RTN_UNICAST = 1;
+  private static final int RTN_THROW = 9;
   private static final int RT_SCOPE_LINK = 253;
   private static final int RT_SCOPE_NOWHERE = 255;
   private static final int RTNH_F_ONLINK = 4;
@@ -65,7 +66,8 @@ final class RouteMessages {
   private static Request route(int type, int flags, Entry route, int scope) {
     ByteBuffer header = Request.struct(RTMSG_BYTES);
     header.put(Request.family(isIpv6(route))).put((byte) route.prefixLength()).put(new byte[3]);
-    header.put((byte) RouteTable.PROTOCOL).put((byte) scope).put((byte) RTN_UNICAST);
+    header.put((byte) RouteTable.PROTOCOL).put((byte) scope);
+    header.put((byte) (route.isOfGateway() && route.via() == null ? RTN_THROW : RTN_UNICAST));
     header.putInt(route.onLink() ? RTNH_F_ONLINK : 0);
     Request out = new Request().message(type, flags, header).address(RTA_DST, route.to());
     put(out, RTA_GATEWAY, route.via());

@@ -12,6 +12,17 @@ public interface RouteTable {
   /** Not assigned in linux/rtnetlink.h. */
   int PROTOCOL = 146;
 
+  /** The first of the tables for the setting {@code gateway}. */
+  int GATEWAY_TABLE = 1_460_000_000;
+
+  int GATEWAY_TABLES = 10_000_000;
+
+  /** Identifies their routes in {@code /proc/net/ipv6_route}, which names no table. */
+  int GATEWAY_METRIC = 947_000;
+
+  /** The lifetime of a route that does not expire. */
+  int FOREVER = -1;
+
   /**
    * A route.
    *
@@ -25,7 +36,14 @@ public interface RouteTable {
       @Nullable InetAddress via,
       int device,
       @Nullable InetAddress source,
-      boolean onLink) {}
+      boolean onLink) {
+    /** Whether it is in a gateway's table. There, an entry without {@code via} is a throw route. */
+    public boolean isOfGateway() {
+      return table >= GATEWAY_TABLE
+          && table < GATEWAY_TABLE + GATEWAY_TABLES
+          && metric == GATEWAY_METRIC;
+    }
+  }
 
   /** Returns the routes of one family, from all tables. */
   List<Entry> list(boolean ipv6) throws IOException;

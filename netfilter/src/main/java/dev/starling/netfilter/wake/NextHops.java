@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the kernel's routes and neighbours where a packet would go. For one thread. */
-final class NextHops implements AutoCloseable {
+public final class NextHops implements AutoCloseable {
   private static final int RTM_NEWROUTE = 24;
   private static final int RTM_DELROUTE = 25;
   private static final int RTM_GETROUTE = 26;
@@ -87,15 +87,23 @@ final class NextHops implements AutoCloseable {
     if (route == null || route.local()) {
       throw new IOException("the firewall refuses the packet, and no link leads to " + to);
     }
-    ServiceIp hop = Objects.requireNonNullElse(route.gateway(), to);
-    ByteBuffer entry = entry(hop).putInt(4, route.link());
+    return resolve(route.link(), Objects.requireNonNullElse(route.gateway(), to));
+  }
+
+  /** Whether the kernel knows a neighbour's hardware address. If in doubt, it begins to ask. */
+  public boolean isResolved(int link, ServiceIp neighbour) throws IOException {
+    return resolve(link, neighbour) != null;
+  }
+
+  private @Nullable NextHop resolve(int link, ServiceIp hop) throws IOException {
+    ByteBuffer entry = entry(hop).putInt(4, link);
     List<Neighbour> found = new ArrayList<>();
     kernel.attempt(request(RTM_GETNEIGH, 0, entry, hop), in -> found.add(Neighbour.of(in)));
     byte[] address = found.isEmpty() ? null : found.getFirst().address();
     if (address == null || found.getFirst().stale()) {
       kernel.attempt(request(RTM_NEWNEIGH, Request.CREATE, entry.put(10, NTF_USE), hop), _ -> true);
     }
-    return address == null ? null : new NextHop(route.link(), address);
+    return address == null ? null : new NextHop(link, address);
   }
 
   /**
