@@ -139,6 +139,11 @@
 {{- if and (eq (include "starling.kubernetesSetting" (list . "balance") | lower) "true") (not $netAdmin) }}
   {{- fail "settings.kubernetes.balance needs balance.enabled=true, which grants NET_ADMIN." }}
 {{- end }}
+{{- range .Values.pools }}
+  {{- if and .gateway (ne (toString .gateway) "none") (not $netAdmin) }}
+    {{- fail (printf "The gateway of the pool %s needs connections.enabled=true, which grants NET_ADMIN." .name) }}
+  {{- end }}
+{{- end }}
 {{- if not (.Values.bgp).enabled }}
   {{- range $key, $value := $settings }}
     {{- if and $value (regexMatch `^bgp(\.|$)` $key) }}

@@ -176,6 +176,10 @@ public enum ProblemCode {
   ROUTE_FAILED(Topic.SPEAKER, Severity.FAILURE),
   /** Some IPv4 routes would outlive a killed speaker. Install iproute2. */
   ROUTE_UNGUARDED(Topic.SPEAKER, Severity.FAILURE),
+  /** A [`gateway`](../guides/second-network.md) is on no link of the node, or does not answer. */
+  GATEWAY_UNREACHABLE(Topic.ADDRESSES, Severity.FAILURE),
+  /** The speaker cannot write the rules for a `gateway`. The message names the cause. */
+  GATEWAY_RULES_REFUSED(Topic.ADDRESSES, Severity.FAILURE),
 
   // Table: connections
   /** Grant `CAP_NET_ADMIN`. */
@@ -222,7 +226,7 @@ public enum ProblemCode {
   BALANCE_OLDER_SPEAKER(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
   /** The node does not offer to serve. Give all nodes the same `balance`. */
   BALANCE_NODE_IDLE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
-  /** Give the node the default route that the others have on the IP's link. */
+  /** Give the node the default route or `gateway` that the others have on the IP's link. */
   BALANCE_NO_RETURN_ROUTE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
   /** The kernel refuses to divide the flows. Load the module `nft_hash`. */
   BALANCE_RULES_REFUSED(Topic.CONNECTIONS, Severity.WARNING),

@@ -7,9 +7,12 @@ import dev.starling.arpndp.link.RouteTable;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.BalanceTable;
 import dev.starling.netfilter.ConntrackSettings;
+import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
 import dev.starling.netfilter.RedrawTable;
+import dev.starling.netfilter.ReplyMarks;
 import dev.starling.netfilter.ResetGuard;
+import dev.starling.netfilter.RoutingRules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,6 +52,7 @@ final class CleanupCommand implements Command {
       if (!host.mayChange()) {
         throw new Failure("this process lacks CAP_NET_ADMIN; run it as root");
       }
+      removeRules(console);
       removeRoutes(console);
       for (HostNetwork.Address at : host.addresses()) {
         if (at.managed()) {
@@ -60,7 +64,11 @@ final class CleanupCommand implements Command {
       }
       if (ConntrackSettings.isLoaded()) {
         ResetGuard.removeOf(null);
-        Stream.of(BalanceTable.removeAll(), ForwardingTable.removeAll(), RedrawTable.removeAll())
+        Stream.of(
+                BalanceTable.removeAll(),
+                ForwardingTable.removeAll(),
+                RedrawTable.removeAll(),
+                ReplyMarks.removeAll())
             .flatMap(Set::stream)
             .forEach(name -> console.out().println("removed the nftables table " + name));
       }
@@ -68,6 +76,17 @@ final class CleanupCommand implements Command {
       throw new Failure("cannot change the host's addresses, routes or tables: " + e.getMessage());
     }
     return ExitCode.OK;
+  }
+
+  private static void removeRules(Console console) throws IOException {
+    try (var rules = new RoutingRules()) {
+      for (Family family : Family.values()) {
+        for (RoutingRules.Entry rule : rules.list(family).reversed()) {
+          rules.remove(family, rule);
+          console.out().println("removed the routing rule " + rule.priority());
+        }
+      }
+    }
   }
 
   private static void removeRoutes(Console console) throws IOException {

@@ -149,6 +149,10 @@ public final class CapabilityCheck {
     if (services.stream().anyMatch(each -> each.address() != AddressMode.NONE)) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting address");
     }
+    if (services.stream().anyMatch(each -> !each.gateways().isEmpty())
+        || config.pools().stream().anyMatch(each -> !each.gateways().isEmpty())) {
+      needed.putIfAbsent(Capability.NET_ADMIN, "the setting gateway");
+    }
     if (ConnectionCheck.applies(config)) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting connections");
     }

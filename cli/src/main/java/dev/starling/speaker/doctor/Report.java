@@ -27,7 +27,7 @@ public record Report(String node, List<Finding> findings) {
               .distinct()
               .sorted(Comparator.comparing(Finding::level))
               .collect(Collectors.toCollection(ArrayList::new));
-      if (own.isEmpty() && topic == Topic.CONNECTIONS) {
+      if (own.isEmpty() && (topic == Topic.CONNECTIONS || topic == Topic.GATEWAY)) {
         continue;
       }
       if (own.isEmpty()) {

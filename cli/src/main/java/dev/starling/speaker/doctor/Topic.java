@@ -19,7 +19,9 @@ public enum Topic {
   API_RIGHTS,
   BGP,
   /** Listed only where the setting is used, or the conntrack table is nearly full. */
-  CONNECTIONS;
+  CONNECTIONS,
+  /** Listed only where the setting would help. */
+  GATEWAY;
 
   /** Returns the name of the check, such as {@code kernel-arp}. */
   public String word() {

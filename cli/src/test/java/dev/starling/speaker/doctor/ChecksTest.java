@@ -234,7 +234,7 @@ class ChecksTest {
     Report report = Report.of("n1", found, "not run");
     assertThat(report.findings())
         .extracting(Finding::check)
-        .hasSameElementsAs(EnumSet.complementOf(EnumSet.of(Topic.CONNECTIONS)));
+        .hasSameElementsAs(EnumSet.complementOf(EnumSet.of(Topic.CONNECTIONS, Topic.GATEWAY)));
     assertThat(report.count(Finding.Level.PASS)).isZero();
     assertThat(report.count(Finding.Level.FAILURE)).isEqualTo(20);
     assertThat(report.findings().getLast().message()).isEqualTo("5 more findings are not shown.");

@@ -29,6 +29,7 @@ import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.probe.ServiceProber;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.connections.gateway.GatewayWorker;
 import dev.starling.speaker.connections.kernel.FinalDrainTimer;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.reset.ResetWorker;
@@ -125,6 +126,7 @@ final class RunningSpeaker {
   private final LinkWorker links;
   private final AddressWorker addresses;
   private final KernelWorker kernel;
+  private final GatewayWorker gateways;
   private final ServiceProber probes;
   private final BgpBackend bgp;
   private final BgpMonitor bgpMonitor;
@@ -173,7 +175,8 @@ final class RunningSpeaker {
     ports = new PortTable(System::nanoTime, permit);
     routers = new Routers(ports, () -> inForce.bgp().enabled());
     fatalErrors.silencedBy(ports::silence);
-    kernel = kernelWorker(config);
+    kernel = new KernelWorker(kernelHost(config), queue::post);
+    gateways = new GatewayWorker(kernelHost(config));
     probes = new ServiceProber(config, kernel::probeToken, this::send, queue::post);
     var self = new Control.Identity(config.node(), config.cluster(), config.http().address());
     control = new Control(System.getenv(), self, queue::post);
@@ -225,6 +228,7 @@ final class RunningSpeaker {
     var _ = joined.thenRun(addresses::begin);
     var _ = joined.thenRun(applications::begin);
     var _ = joined.thenRun(kernel::begin);
+    var _ = joined.thenRun(gateways::begin);
     var _ = joined.thenRun(portDescriptor::begin);
     routers.start();
     loop.start();
@@ -272,22 +276,17 @@ final class RunningSpeaker {
     return daemons;
   }
 
-  private KernelWorker kernelWorker(SpeakerSettings config) {
-    return new KernelWorker(
-        new KernelWorker.Host(
-            config.node(),
-            config.cluster(),
-            config.bind(),
-            config.kubernetes() != null,
-            () ->
-                ports.all().stream()
-                    .filter(port -> port.info().present())
-                    .map(Port::name)
-                    .toList()),
-        queue::post);
+  private KernelWorker.Host kernelHost(SpeakerSettings config) {
+    return new KernelWorker.Host(
+        config.node(),
+        config.cluster(),
+        config.bind(),
+        config.kubernetes() != null,
+        () -> ports.all().stream().filter(port -> port.info().present()).map(Port::name).toList());
   }
 
   private void planChanged(Event.PlanChanged plan) {
+    gateways.plan(plan);
     kernel.plan(plan);
     deadNodes.plan(plan);
     control.post(plan);
@@ -315,6 +314,7 @@ final class RunningSpeaker {
             System::nanoTime),
         addresses::problems,
         kernel::problems,
+        gateways::problems,
         routers::problems,
         plans::keyProblems,
         () -> UnusedPeers.problems(inForce),
@@ -551,6 +551,7 @@ final class RunningSpeaker {
     }
     kernel.close();
     bgp.awaitStop();
+    gateways.close(restart, plans.mustRemoveRules());
     addresses.close();
     if (reloader != null) {
       reloader.close();

@@ -3,6 +3,8 @@ package dev.starling.speaker.config;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.yaml.Faults;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jetbrains.annotations.ApiStatus;
@@ -21,6 +23,15 @@ public final class CommandValues {
   /** An address; or null, after {@code refusal} has got the problem and the remedy. */
   public static @Nullable ServiceIp address(String text, Consumer<String> refusal) {
     return read(text, Settings.IP_ADDRESS, Addresses::any, refusal);
+  }
+
+  /** A value of {@code gateway}; or null, after {@code refusal} has got the problem. */
+  public static @Nullable List<ServiceIp> gateways(String text, Consumer<String> refusal) {
+    List<String> faults = new ArrayList<>();
+    List<ServiceIp> gateways =
+        read(text, Settings.SERVICE_GATEWAY, GatewayReader::read, faults::add);
+    faults.forEach(refusal);
+    return faults.isEmpty() ? gateways : null;
   }
 
   /** A value of {@code failback}; or null, after {@code refusal} has got the problem. */

@@ -204,12 +204,15 @@ final class KubernetesReader {
         AnnounceReader.ofPool(pool, KubernetesSettings.POOL_INTERFACES, routed);
     PoolOptions options = AssignReader.options(pool);
     Value links = pool.get(KubernetesSettings.POOL_INTERFACES);
+    List<String> addresses =
+        pool.get(KubernetesSettings.POOL_ADDRESSES)
+            .each(range -> AssignReader.range(range, assign));
     return new Pool(
         name,
-        pool.get(KubernetesSettings.POOL_ADDRESSES)
-            .each(range -> AssignReader.range(range, assign)),
+        addresses,
         links.isEmpty() ? List.of() : links.each(Value::linkName),
         ServicesReader.isUnique(pool.get(KubernetesSettings.POOL_POLICY)),
+        GatewayReader.ofPool(pool.get(KubernetesSettings.POOL_GATEWAY), addresses),
         options,
         routes);
   }

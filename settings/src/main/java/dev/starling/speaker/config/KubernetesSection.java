@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import java.time.Duration;
@@ -58,6 +59,7 @@ public record KubernetesSection(
    *
    * @param addresses prefixes and ranges, in MetalLB's syntax
    * @param interfaces empty for all
+   * @param gateways at most one of each family
    * @param routes null if routers do not reach the pool
    */
   public record Pool(
@@ -65,6 +67,7 @@ public record KubernetesSection(
       List<String> addresses,
       List<String> interfaces,
       boolean unique,
+      List<ServiceIp> gateways,
       PoolOptions options,
       ClusterSettings.@Nullable Pool routes) {}
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param ipInterfaces the interfaces of the IPs that name their own
  * @param cardPrefixes with {@code address: link}, the prefix length of each IP
  * @param connections what applies to it, with the inherited keys and the drain of {@code balance}
+ * @param gateways the router for the replies of each IP that has one
  * @param routes the kernel routes of its owner
  * @param balance null if only the owner serves
  */
@@ -46,6 +47,7 @@ public record ServiceSettings(
     Map<ServiceIp, SortedSet<String>> ipInterfaces,
     Map<ServiceIp, Integer> cardPrefixes,
     ConnectionSettings connections,
+    Map<ServiceIp, ServiceIp> gateways,
     List<ServiceRoute> routes,
     @Nullable BalanceSettings balance) {
   /** Copies the collections. */

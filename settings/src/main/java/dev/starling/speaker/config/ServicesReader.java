@@ -55,6 +55,7 @@ final class ServicesReader {
 
   private final ChecksReader checks = new ChecksReader();
   private final RoutesReader kernelRoutes = new RoutesReader();
+  private final GatewayReader gateways = new GatewayReader();
   private final AnnounceReader announcements;
   private final RouteRules routes;
   private final ConnectionSettings connections;
@@ -126,6 +127,7 @@ final class ServicesReader {
                 ? ConnectionsReader.ofBalanced(section, connections)
                 : ConnectionsReader.read(
                     section, connections, DrainObstacle.of(unique, address, hooks)),
+            gateways.ofService(section.get(Settings.SERVICE_GATEWAY), ips.all),
             kernelRoutes.read(section, name, ips.all, address),
             balance);
     checkCards(section, service);

@@ -95,6 +95,12 @@ public final class Settings {
       ROWS.row("services[].interfaces", Kind.NAMES, 1, 16)
           .otherwise("the link that has `bind`")
           .doc("Links to answer on. A node where none of them is usable cannot own the IPs.");
+  static final Setting SERVICE_GATEWAY =
+      ROWS.row("services[].gateway", Kind.ADDRESSES, 1, 2)
+          .otherwise("the host's routes")
+          .doc(
+              "The [router for replies](../guides/second-network.md), one for each IP family. Needs"
+                  + " CAP_NET_ADMIN.");
   static final Setting SERVICE_NODES =
       ROWS.row("services[].nodes", Kind.NAMES, 1, 1_025)
           .otherwise("any node")

@@ -1,5 +1,6 @@
 package dev.starling.speaker.host;
 
+import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.wire.IpAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,6 +78,7 @@ public final class Gateways {
       if (words.length < 10
           || !words[0].equals("0".repeat(32))
           || !words[1].equals("00")
+          || words[5].equals(HexFormat.of().toHexDigits(RouteTable.GATEWAY_METRIC))
           || !isGateway(words[8])) {
         continue;
       }

@@ -24,6 +24,8 @@ public final class ReplyRoutes {
   private static final int REMOTE_SAMPLES = 32;
 
   private static final InetAddress REMOTE = InetAddress.ofLiteral("203.0.113.0");
+  private static final InetAddress REMOTE_IPV4 = InetAddress.ofLiteral("203.0.113.213");
+  private static final InetAddress REMOTE_IPV6 = InetAddress.ofLiteral("2001:db8:ffff:ffff::d5");
 
   private final HostRouting kernel;
   private final Map<Integer, Card> cards;
@@ -33,6 +35,11 @@ public final class ReplyRoutes {
     this.kernel = kernel;
     this.addresses = addresses.stream().filter(it -> it.ip() instanceof Inet4Address).toList();
     cards = kernel.cards();
+  }
+
+  /** Returns a documentation address, which stands for a client behind a router. */
+  public static InetAddress remoteClient(boolean ipv6) {
+    return ipv6 ? REMOTE_IPV6 : REMOTE_IPV4;
   }
 
   /** Returns the {@code rp_filter} that applies to a link; -1 if it is unknown. */

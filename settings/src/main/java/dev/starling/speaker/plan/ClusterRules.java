@@ -1,6 +1,7 @@
 package dev.starling.speaker.plan;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.CommandValues;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.PoolOptions;
@@ -8,6 +9,7 @@ import dev.starling.speaker.kube.assign.json.PoolSpec;
 import dev.starling.speaker.kube.model.NodeRules;
 import dev.starling.speaker.kube.model.OwnPool;
 import dev.starling.speaker.kube.model.Rules;
+import dev.starling.speaker.kube.plan.GatewayPlanner;
 import dev.starling.speaker.kube.plan.Self;
 import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
 import java.util.ArrayList;
@@ -59,6 +61,14 @@ public final class ClusterRules {
               ""));
     }
     return specs;
+  }
+
+  public static GatewayPlanner gateways(KubernetesSection kubernetes) {
+    return new GatewayPlanner(
+        kubernetes.pools().stream()
+            .collect(
+                Collectors.toMap(KubernetesSection.Pool::name, KubernetesSection.Pool::gateways)),
+        CommandValues::gateways);
   }
 
   public static Self self(SpeakerSettings config) {

@@ -65,11 +65,13 @@ public final class FilePlan {
             .toList();
     Map<ServiceIp, SortedSet<String>> ipLinks = new HashMap<>();
     Map<ServiceIp, Integer> cardPrefixes = new HashMap<>();
+    Map<ServiceIp, ServiceIp> gateways = new HashMap<>();
     for (ServiceSettings service : config.services()) {
       if (!service.ipInterfaces().isEmpty()) {
         service.ips().forEach(ip -> ipLinks.put(ip, links(service, ip)));
       }
       cardPrefixes.putAll(service.cardPrefixes());
+      gateways.putAll(service.gateways());
     }
     var policy =
         new LinkPolicy(
@@ -80,7 +82,8 @@ public final class FilePlan {
             speakers,
             /* reservesHostAddresses= */ false,
             ipLinks,
-            cardPrefixes);
+            cardPrefixes,
+            gateways);
     var plan = new Plan(expected, services, config.drain() ? "drain: true" : "");
     return new Event.PlanChanged(
         plan,

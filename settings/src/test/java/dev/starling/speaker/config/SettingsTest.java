@@ -71,6 +71,7 @@ class SettingsTest {
                     + ClusterBgpConfigTest.FULL
                     + AssignConfigTest.FULL
                     + DeadNodeModeTest.FULL
+                    + GatewayConfigTest.POOL
                     + BalanceConfigTest.KUBERNETES
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
@@ -78,6 +79,7 @@ class SettingsTest {
                     + ConnectionsConfigTest.FULL
                     + BalanceConfigTest.FULL
                     + RoutesConfigTest.FULL
+                    + GatewayConfigTest.SERVICE
                     + BackendConfigTest.FULL
                     + BgpConfigTest.FULL
                     + ClusterBgpConfigTest.FULL;

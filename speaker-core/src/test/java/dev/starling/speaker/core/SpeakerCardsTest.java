@@ -53,7 +53,8 @@ class SpeakerCardsTest {
             Set.of(),
             false,
             Map.of(INNER, setOf("eth0"), OUTER, setOf("eth1")),
-            Map.of(INNER, 16, OUTER, 24));
+            Map.of(INNER, 16, OUTER, 24),
+            Map.of());
     step(
         new Event.PlanChanged(
             Cast.plan(setOf("a", "b"), service),

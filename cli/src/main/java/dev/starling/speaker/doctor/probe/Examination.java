@@ -1,5 +1,6 @@
 package dev.starling.speaker.doctor.probe;
 
+import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.KeyText;
 import dev.starling.speaker.config.KubernetesSection;
@@ -162,7 +163,9 @@ public final class Examination {
     List<ServiceIp> routers = routers();
     bgp(probe.unreachable(routers));
     announcers(survey.result(), targets, asked, running);
-    found.addAll(ReversePathCheck.judge(probe.ingress(targets, routers)));
+    var gateways = new GatewayProbe(config, host, new NetlinkRouting());
+    found.addAll(ReversePathCheck.judge(probe.ingress(targets, routers, gateways::isInFile)));
+    found.addAll(gateways.findings(targets));
   }
 
   private List<ServiceIp> routers() {

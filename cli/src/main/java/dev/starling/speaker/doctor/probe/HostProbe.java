@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads this host's links, addresses and routes. It sends no packet. For one thread. */
@@ -81,7 +82,8 @@ final class HostProbe {
   }
 
   /** Returns the links on which IPv4 clients arrive: from the segment, or from the routers. */
-  List<ReversePathCheck.Ingress> ingress(List<Target> targets, List<ServiceIp> routers)
+  List<ReversePathCheck.Ingress> ingress(
+      List<Target> targets, List<ServiceIp> routers, Predicate<ServiceIp> hasGateway)
       throws IOException {
     Map<String, Optional<ServiceIp>> links = new TreeMap<>();
     for (Target target : targets) {
@@ -97,14 +99,15 @@ final class HostProbe {
     for (HostNetwork.Device device : facts.devices()) {
       Optional<ServiceIp> ip = links.get(device.name());
       if (ip != null && device.index() != HostNetwork.LOOPBACK) {
-        all.add(ingress(routes, device, ip.orElse(null)));
+        all.add(ingress(routes, device, ip.orElse(null), ip.filter(hasGateway).isPresent()));
       }
     }
     return all;
   }
 
   private static ReversePathCheck.Ingress ingress(
-      ReplyRoutes routes, HostNetwork.Device device, @Nullable ServiceIp ip) throws IOException {
+      ReplyRoutes routes, HostNetwork.Device device, @Nullable ServiceIp ip, boolean hasGateway)
+      throws IOException {
     long mode = ReplyRoutes.filterOf(device.name(), Sysctls::ofThisHost);
     if (mode < 0) {
       throw new IOException("cannot read rp_filter of " + device.name());
@@ -113,6 +116,6 @@ final class HostProbe {
         device.name(),
         mode,
         ip == null ? Set.of() : routes.toNeighbours(device.index(), ip),
-        routes.toRemote(device.index(), ip));
+        hasGateway ? Set.of() : routes.toRemote(device.index(), ip));
   }
 }

@@ -41,6 +41,9 @@ public record Rules(
   /** The annotation of a balanced Service that chooses its hash. */
   @Internal public static final String BALANCE_HASH_ANNOTATION = "starling.dev/balance-hash";
 
+  /** The annotation of a Service or an IPAddressPool that names the routers for replies. */
+  @Internal public static final String GATEWAY_ANNOTATION = "starling.dev/gateway";
+
   public Rules {
     pools = List.copyOf(pools);
   }
@@ -67,6 +70,7 @@ public record Rules(
     names.add(CONNECTIONS_RESET_ANNOTATION);
     names.add(BALANCE_ANNOTATION);
     names.add(BALANCE_HASH_ANNOTATION);
+    names.add(GATEWAY_ANNOTATION);
     if (nodes.drainAnnotation() != null) {
       names.add(nodes.drainAnnotation());
     }

@@ -6,6 +6,7 @@ import dev.starling.speaker.kube.plan.ConnectionPlanner.Parser;
 import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the annotations for connections and balance, and collects those that are ignored. */
@@ -16,19 +17,25 @@ final class AnnotationValues {
 
   /** Returns null if the Service lacks the annotation, or its value is invalid. */
   <T> @Nullable T of(KubeService service, String annotation, Parser<T> parser) {
-    String text = service.annotations().get(annotation);
+    return parse(
+        service.annotations().get(annotation), parser, why -> ignore(service, annotation, why));
+  }
+
+  static <T> @Nullable T parse(@Nullable String text, Parser<T> parser, Consumer<String> refusal) {
     if (text != null && text.length() > VALUE_LENGTH_MAX) {
-      ignore(service, annotation, "it has more than " + VALUE_LENGTH_MAX + " characters");
+      refusal.accept("it has more than " + VALUE_LENGTH_MAX + " characters");
       return null;
     }
-    return text == null
-        ? null
-        : parser.parse(text.strip(), why -> ignore(service, annotation, why));
+    return text == null ? null : parser.parse(text.strip(), refusal);
+  }
+
+  static String textOf(String annotation, String why) {
+    return (annotation + " is ignored: " + why).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
   }
 
   /** Records a fault once, although each IP of a Service may find it. */
   void ignore(KubeService service, String annotation, String why) {
-    String text = (annotation + " is ignored: " + why).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+    String text = textOf(annotation, why);
     ignored.merge(
         service.name(),
         new IgnoredAnnotations(service.uid(), text),

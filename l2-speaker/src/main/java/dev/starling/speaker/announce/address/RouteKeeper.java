@@ -78,6 +78,7 @@ final class RouteKeeper {
   void removeLeftovers() {
     try {
       Stream.concat(table.list(false).stream(), table.list(true).stream())
+          .filter(entry -> !entry.isOfGateway())
           .forEach(entry -> managed.add(keyOf(entry)));
     } catch (IOException e) {
       LOG.debug("cannot list the routes: {}", e.getMessage());

@@ -8,6 +8,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.core.link.LinkAddress;
 import dev.starling.speaker.core.linkcheck.ReplyPath;
+import dev.starling.speaker.host.ReplyRoutes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.HashSet;
@@ -23,11 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class ReplyLookup {
   private static final int SUBNETS_MAX = 8;
   private static final int VRF_IPS_MAX = 256;
-
-  /** Documentation addresses, which stand for a client behind a router. */
-  private static final ServiceIp REMOTE_IPV4 = ServiceIp.of("203.0.113.213");
-
-  private static final ServiceIp REMOTE_IPV6 = ServiceIp.of("2001:db8:ffff:ffff::d5");
 
   private final HostRouting kernel;
   private final Map<Integer, Card> cards;
@@ -108,7 +104,7 @@ final class ReplyLookup {
 
   private boolean hasLostGateway(LinkAddress own, ServiceIp ip, Set<Subnet> withGateway)
       throws IOException {
-    Route route = reply(ip.isIpv6() ? REMOTE_IPV6 : REMOTE_IPV4, own, ip);
+    Route route = reply(new ServiceIp(ReplyRoutes.remoteClient(ip.isIpv6())), own, ip);
     if (describe(route).fails()) {
       return withGateway.contains(own.subnet());
     }
@@ -128,7 +124,7 @@ final class ReplyLookup {
    * service's IP, so its removal must not count as a lost gateway.
    */
   private boolean isServiceRoute(ServiceIp ip) throws IOException {
-    InetAddress client = (ip.isIpv6() ? REMOTE_IPV6 : REMOTE_IPV4).address();
+    InetAddress client = ReplyRoutes.remoteClient(ip.isIpv6());
     int table = vrf == null ? 0 : vrf.index();
     return kernel.takesOwnRoute(client, null, table)
         || kernel.takesOwnRoute(client, ip.address(), table);

@@ -3,7 +3,6 @@ package dev.starling.speaker.connections.kernel;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
-import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Detour;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
@@ -112,22 +111,13 @@ final class Forwarder {
     }
     Setup setup = wanted;
     try {
-      if (!hasOpenConnection(tracked)) {
+      if (!KernelWorker.hasOpenConnection(tracked)) {
         for (Family family : setup == null ? Set.of(Family.values()) : setup.families) {
           table.remove(family);
         }
       }
     } catch (IOException e) {
       LOG.warn("cannot remove the table {}: {}", table.name(), e.getMessage());
-    }
-  }
-
-  private static boolean hasOpenConnection(Set<ServiceIp> ips) throws IOException {
-    if (ips.isEmpty()) {
-      return false;
-    }
-    try (var conntrack = new Conntrack()) {
-      return !conntrack.forEachOpen(ips, _ -> false);
     }
   }
 

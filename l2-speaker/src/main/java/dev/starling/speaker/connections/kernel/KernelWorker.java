@@ -1,7 +1,9 @@
 package dev.starling.speaker.connections.kernel;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.BalanceTable;
+import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.ConntrackSettings;
 import dev.starling.netfilter.ResetGuard;
 import dev.starling.speaker.core.Event;
@@ -123,6 +125,16 @@ public final class KernelWorker {
     Parts running = parts;
     if (running != null && !checkedPorts.equals(before)) {
       running.inspector.routine.wake();
+    }
+  }
+
+  /** Whether this host has a TCP connection to one of the IPs. */
+  public static boolean hasOpenConnection(Set<ServiceIp> ips) throws IOException {
+    if (ips.isEmpty()) {
+      return false;
+    }
+    try (var conntrack = new Conntrack()) {
+      return !conntrack.forEachOpen(ips, _ -> false);
     }
   }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -27,10 +28,16 @@ record ReturnRouteSurvey(HostRouting routing) {
     SortedSet<ServiceIp> ips = new TreeSet<>();
     plan.connections()
         .forEach((ip, rule) -> Optional.ofNullable(rule.balance()).ifPresent(_ -> ips.add(ip)));
-    return new KernelReport.ReturnRoutes(returns(ips, false, cards), returns(ips, true, cards));
+    Map<ServiceIp, ServiceIp> gateways = plan.linkPolicy().gateways();
+    return new KernelReport.ReturnRoutes(
+        returns(ips, false, cards, gateways), returns(ips, true, cards, gateways));
   }
 
-  private boolean returns(SortedSet<ServiceIp> all, boolean ipv6, Collection<Card> cards)
+  private boolean returns(
+      SortedSet<ServiceIp> all,
+      boolean ipv6,
+      Collection<Card> cards,
+      Map<ServiceIp, ServiceIp> gateways)
       throws IOException {
     List<ServiceIp> ips = all.stream().filter(ip -> ip.isIpv6() == ipv6).toList();
     if (ips.isEmpty()) {
@@ -39,6 +46,12 @@ record ReturnRouteSurvey(HostRouting routing) {
     List<Card> onLink =
         cards.stream().filter(card -> ips.stream().anyMatch(ip -> isOn(card, ip))).toList();
     for (Card card : onLink.isEmpty() ? cards : onLink) {
+      // A lookup would miss the gateway's rules, which need a mark or a local source.
+      if (ips.stream()
+          .map(gateways::get)
+          .anyMatch(it -> it != null && (it.address().isLinkLocalAddress() || isOn(card, it)))) {
+        return true;
+      }
       InetAddress ip =
           ips.stream().filter(it -> isOn(card, it)).findFirst().orElse(ips.getFirst()).address();
       // A routing rule for the source may send the replies back, but needs a local source here.

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * The thread that reports changes of nf_tables at once. It listens only while it is needed, because
  * a listener makes the kernel describe each rule that kube-proxy writes.
  */
-final class RulesetWatch {
+public final class RulesetWatch {
   private static final Logger LOG = LoggerFactory.getLogger(RulesetWatch.class);
 
   /** Bounds how long the listener outlasts its need, if no rule changes meanwhile. */
@@ -20,20 +20,20 @@ final class RulesetWatch {
   /** Limits the work that another program's stream of changes causes. */
   private static final long REST_NANOS = 10_000_000L;
 
-  final Routine routine = new Routine();
+  public final Routine routine = new Routine();
   private final Runnable changed;
   private volatile boolean needed;
   private @Nullable RulesetEvents events;
 
-  RulesetWatch(Runnable changed) {
+  public RulesetWatch(Runnable changed) {
     this.changed = changed;
   }
 
-  void start() {
+  public void start() {
     routine.start("ruleset", this::turn, this::close);
   }
 
-  void need(boolean next) {
+  public void need(boolean next) {
     if (needed != next) {
       needed = next;
       routine.wake();

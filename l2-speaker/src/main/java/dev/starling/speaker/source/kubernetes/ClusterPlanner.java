@@ -28,6 +28,7 @@ import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.plan.Absence;
 import dev.starling.speaker.kube.plan.CheckedSnapshot;
 import dev.starling.speaker.kube.plan.ConnectionPlanner;
+import dev.starling.speaker.kube.plan.GatewayPlanner;
 import dev.starling.speaker.kube.plan.OwnershipRecord;
 import dev.starling.speaker.kube.plan.PlacementPlanner;
 import dev.starling.speaker.kube.plan.Planned;
@@ -97,6 +98,7 @@ final class ClusterPlanner {
   private @Nullable Ownership recorded;
   private Map<String, String> warnings = Map.of();
   private ConnectionPlanner.Result connections = ConnectionPlanner.Result.NONE;
+  private GatewayPlanner.Result gateways = GatewayPlanner.Result.NONE;
   private boolean begun;
   private boolean doubting;
   private final UnplannedLog log;
@@ -265,7 +267,7 @@ final class ClusterPlanner {
     Ownership next = OwnershipRecord.warned(plain, uids, warnings);
     recorded = next;
     records.owners(new Members(now.nodes(), now.leader()), next);
-    records.ignored(now.leader() ? connections.ignored() : Map.of());
+    records.ignored(now.leader() ? gateways.ignoredWith(connections.ignored()) : Map.of());
   }
 
   /** What is not announced as the cluster asks. */
@@ -298,7 +300,10 @@ final class ClusterPlanner {
             new ConnectionPlanner.Setting<>(kubernetes.balance(), CommandValues::balance),
             CommandValues::hashesClient);
     boolean keeps = keeper.isNeeded(known);
-    BgpPlanner.Result result = resolve(marked, kubernetes, keeps || config.serviceProbes());
+    GatewayPlanner replies = ClusterRules.gateways(kubernetes);
+    boolean admits = keeps || config.serviceProbes() || replies.isNeeded(known);
+    BgpPlanner.Result result = resolve(marked, kubernetes, admits);
+    gateways = replies.plan(known, result.admitted());
     connections =
         keeps
             ? keeper.plan(known, result.admitted(), result.planned().verdicts(), config.node())
@@ -311,7 +316,7 @@ final class ClusterPlanner {
     PlacementPlanner.Result placement =
         PlacementPlanner.plan(known, next, config.defaults(), CommandValues::failback);
     unplanned =
-        Stream.of(next.unplanned(), placement.faults(), connections.faults())
+        Stream.of(next.unplanned(), placement.faults(), connections.faults(), gateways.faults())
             .flatMap(List::stream)
             .sorted()
             .toList();
@@ -432,7 +437,10 @@ final class ClusterPlanner {
             new LinkPolicy.AllExcept(kubernetes.excludeInterfaces()),
             config.witness(),
             addresses(next),
-            /* reservesHostAddresses= */ true);
+            /* reservesHostAddresses= */ true,
+            Map.of(),
+            Map.of(),
+            gateways.gateways());
     var change =
         new Event.PlanChanged(
             next.plan(),

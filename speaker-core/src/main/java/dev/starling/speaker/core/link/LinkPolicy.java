@@ -22,6 +22,7 @@ import java.util.SortedSet;
  * @param ipLinks the link names of each IP of the services that name cards for their IPs. The plan
  *     has all names of such a service, so that its IPs have the same candidates
  * @param cardPrefixes the prefix length of each IP with {@code address: link}
+ * @param gateways the router for the replies of each IP that names one
  */
 public record LinkPolicy(
     String node,
@@ -31,7 +32,8 @@ public record LinkPolicy(
     Set<InetAddress> speakers,
     boolean reservesHostAddresses,
     Map<ServiceIp, SortedSet<String>> ipLinks,
-    Map<ServiceIp, Integer> cardPrefixes) {
+    Map<ServiceIp, Integer> cardPrefixes,
+    Map<ServiceIp, ServiceIp> gateways) {
 
   /** Copies the collections. */
   public LinkPolicy {
@@ -39,6 +41,7 @@ public record LinkPolicy(
     speakers = Set.copyOf(speakers);
     ipLinks = Map.copyOf(ipLinks);
     cardPrefixes = Map.copyOf(cardPrefixes);
+    gateways = Map.copyOf(gateways);
   }
 
   /** A policy without settings for single IPs. */
@@ -49,7 +52,16 @@ public record LinkPolicy(
       List<InetAddress> witnesses,
       Set<InetAddress> speakers,
       boolean reservesHostAddresses) {
-    this(node, bind, anyLink, witnesses, speakers, reservesHostAddresses, Map.of(), Map.of());
+    this(
+        node,
+        bind,
+        anyLink,
+        witnesses,
+        speakers,
+        reservesHostAddresses,
+        Map.of(),
+        Map.of(),
+        Map.of());
   }
 
   /** The interfaces that a service uses if it names none. */

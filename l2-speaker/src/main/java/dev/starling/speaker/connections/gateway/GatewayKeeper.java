@@ -1,0 +1,264 @@
+package dev.starling.speaker.connections.gateway;
+
+import dev.starling.arpndp.link.HostRouting;
+import dev.starling.arpndp.link.HostRouting.Card;
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.link.NetlinkRoutes;
+import dev.starling.arpndp.link.NetlinkRouting;
+import dev.starling.arpndp.link.RouteTable;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.ReplyMarks;
+import dev.starling.netfilter.RoutingRules;
+import dev.starling.netfilter.wake.NextHops;
+import dev.starling.speaker.connections.gateway.GatewayLayout.Hop;
+import dev.starling.speaker.connections.kernel.KernelWorker;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.host.HostFaults;
+import dev.starling.speaker.host.ReplyRoutes;
+import dev.starling.speaker.host.Sysctls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings the kernel in line with the gateways of a plan. For one thread. */
+final class GatewayKeeper implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayKeeper.class);
+  private static final long SILENCE_NANOS = 5_000_000_000L;
+  private static final int PROBLEMS_MAX = 4;
+  private static final int LOOSE = 2;
+
+  private final KernelWorker.Host host;
+  private final Netlink network = new Netlink();
+  private final HostRouting routing = new NetlinkRouting();
+  private final RouteTable routes = new NetlinkRoutes();
+  private final RoutingRules rules = new RoutingRules();
+  private final NextHops neighbours = new NextHops();
+  private final ReplyMarks marks;
+  private final Set<Problem> problems = new LinkedHashSet<>();
+  private final Set<Hop> inUse = new HashSet<>();
+  private final Map<Hop, Long> silentSinceNanos = new HashMap<>();
+
+  /** The former {@code rp_filter} of the links that this speaker has changed. */
+  private final Map<Integer, Integer> loosened = new HashMap<>();
+
+  private boolean marksRefused;
+
+  GatewayKeeper(KernelWorker.Host host) {
+    this.host = host;
+    marks = new ReplyMarks(host.cluster(), /* translatedOnly= */ !host.kubernetes());
+  }
+
+  /** Applies a plan, and returns what is wrong. Without a plan, it removes everything. */
+  List<Problem> reconcile(Event.@Nullable PlanChanged plan) {
+    problems.clear();
+    inUse.clear();
+    for (Family family : Family.values()) {
+      try {
+        reconcile(family, plan);
+      } catch (IOException e) {
+        problems.add(refusal(e));
+      }
+    }
+    silentSinceNanos.keySet().retainAll(inUse);
+    return problems.stream().limit(PROBLEMS_MAX).toList();
+  }
+
+  /* Additions precede removals, so that a change leaves no reply without its route. */
+  private void reconcile(Family family, Event.@Nullable PlanChanged plan) throws IOException {
+    List<RouteTable.Entry> oldRoutes = routes.list(family == Family.IPV6);
+    List<RoutingRules.Entry> oldRules = rules.list(family);
+    var layout = new GatewayLayout(host.cluster(), oldRoutes, oldRules);
+    if (plan != null
+        && plan.linkPolicy().gateways().keySet().stream().anyMatch(ip -> Family.of(ip) == family)) {
+      fill(
+          layout,
+          new GatewaySurvey(family, plan, routing, network.addresses()),
+          plan.linkPolicy().speakers());
+    }
+    for (RouteTable.Entry route : without(layout.routes, oldRoutes)) {
+      try {
+        routes.add(route, RouteTable.FOREVER);
+      } catch (IOException e) {
+        // One gateway must not keep the others from their rules.
+        problems.add(refusal(e));
+      }
+    }
+    for (RoutingRules.Entry rule : without(layout.rules, oldRules)) {
+      rules.add(family, rule);
+    }
+    keepMarks(family, layout, oldRules);
+    for (RoutingRules.Entry rule : without(oldRules, layout.rules).reversed()) {
+      if (layout.owns(rule)) {
+        rules.remove(family, rule);
+      }
+    }
+    for (RouteTable.Entry route : without(oldRoutes, layout.routes)) {
+      if (layout.owns(route)) {
+        routes.remove(route);
+      }
+    }
+    if (family == Family.IPV4) {
+      restoreFilters();
+    }
+  }
+
+  private static <T> List<T> without(Collection<T> all, Collection<T> others) {
+    return all.stream().filter(Predicate.not(Set.copyOf(others)::contains)).toList();
+  }
+
+  private void fill(GatewayLayout layout, GatewaySurvey survey, Set<InetAddress> nodes)
+      throws IOException {
+    // A host may translate too, as Docker does. Marks must not turn conntrack on where it is off.
+    boolean marking =
+        host.kubernetes()
+            || (!marksRefused && Sysctls.ofThisHost("netfilter/nf_conntrack_count") > 0);
+    Set<Hop> onLink = new HashSet<>(survey.hops.keySet());
+    onLink.removeIf(hop -> hop.link() == GatewaySurvey.NO_LINK);
+    Map<Hop, Integer> slots = layout.place(onLink);
+    for (Hop hop : survey.hops.keySet()) {
+      Card card = survey.cards.get(hop.link());
+      Integer slot = slots.get(hop);
+      if (card == null) {
+        unreachable(
+            survey,
+            hop,
+            "is on no link of this node",
+            "Correct the gateway, or give the node an address in its subnet.");
+      } else if (slot == null) {
+        problems.add(
+            ProblemCode.GATEWAY_RULES_REFUSED.of(
+                "The gateway " + hop.gateway() + " exceeds the limit.",
+                "Use at most " + GatewayLayout.GATEWAYS_MAX + " gateways in each IP family."));
+      } else {
+        inUse.add(hop);
+        layout.addRoutes(slot, hop, nodes);
+        if (marking) {
+          layout.addByMark(slot, survey.ipsOf(hop), survey.routedSubnets(hop));
+        }
+        if (!host.kubernetes()) {
+          layout.addBySource(slot, survey.ipsOf(hop), survey.routedSubnets(hop));
+        } else if (!hop.gateway().isIpv6()) {
+          loosenFilter(card);
+        }
+        if (isSilent(hop, card)) {
+          unreachable(
+              survey,
+              hop,
+              "does not answer on " + card.name(),
+              "Correct the gateway, or check the router and the switch port's VLAN.");
+        }
+      }
+    }
+  }
+
+  private void keepMarks(Family family, GatewayLayout layout, List<RoutingRules.Entry> oldRules)
+      throws IOException {
+    try {
+      if (!layout.marks.isEmpty()) {
+        marks.keep(family, layout.marks);
+      } else if (marks.hasWritten(family)
+          || oldRules.stream().anyMatch(it -> it.mark() != 0 && layout.owns(it))) {
+        marks.remove(family);
+      }
+    } catch (IOException e) {
+      if (host.kubernetes() || usesMarks()) {
+        throw e;
+      }
+      if (!marksRefused) {
+        LOG.warn("replies after a DNAT cannot take their gateway: nf_tables: {}", e.getMessage());
+      }
+      marksRefused = true;
+    }
+  }
+
+  boolean usesMarks() {
+    return Stream.of(Family.values()).anyMatch(marks::hasWritten);
+  }
+
+  /*
+   * The filter sees a request after its DNAT, so no rule can lead it to the gateway. A Service's
+   * annotation must not weaken the link of a Pod, on which the speaker does not answer.
+   */
+  private void loosenFilter(Card card) throws IOException {
+    if (HostFaults.isStrict(ReplyRoutes.filterOf(card.name(), Sysctls::ofThisHost))
+        && host.ports().get().contains(card.name())) {
+      int former = (int) Sysctls.ofThisHost("ipv4/conf/" + card.name() + "/rp_filter");
+      network.setReversePathFilter(card.index(), LOOSE);
+      loosened.put(card.index(), former);
+      LOG.info("set rp_filter of {} to 2 for the clients behind its gateway", card.name());
+    }
+  }
+
+  private void restoreFilters() throws IOException {
+    for (var each : Map.copyOf(loosened).entrySet()) {
+      if (inUse.stream().noneMatch(hop -> hop.link() == each.getKey())) {
+        network.setReversePathFilter(each.getKey(), each.getValue());
+        loosened.remove(each.getKey());
+      }
+    }
+  }
+
+  /* Without NET_ADMIN the speaker cannot make the kernel ask. */
+  private boolean isSilent(Hop hop, Card card) throws IOException {
+    if (card.mac() == null
+        || !card.running()
+        || neighbours.isResolved(hop.link(), hop.gateway())
+        || isDenied()) {
+      silentSinceNanos.remove(hop);
+      return false;
+    }
+    long nowNanos = System.nanoTime();
+    return nowNanos - silentSinceNanos.computeIfAbsent(hop, _ -> nowNanos) > SILENCE_NANOS;
+  }
+
+  private void unreachable(GatewaySurvey survey, Hop hop, String why, String remedy) {
+    if (survey.isNeeded(hop)) {
+      ServiceIp ip = Collections.min(survey.ipsOf(hop));
+      problems.add(
+          ProblemCode.GATEWAY_UNREACHABLE.of(
+              "The gateway %s of %s %s.".formatted(hop.gateway(), ip, why), remedy));
+    }
+  }
+
+  private Problem refusal(IOException e) {
+    return isDenied()
+        ? ProblemCode.GATEWAY_RULES_REFUSED.of(
+            "The speaker lacks CAP_NET_ADMIN, which the setting gateway needs.",
+            host.kubernetes()
+                ? "Grant it; with Helm, set connections.enabled."
+                : "Grant it, and restart the speaker.")
+        : ProblemCode.GATEWAY_RULES_REFUSED.of(
+            "The kernel refuses the rules for the setting gateway: " + e.getMessage() + ".",
+            "Check that the kernel has policy routing, nf_tables and conntrack.");
+  }
+
+  private boolean isDenied() {
+    try {
+      return !network.mayChange();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    rules.close();
+    neighbours.close();
+    marks.close();
+  }
+}
