@@ -101,7 +101,10 @@ final class DoctorIT {
 
     for (String node : List.of(heir, third)) {
       Diagnosis well = doctor(node);
-      assertThat(well.complaints()).isEmpty();
+      // No command can name the gateway that the heir needs.
+      assertThat(well.complaints())
+          .hasSize(node.equals(heir) ? 1 : 0)
+          .allMatch(it -> it.contains("replies to routed clients leave by up.7"));
       assertThat(well.exitCode()).isZero();
       well.passes("speaker", "capabilities", "addresses", "kernel-arp", "rp-filter", "announcers");
       well.passes("peer-path", "peer-clock", "peer-key", "settings");

@@ -1,0 +1,200 @@
+package dev.starling.chaos.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.RoutedClients;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.doctor.Diagnosis;
+import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.observe.StreamClient;
+import dev.starling.chaos.observe.TcpServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The setting {@code gateway} on hosts, behind a stateful router. */
+@Tag("links")
+@SuppressWarnings("NullAway.Init")
+class SecondNetworkIT extends ServedCase {
+  private static final String GATEWAY = "gateway: [" + RoutedClients.GATEWAYS + "]";
+
+  private final List<TcpServer> echoes = new ArrayList<>();
+  private RoutedClients clients;
+  private List<String> ips;
+
+  @Override
+  protected LabSetup setup() {
+    return LabSetup.of(2, Needs.lab())
+        .withObserver()
+        .withNetworkBehind()
+        .with(all -> all.onBackNetwork().with("restartGrace", "30s"));
+  }
+
+  @BeforeAll
+  void addRouter() {
+    clients = new RoutedClients(lab);
+    ips = lab.plan().serviceIps();
+    nodes.forEach(
+        it -> echoes.add(TcpServer.echoing(lab.network().node(it), it, RoutedClients.PORT)));
+  }
+
+  @AfterAll
+  void stopEchoes() {
+    echoes.forEach(TcpServer::close);
+  }
+
+  private void configure(String more) {
+    for (String node : nodes) {
+      var bare = lab.files().settings(node).withoutServices();
+      lab.files().configure(node, bare.withService("web", ips, "interfaces: [eth0], " + more));
+      speaker(node).signal(Posix.SIGHUP);
+    }
+  }
+
+  private void turnOff() {
+    configure("gateway: none");
+    nodes.forEach(clients::awaitNoTraces);
+  }
+
+  private void turnOn() {
+    configure(GATEWAY);
+    clients.awaitServed(ips, List.of(owner));
+  }
+
+  @Test
+  void routedClientsAreServedOnlyWithTheSetting() {
+    turnOff();
+    clients.assertCutOff(ips);
+    turnOn();
+    assertThat(clients.traces(owner)).doesNotContain("expires");
+    assertThat(
+            clients.run(owner, "ip route get " + Plan.backIpv4Of(heir) + " from " + ips.getFirst()))
+        .contains("dev eth1");
+
+    clients.run(
+        owner,
+        "for v in -4 -6; do ip $v route flush table all proto 146;"
+            + " ip $v rule flush protocol 146; done");
+    clients.awaitServed(ips, List.of(owner));
+    drain(owner, true);
+    clients.awaitServed(ips, List.of(heir));
+    turnOff();
+  }
+
+  @Test
+  @Tag("long")
+  void theDoctorSuggestsItOnlyWhereRepliesTakeAnotherLink() {
+    turnOff();
+    Diagnosis without = clients.doctor(owner);
+    ips.forEach(ip -> without.has("gateway", "warning", ip, "leave by eth1"));
+    clients.run(owner, "ip route replace default via 10.77.0.253; ip -6 route del default");
+    Diagnosis direct = clients.doctor(owner);
+    clients.run(owner, "ip route replace default via 10.78.0.253; ip route add ::/0 via fd78::253");
+    assertThat(direct.complaints()).noneMatch(it -> it.contains("routed clients"));
+    turnOn();
+    assertThat(clients.doctor(heir).complaints()).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void noRequestFailsInARestartACrashOrAChangeAndAStopCleansUp() {
+    turnOn();
+    clients.assertServedDuring(
+        ips,
+        () -> {
+          configure("gateway: [10.77.0.253, fe80::253]");
+          for (int signal : List.of(Posix.SIGUSR1, Posix.SIGKILL)) {
+            restart(owner, signal);
+            Steadiness.await(lab);
+          }
+        });
+    assertThat(clients.traces(owner)).contains("fe80::253").doesNotContain("fd77::1:253");
+    speaker(owner).end(Posix.SIGTERM);
+    clients.awaitNoTraces(owner);
+  }
+
+  @Test
+  @Tag("long")
+  void theRoutesReturnWithTheirLinkAndServeAContainer() {
+    turnOn();
+    clients.run(owner, "ip link set eth0 down");
+    clients.awaitServed(ips, List.of(heir));
+    restoreAddresses(owner);
+    clients.awaitServed(ips, List.of(owner));
+
+    Namespace box = clients.attachTo(lab.network().node(owner), "box", "10.80.0.", "fd80::");
+    clients.awaitServed(box, ips, List.of(owner));
+    echoes.add(TcpServer.echoing(box, "box", RoutedClients.PORT));
+    clients.run(
+        owner,
+        "nft 'table ip6 box { chain in { type nat hook prerouting priority -100;"
+            + " tcp dport %s dnat to fd80::2; }; }'".formatted(RoutedClients.PORT));
+    try {
+      clients.awaitServed(List.of(ips.getLast()), List.of("box"));
+    } finally {
+      clients.run(owner, "nft delete table ip6 box");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void balancedNodesReplyAndADrainOutlastsItsSpeaker() {
+    configure(GATEWAY + ", address: none, balance: true");
+    clients.awaitServed(ips, nodes);
+    try (var streams = StreamClient.echoed(clients.far(), ips, RoutedClients.PORT, 24)) {
+      speaker(owner).end(Posix.SIGTERM);
+      speaker(owner).awaitEnd(EXIT_LIMIT);
+      assertThat(streams.finish())
+          .anyMatch(it -> it.node().equals(owner))
+          .noneMatch(StreamClient.Fate::broken);
+    }
+    clients.run(owner, Needs.home().resolve("bin/starling") + " cleanup");
+    assertThat(clients.traces(owner)).isEmpty();
+    startIfEnded(owner);
+    clients.awaitServed(ips, nodes);
+    turnOff();
+  }
+
+  @Test
+  @Tag("long")
+  void theStatusNamesAWrongGatewayAndAMissingCapability() {
+    configure("gateway: 10.99.0.1");
+    assertThat(awaitProblem(heir, "gateway_unreachable")).contains("10.99.0.1", "on no link");
+    configure("gateway: 10.77.0.99");
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .until(
+            () -> problem(heir, "gateway_unreachable").orElse("").contains("not answer on eth0"));
+    turnOn();
+
+    Path program = Needs.home().resolve("bin/starling");
+    Path weak =
+        lab.files()
+            .write(
+                heir,
+                "weak",
+                "#!/bin/sh\nexec setpriv --bounding-set=-net_admin " + program + " \"$@\"\n");
+    assertThat(weak.toFile().setExecutable(true)).isTrue();
+    replaceHeir(weak);
+    assertThat(awaitProblem(heir, "gateway_rules_refused")).contains("CAP_NET_ADMIN");
+    replaceHeir(program);
+    assertThat(problem(heir, "gateway_rules_refused")).isEmpty();
+  }
+
+  private void replaceHeir(Path launcher) {
+    speaker(heir).end(Posix.SIGTERM);
+    speaker(heir).awaitEnd(EXIT_LIMIT);
+    speaker(heir).startAgain(launcher);
+    Steadiness.await(lab);
+  }
+}
