@@ -70,6 +70,7 @@ class PoolGatewayIT extends SpeakersCase {
     clients.awaitServed(LOCAL, nodes);
 
     crashWithoutTheApiServer();
+    loseTheDefaultRoute();
 
     cluster.annotate("service", "cluster", ANNOTATION + "=" + RoutedClients.GATEWAYS);
     annotatePool("-");
@@ -105,6 +106,13 @@ class PoolGatewayIT extends SpeakersCase {
         });
     assertThat(clients.traces(node)).isEqualTo(before);
     plane.apiServer().thaw();
+  }
+
+  private void loseTheDefaultRoute() {
+    String route = clients.run(owner, "ip route show default");
+    clients.run(owner, "ip route del default");
+    Awaitility.await().atMost(LIMIT).until(() -> Files.readString(lab.files().log(owner)).contains("needs a default route"));
+    clients.run(owner, "ip route add " + route);
   }
 
   private void annotatePool(String change) {
