@@ -217,6 +217,7 @@ final class ModuleRulesTest {
           "dev.starling.speaker.core.balance",
           "dev.starling.speaker.core.health",
           "dev.starling.speaker.core.placement",
+          "dev.starling.speaker.core.provider",
           "dev.starling.speaker.core.restart",
           "dev.starling.speaker.core.stale",
           "dev.starling.speaker.core.stall",

@@ -106,6 +106,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "core.division.OfferField", "OfferFieldFuzzTest"),
           Map.entry(SPEAKER + "core.paths.PathField", "PathFieldFuzzTest"),
           Map.entry(SPEAKER + "core.placement.Seniority", "SeniorityFuzzTest"),
+          Map.entry(SPEAKER + "core.provider.CallReport", "CallReportFuzzTest"),
           Map.entry(SPEAKER + "core.stall.StallField", "StallFieldFuzzTest"),
           Map.entry(SPEAKER + "core.stale.SourceReport", "SourceReportFuzzTest"),
           Map.entry(SPEAKER + "core.reset.ListMessage", "ListMessageFuzzTest"),

@@ -33,6 +33,11 @@ public record Problem(String cause, String peer, String message, String remedy, 
     return cause.startsWith("balance_");
   }
 
+  /** Whether the problem concerns the route of a provider. */
+  public boolean concernsProvider() {
+    return cause.startsWith("provider_");
+  }
+
   /** Whether the problem concerns drains or resets; also for an unknown code. */
   public boolean concernsConnections() {
     return cause.startsWith("connections_");

@@ -115,6 +115,12 @@ public enum ProblemCode {
    */
   ROUTER_NOT_FOLLOWING(Topic.SPEAKER, Severity.FAILURE),
   /**
+   * The owner's [`routeCommand`](../guides/provider.md) has yet to succeed. With the second code,
+   * no node serves the IP meanwhile.
+   */
+  PROVIDER_PENDING(Topic.SPEAKER, Severity.WARNING),
+  PROVIDER_UNROUTED(Topic.SPEAKER, Severity.FAILURE),
+  /**
    * [Another machine uses a service IP](../guides/troubleshooting.md#another-machine-has-the-ip).
    * `peer` is its MAC address.
    */

@@ -141,6 +141,8 @@ public final class CapabilityCheck {
             .toList();
     if (config.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
       needed.put(Capability.NET_RAW, "ARP and NDP");
+    } else if (services.stream().anyMatch(each -> each.announce().provider())) {
+      needed.put(Capability.NET_RAW, "probes of the witness and the peers");
     }
     if (config.balancesLocalServices()
         || services.stream().anyMatch(each -> each.balance() != null)) {

@@ -3,20 +3,24 @@ package dev.starling.speaker.app;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.HookRunner;
+import dev.starling.speaker.apps.hooks.RouteRunner;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.provider.ProviderRoutes;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** The speaker's contact with the applications behind its services: checks and commands. */
 final class Applications {
   private final HealthMonitor health;
   private final HookRunner hooks;
+  private final RouteRunner routes;
   private SpeakerSettings config;
   private boolean begun;
   private boolean stopping;
@@ -35,6 +39,7 @@ final class Applications {
     hooks =
         new HookRunner(
             config.node(), () -> permit.getAsLong() - System.nanoTime() > 0, health::isHealthy);
+    routes = new RouteRunner(config);
     hooks.tolerate(stallGraceNanos);
     health.follow(hooks::tenure);
     this.config = config;
@@ -55,6 +60,16 @@ final class Applications {
     health.rerun(request);
   }
 
+  /** Starts a {@code routeCommand}. Does not block. */
+  void route(Effect.RouteIp request, Consumer<Event> core) {
+    routes.start(request, core);
+  }
+
+  /** Returns how long the drain of a stop may wait for a provider. */
+  Duration providerLimit() {
+    return routes.status().isEmpty() ? Duration.ZERO : ProviderRoutes.STOP_LIMIT;
+  }
+
   /** Enables the commands, once the speaker has its port and a view. */
   synchronized void begin() {
     if (!stopping) {
@@ -66,6 +81,7 @@ final class Applications {
   /** Applies a changed settings file, after its plan is posted. */
   void reconfigure(SpeakerSettings changed) {
     health.configure(changed);
+    routes.configure(changed);
     synchronized (this) {
       config = changed;
       if (begun) {
@@ -79,7 +95,8 @@ final class Applications {
   }
 
   ApplicationStatus status() {
-    return new ApplicationStatus(health.status(), hooks.status());
+    return new ApplicationStatus(
+        health.status(), Stream.concat(hooks.status().stream(), routes.status().stream()).toList());
   }
 
   /** Returns how long {@link #finishStop} may take. */
@@ -108,6 +125,7 @@ final class Applications {
 
   /** Runs the remaining {@code onRelease} commands, after the speaker has fallen silent. */
   void finishStop() throws InterruptedException {
+    routes.stop();
     hooks.stop(stopLimit());
   }
 }

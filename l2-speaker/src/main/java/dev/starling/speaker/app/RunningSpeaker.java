@@ -20,6 +20,7 @@ import dev.starling.speaker.announce.bgp.observe.UnusedPeers;
 import dev.starling.speaker.announce.link.EchoProbers;
 import dev.starling.speaker.announce.link.LinkWorker;
 import dev.starling.speaker.announce.link.MulticastGroups;
+import dev.starling.speaker.announce.link.PeerPinger;
 import dev.starling.speaker.announce.link.PeerSeeker;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
@@ -57,6 +58,7 @@ import dev.starling.speaker.loop.SlowTimer;
 import dev.starling.speaker.loop.Watchdog;
 import dev.starling.speaker.metrics.EdgeCounters;
 import dev.starling.speaker.metrics.SpeakerMetrics;
+import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.realtime.RealTime;
 import dev.starling.speaker.report.assignment.AssignmentProblems;
 import dev.starling.speaker.report.assignment.UnadvertisedServices;
@@ -421,6 +423,7 @@ final class RunningSpeaker {
             config.restartGrace().toNanos(), config.detection().hostProbe()));
     queue.post(new Event.StallConfigured(config.detection().stallGrace().toNanos()));
     queue.post(new Event.DampingConfigured(config.failbackDamping()));
+    queue.post(FilePlan.routeCommands(config));
     bgp.configureRestart(config.restartGrace(), this::isSettled);
   }
 
@@ -488,6 +491,9 @@ final class RunningSpeaker {
     executor.probeServicesBy(probes::run);
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
+    executor.routeIpsBy(
+        it -> applications.route(it, queue::post),
+        new PeerPinger(echo, () -> inForce, queue::post));
     executor.restartBy(this::onRestart);
     executor.askKernelBy(resets::ask);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
@@ -503,7 +509,7 @@ final class RunningSpeaker {
 
   /** Returns how much longer {@link #end} may take because of commands. */
   Duration commandsLimit() {
-    return applications.stopLimit();
+    return applications.stopLimit().plus(applications.providerLimit());
   }
 
   /** Returns whether this speaker should try to keep its IPs for the next one. */
@@ -530,7 +536,8 @@ final class RunningSpeaker {
     applications.beginStop();
     queue.post(restart ? new Event.RestartRequested() : new Event.DrainRequested());
     systemd.stopping();
-    boolean drained = left.await(DRAIN_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+    long limitMillis = DRAIN_LIMIT_MILLIS + applications.providerLimit().toMillis();
+    boolean drained = left.await(limitMillis, TimeUnit.MILLISECONDS);
     ports.silence();
     timer.close();
     loop.stop();

@@ -29,6 +29,8 @@ public final class EffectExecutor {
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
   private Consumer<KernelRequest> askKernel = _ -> {};
   private Consumer<ProbeRound> probeServices = _ -> {};
+  private Consumer<Effect.RouteIp> routeIp = _ -> {};
+  private Consumer<Effect.PingHost> pingHost = _ -> {};
   private Runnable probeSource = () -> {};
   private Consumer<RestartState> restart;
   private boolean lastKnown;
@@ -98,6 +100,12 @@ public final class EffectExecutor {
     probeServices = handOver;
   }
 
+  /** Sets the edges of the IPs that a provider routes. Call it before the loop starts. */
+  public void routeIpsBy(Consumer<Effect.RouteIp> handOver, Consumer<Effect.PingHost> ping) {
+    routeIp = handOver;
+    pingHost = ping;
+  }
+
   /** Performs the effects of the step at {@code nowNanos}. */
   void execute(List<Effect> effects, long nowNanos) {
     for (Effect effect : effects) {
@@ -109,6 +117,8 @@ public final class EffectExecutor {
         case Effect.SetRoutes request -> setRoutes.accept(request);
         case Effect.AskKernel(KernelRequest request) -> askKernel.accept(request);
         case Effect.ProbeServices(ProbeRound round) -> probeServices.accept(round);
+        case Effect.RouteIp request -> routeIp.accept(request);
+        case Effect.PingHost request -> pingHost.accept(request);
         case Effect.Announce announce -> announce(announce);
         case Effect.Broadcast(PeerMessage message) ->
             membership.broadcast(PeerMessage.encode(message));

@@ -141,6 +141,9 @@ public final class EventQueue {
       case Event.ChecksRan _ -> "ChecksRan";
       case Event.ServicesProbed _ -> "ServicesProbed";
       case Event.ProbesWanted _ -> "ProbesWanted";
+      case Event.ProviderConfigured _ -> "ProviderConfigured";
+      case Event.RouteCommandEnded _ -> "RouteCommandEnded";
+      case Event.HostAnswered _ -> "HostAnswered";
       case Event.SessionsChanged _ -> "SessionsChanged";
       case Event.KernelReported _ -> "KernelReported";
       case Event.LinksConfigured _ -> "LinksConfigured";

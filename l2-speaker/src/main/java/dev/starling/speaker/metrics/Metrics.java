@@ -89,13 +89,13 @@ public final class Metrics {
   static final Metric COMMAND_FAILED =
       TABLE.gauge(
           "starling_command_failed",
-          "1 if the last run of onClaim or onRelease failed.",
+          "1 if the last run of the command failed.",
           "service",
           "command");
   static final Metric COMMAND_RUNS =
       TABLE.counter(
           "starling_command_runs_total",
-          "Runs of onClaim or onRelease: succeeded or failed.",
+          "Runs of onClaim, onRelease or routeCommand: succeeded or failed.",
           "service",
           "command",
           "result");

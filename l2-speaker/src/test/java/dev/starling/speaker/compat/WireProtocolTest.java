@@ -90,6 +90,7 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.CUT_OFF + " says that the sender was cut off");
     lines.add("field " + FieldCodec.PATHS + " has the token of the path probes");
     lines.add("field " + FieldCodec.OFFERS + " has the offers to serve balanced IPs");
+    lines.add("field " + FieldCodec.PROVIDER_CALLS + " has the calls to a provider");
     Baseline.assertKept("wire-extensions.txt", lines);
   }
 

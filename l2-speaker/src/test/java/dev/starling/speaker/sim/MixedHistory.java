@@ -43,12 +43,12 @@ final class MixedHistory {
 
   MixedHistory(long seed, MixedExcuses excuses) {
     random = new SplittableRandom(seed).split();
-    player = new MixedPlayer(drawSettings(), MixedSettings.BOTH, seed, excuses);
+    player = new MixedPlayer(drawSettings(seed), MixedSettings.BOTH, seed, excuses);
     settings = player.settings;
     hosts = player.hosts;
   }
 
-  private Script drawSettings() {
+  private Script drawSettings(long seed) {
     int size = any(List.of(2, 2, 3, 3, 4));
     List<String> names = new ArrayList<>(Setup.of(size).hosts());
     Collections.shuffle(names, random);
@@ -67,6 +67,9 @@ final class MixedHistory {
     draw(options, Option.DB_EXCLUDES, 0.25);
     draw(options, Option.EVEN_SPREAD, 0.17);
     draw(options, Option.NO_DAMPING, 0.4);
+    if (seed % 2 == 0 && !options.contains(Option.EVEN_SPREAD)) {
+      features.add(Feature.PROVIDER);
+    }
     List<String> prefer = names.subList(0, random.nextInt(size + 1));
     String failback = any(List.of("0s", "2s", Setup.NEVER, Setup.NEVER));
     return new Script(

@@ -43,6 +43,7 @@ final class MixedHost {
   /** The IPs of the database in this host's file. */
   List<ServiceIp> ips;
 
+  String routeCommand = "route";
   boolean hasExtraIp;
   boolean drained;
   boolean sick;
@@ -139,6 +140,7 @@ final class MixedHost {
     configureCommands();
     cluster.start(index);
     SimNode node = node();
+    cluster.step(node, FilePlan.routeCommands(file));
     cluster.step(node, new Event.DampingConfigured(file.failbackDamping()));
     if (settings.connections()) {
       // The first survey of the kernel may end after the join.
@@ -283,6 +285,7 @@ final class MixedHost {
         node,
         () -> {
           configureCommands();
+          cluster.step(node, FilePlan.routeCommands(file));
           cluster.step(node, plan());
         });
   }

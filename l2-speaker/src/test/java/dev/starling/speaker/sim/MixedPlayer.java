@@ -44,6 +44,7 @@ final class MixedPlayer {
   final List<MixedHost> hosts = new ArrayList<>();
   final MixedFaults faults;
   final MixedJudge judge;
+  final MixedProvider provider;
 
   private final Script script;
   private final long timing;
@@ -64,7 +65,9 @@ final class MixedPlayer {
     cluster.addresses.strict = true;
     cluster.probes.onHosts = true;
     cluster.configuration.file = node -> hosts.get(node.index).plan();
+    provider = new MixedProvider(cluster, hosts, timing);
     cluster.afterStep = (node, effects) -> hosts.get(node.index).afterStep(effects);
+    cluster.afterStep = cluster.afterStep.andThen(provider::afterStep);
     for (int i = 0; i < settings.size(); i++) {
       hosts.add(new MixedHost(i, cluster, settings, random.split()));
     }
@@ -165,6 +168,7 @@ final class MixedPlayer {
       fault.untilMillis += LAUNCH_MILLIS;
     }
     judge.begins(fault);
+    provider.faultBegins();
     faults.begin(fault);
   }
 
@@ -231,6 +235,10 @@ final class MixedPlayer {
     for (long left = settings.even() ? 10_000 : 4_500; left > 0; left -= 100) {
       pass(100);
       await(() -> hosts.stream().noneMatch(MixedHost::awaitsFailback));
+    }
+    if (settings.provided()) {
+      await(provider::isAtRest);
+      provider.checkAtRest();
     }
     judge.endRest();
   }

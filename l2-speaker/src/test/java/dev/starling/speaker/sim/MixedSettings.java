@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
  * @param even whether the file has {@code spread: even}, and more IPs to spread
  * @param damping whether the file leaves {@code failbackDamping} at its default
  * @param balanced whether all fit hosts serve {@code shop}
+ * @param provided whether a provider routes {@code rented}
  */
 record MixedSettings(
     Set<Service> services,
@@ -44,7 +45,8 @@ record MixedSettings(
     boolean drains,
     boolean even,
     boolean damping,
-    boolean balanced) {
+    boolean balanced,
+    boolean provided) {
   static final List<ServiceIp> OTHERS =
       IntStream.range(231, 236).mapToObj(i -> ServiceIp.of("192.0.2." + i)).toList();
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
@@ -77,7 +79,8 @@ record MixedSettings(
         drains,
         setup.has(Option.EVEN_SPREAD),
         !setup.has(Option.NO_DAMPING),
-        balanced);
+        balanced,
+        simulation.has(Feature.PROVIDER));
   }
 
   boolean failsTheCheck(FaultKind kind) {
@@ -150,6 +153,19 @@ record MixedSettings(
       text +=
           "  - {name: shop, ips: [%s], interfaces: [eth0], checks: [{tcp: 80}], balance: true}\n"
               .formatted(SHOP.text());
+    }
+    if (provided) {
+      text +=
+          """
+            - {name: rented, ips: [%s], interfaces: [eth0], announce: [provider],
+               routeCommand: [%s], prefer: %s, failback: %s, policy: %s}
+          """
+              .formatted(
+                  MixedProvider.IP,
+                  host.routeCommand,
+                  prefer,
+                  failback,
+                  unique ? "unique" : "available");
     }
     if (host.hasExtraIp) {
       text +=

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 public enum DrainObstacle {
   UNIQUE("policy: unique forbids that two nodes serve at once", "policy: available"),
   LINK("with address: link the old owner's kernel would go on answering ARP", "address: owner"),
+  PROVIDER("nodes cannot send or forward packets for an IP that a provider routes elsewhere", null),
   COMMANDS("a service with onClaim or onRelease must set connections.drain itself", null);
 
   private final String cause;
 
-  /** The setting that permits a drain; null if the service only has to ask for one. */
+  /** The setting that permits a drain; null if there is none to name. */
   final @Nullable String alternative;
 
   DrainObstacle(String cause, @Nullable String alternative) {

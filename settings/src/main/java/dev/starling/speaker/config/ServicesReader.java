@@ -56,6 +56,7 @@ final class ServicesReader {
   private final ChecksReader checks = new ChecksReader();
   private final RoutesReader kernelRoutes = new RoutesReader();
   private final GatewayReader gateways = new GatewayReader();
+  private final ProviderRules providerRules = new ProviderRules();
   private final AnnounceReader announcements;
   private final RouteRules routes;
   private final ConnectionSettings connections;
@@ -104,7 +105,8 @@ final class ServicesReader {
       checkAnnounce(section, announce, interfaces);
     }
     BalanceSettings balance = balance(section, name, nodes);
-    AddressMode address = address(section.get(Settings.SERVICE_ADDRESS), ips.all, balance != null);
+    boolean needsAddress = balance != null || announce.provider();
+    AddressMode address = address(section.get(Settings.SERVICE_ADDRESS), ips.all, needsAddress);
     Value prefer = section.get(Settings.SERVICE_PREFER);
     Value failback = section.get(Settings.SERVICE_FAILBACK);
     Hooks hooks = CommandReader.hooks(section);
@@ -126,15 +128,25 @@ final class ServicesReader {
             balance != null
                 ? ConnectionsReader.ofBalanced(section, connections)
                 : ConnectionsReader.read(
-                    section, connections, DrainObstacle.of(unique, address, hooks)),
+                    section,
+                    announce.provider() ? ConnectionSettings.OFF : connections,
+                    DrainObstacle.of(unique, address, hooks)),
             gateways.ofService(section.get(Settings.SERVICE_GATEWAY), ips.all),
             kernelRoutes.read(section, name, ips.all, address),
             balance);
+    checkConflicts(section, service);
+    return service;
+  }
+
+  private void checkConflicts(Section section, ServiceSettings service) {
+    if (service.announce().provider()) {
+      providerRules.check(section, service);
+      return;
+    }
     checkCards(section, service);
-    if (balance != null) {
+    if (service.balance() != null) {
       BalanceReader.checkConflicts(section, service);
     }
-    return service;
   }
 
   private @Nullable BalanceSettings balance(
@@ -186,7 +198,13 @@ final class ServicesReader {
   }
 
   private static void checkAnnounce(Section section, Announce announce, Set<String> interfaces) {
-    if (!announce.l2() && !interfaces.isEmpty()) {
+    if (!announce.provider() && section.has(HealthSettings.ROUTE_COMMAND)) {
+      section.fault(
+          HealthSettings.ROUTE_COMMAND,
+          "has no effect without announce: [provider]",
+          "add that, or remove it");
+    }
+    if (!announce.l2() && !announce.provider() && !interfaces.isEmpty()) {
       section.fault(
           Settings.SERVICE_INTERFACES,
           "has no effect, because the service is not announced on layer 2",
@@ -208,9 +226,9 @@ final class ServicesReader {
         : !value.isEmpty();
   }
 
-  private AddressMode address(Value value, List<ServiceIp> ips, boolean balanced) {
-    if (balanced && !value.isPresent()) {
-      checkManaged(value, ips, AddressMode.OWNER, balanced);
+  private AddressMode address(Value value, List<ServiceIp> ips, boolean needed) {
+    if (needed && !value.isPresent()) {
+      checkManaged(value, ips, AddressMode.OWNER, needed);
       return AddressMode.OWNER;
     }
     String wanted = value.setting().kind().words();
@@ -221,7 +239,7 @@ final class ServicesReader {
     for (AddressMode mode : AddressMode.values()) {
       if (mode.word().equalsIgnoreCase(word)) {
         if (mode != AddressMode.NONE) {
-          checkManaged(value, ips, mode, balanced);
+          checkManaged(value, ips, mode, needed);
         }
         return mode;
       }
@@ -233,12 +251,12 @@ final class ServicesReader {
     return AddressMode.NONE;
   }
 
-  private void checkManaged(Value value, List<ServiceIp> ips, AddressMode mode, boolean balanced) {
+  private void checkManaged(Value value, List<ServiceIp> ips, AddressMode mode, boolean needed) {
     for (ServiceIp ip : ips) {
       if (mode != AddressMode.LINK && ip.isIpv6() && ip.address().isLinkLocalAddress()) {
         String problem = Faults.shown(ip.text()) + " is link-local, and does not work on lo";
         String remedy = "move that IP to a service with address: none";
-        value.fault(problem, balanced ? remedy : "give address: link, or " + remedy);
+        value.fault(problem, needed ? remedy : "give address: link, or " + remedy);
       }
     }
     if (managedCount <= MANAGED_MAX && managedCount + ips.size() > MANAGED_MAX) {

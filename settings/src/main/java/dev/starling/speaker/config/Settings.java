@@ -113,7 +113,7 @@ public final class Settings {
                   + " only the side with a quorum.");
   static final Setting SERVICE_ADDRESS =
       ROWS.row("services[].address", Kind.ADDRESS_MODE)
-          .byDefault("none", "`none`; `owner` with `balance`")
+          .byDefault("none", "`none`; `owner` with `balance` or `routeCommand`")
           .doc(
               "Where the speaker [adds the IPs to the host](../guides/addresses.md). All"
                   + " modes but `none` need CAP_NET_ADMIN.");

@@ -77,6 +77,10 @@ public final class ProgramAudit {
       if (onRelease != null) {
         programs.putIfAbsent(onRelease, path + "onRelease");
       }
+      Program route = service.hooks().route();
+      if (route != null) {
+        programs.putIfAbsent(route, path + "routeCommand");
+      }
     }
     return programs;
   }

@@ -6,6 +6,7 @@ import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
@@ -25,6 +26,7 @@ import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
+import dev.starling.speaker.core.provider.RouteCommand;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -110,6 +112,21 @@ public final class FilePlan {
         .toList();
   }
 
+  /** Returns the command of each IP that a provider routes. */
+  public static Event.ProviderConfigured routeCommands(SpeakerSettings config) {
+    Map<ServiceIp, RouteCommand> commands = new HashMap<>();
+    for (ServiceSettings service : config.services()) {
+      Program program = service.hooks().route();
+      if (program != null) {
+        var command =
+            new RouteCommand(
+                service.name(), program.argv(), program.user(), service.hooks().timeout());
+        service.ips().forEach(ip -> commands.put(ip, command));
+      }
+    }
+    return new Event.ProviderConfigured(commands);
+  }
+
   private static Map<ServiceIp, ConnectionRule> connections(SpeakerSettings config) {
     Map<ServiceIp, ConnectionRule> rules = new HashMap<>();
     for (ServiceSettings service : config.services()) {
@@ -189,13 +206,17 @@ public final class FilePlan {
 
   private static SortedSet<String> links(ServiceSettings service, ServiceIp ip) {
     SortedSet<String> named = service.interfacesOf(ip);
-    String link = service.announce().l2() ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
+    boolean onLink = service.announce().l2() || service.announce().provider();
+    String link = onLink ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
     return named.isEmpty() ? new TreeSet<>(List.of(link)) : named;
   }
 
   private static ServicePlan service(ServiceSettings service) {
     SortedSet<String> links = new TreeSet<>();
     service.ips().forEach(ip -> links.addAll(links(service, ip)));
+    if (service.announce().provider()) {
+      links.add(ServicePlan.PROVIDED);
+    }
     return ServicePlan.alike(
         service.name(), new TreeSet<>(service.ips()), links, service.nodes(), service.unique());
   }

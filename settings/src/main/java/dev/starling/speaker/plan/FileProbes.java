@@ -31,7 +31,8 @@ final class FileProbes {
       var target =
           new ProbePlan.Target(
               service.name(), alike ? service.nodes() : Set.of(), !service.checks().isEmpty());
-      if (alike || service.connections().drains()) {
+      // A peer's probe needs a shared segment.
+      if (!service.announce().provider() && (alike || service.connections().drains())) {
         ports(service, config)
             .distinct()
             .limit(ProbePlan.PORTS_MAX)

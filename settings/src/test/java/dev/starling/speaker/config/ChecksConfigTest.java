@@ -95,6 +95,7 @@ class ChecksConfigTest {
             new Hooks(
                 new Program(claim, "postgres:adm"),
                 new Program(List.of("/etc/starling/demote"), "postgres:adm"),
+                null,
                 Duration.ofMinutes(1)));
   }
 

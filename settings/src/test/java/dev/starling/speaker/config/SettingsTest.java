@@ -75,6 +75,7 @@ class SettingsTest {
                     + BalanceConfigTest.KUBERNETES
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
+                    + ProviderConfigTest.FULL
                     + PlacementConfigTest.FULL
                     + ConnectionsConfigTest.FULL
                     + BalanceConfigTest.FULL

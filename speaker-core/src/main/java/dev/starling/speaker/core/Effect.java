@@ -14,6 +14,7 @@ import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.probe.ProbeRound;
+import dev.starling.speaker.core.provider.RouteCommand;
 import dev.starling.speaker.core.restart.RestartState;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -131,6 +132,14 @@ public sealed interface Effect {
   /** Run a round of service probes, and post {@link Event.ServicesProbed}. */
   @Internal
   record ProbeServices(ProbeRound round) implements Effect {}
+
+  /** Run the command for an IP, and post {@link Event.RouteCommandEnded}. */
+  @Internal
+  record RouteIp(ServiceIp ip, RouteCommand command, String reason) implements Effect {}
+
+  /** Send an ICMP echo request to a peer, and post replies as {@link Event.HostAnswered}. */
+  @Internal
+  record PingHost(String node) implements Effect {}
 
   /** Send a message to every other member. */
   record Broadcast(PeerMessage message) implements Effect {}

@@ -19,6 +19,7 @@ import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.core.probe.RoundResult;
+import dev.starling.speaker.core.provider.RouteCommand;
 import dev.starling.speaker.core.restart.RestartState;
 import java.util.Collections;
 import java.util.List;
@@ -190,6 +191,18 @@ public sealed interface Event {
   /** A tool prepares the drain of a node, and waits for new service probes on the others. */
   @Internal
   record ProbesWanted() implements Event {}
+
+  /** The command of each IP that a provider routes. It precedes {@link Restored} and the plan. */
+  @Internal
+  record ProviderConfigured(Map<ServiceIp, RouteCommand> commands) implements Event {}
+
+  /** The end of an {@link Effect.RouteIp}; {@code error} is empty after a success. */
+  @Internal
+  record RouteCommandEnded(ServiceIp ip, String error) implements Event {}
+
+  /** The kernel of a node has answered an {@link Effect.PingHost}. */
+  @Internal
+  record HostAnswered(String node) implements Event {}
 
   /** The membership has installed a view. */
   record ViewInstalled(View view) implements Event {}

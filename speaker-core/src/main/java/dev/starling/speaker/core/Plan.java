@@ -75,6 +75,7 @@ public record Plan(SortedSet<String> expected, List<ServicePlan> services, Strin
       }
     }
     links.remove(ServicePlan.ROUTED);
+    links.remove(ServicePlan.PROVIDED);
     return links;
   }
 }

@@ -40,6 +40,12 @@ public record ServicePlan(
    */
   @Internal public static final String ROUTED = "bgp/static";
 
+  /**
+   * Stands among the links of a service that a provider routes. No node has it: the other links
+   * decide which nodes are candidates, but answer no ARP or NDP for the service.
+   */
+  @Internal public static final String PROVIDED = "provider/api";
+
   /** Copies the IPs. */
   public ServicePlan {
     ips = Collections.unmodifiableSortedSet(new TreeSet<>(ips));
@@ -80,10 +86,20 @@ public record ServicePlan(
   /** Whether the service has an owner but is not announced on layer 2. */
   @Internal
   public boolean isRouted() {
+    return hasLink(ROUTED) || isProvided();
+  }
+
+  /** Whether a provider routes the service's IPs to their owner. */
+  @Internal
+  public boolean isProvided() {
+    return hasLink(PROVIDED);
+  }
+
+  private boolean hasLink(String name) {
     return switch (eligibility) {
-      case Eligibility.Anybody(Terms terms) -> terms.links().contains(ROUTED);
+      case Eligibility.Anybody(Terms terms) -> terms.links().contains(name);
       case Eligibility.Listed(SortedMap<String, Terms> nodes) ->
-          !nodes.isEmpty() && nodes.firstEntry().getValue().links().contains(ROUTED);
+          !nodes.isEmpty() && nodes.firstEntry().getValue().links().contains(name);
     };
   }
 

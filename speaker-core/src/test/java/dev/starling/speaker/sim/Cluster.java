@@ -330,7 +330,7 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.SetAddresses request -> addresses.submit(node, request);
-        case Effect.RunChecks _ -> {}
+        case Effect.RunChecks _, Effect.RouteIp _, Effect.PingHost _ -> {}
         case Effect.ProbeServices(var round) -> probes.run(node, round);
         case Effect.AskKernel(var request) -> connections.ask(node, request);
         case Effect.SetRoutes request -> router.set(node, request);

@@ -23,7 +23,10 @@ final class ConnectionSummary {
 
   private static String line(ServiceSettings service, ConnectionSettings defaults) {
     String line = "connections of " + service.name() + ": " + words(service.connections());
-    var obstacle = DrainObstacle.of(service.unique(), service.address(), service.hooks());
+    var obstacle =
+        service.announce().provider()
+            ? DrainObstacle.PROVIDER
+            : DrainObstacle.of(service.unique(), service.address(), service.hooks());
     return obstacle != null && defaults.drains() && !service.connections().drains()
         ? line + " (" + obstacle.cause() + ")"
         : line;

@@ -489,6 +489,9 @@ public final class StatusTable {
   }
 
   private String answering(NodeStatus.Ip ip) {
+    if (ip.links().contains(ServicePlan.PROVIDED)) {
+      return explained("provider", "this node owns the IP, and has had the provider route it here");
+    }
     return ip.links().contains(ServicePlan.ROUTED)
         ? explained("routed", "this node owns the IP, and announces it to routers only")
         : "answering";

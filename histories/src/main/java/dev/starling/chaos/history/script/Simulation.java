@@ -26,6 +26,8 @@ public record Simulation(Set<Feature> features, OptionalLong timing) {
     FAILING_MINOR_CHECK,
     /** The service has {@code address: link}. */
     LINK_ADDRESS,
+    /** A provider routes a further IP through its API. */
+    PROVIDER,
     /** The top of the file has the section {@code connections}. */
     CONNECTIONS
   }

@@ -235,7 +235,9 @@ public final class HookRunner {
     Transitions.Run run = stopping ? start.run().releasedFor(CommandScheduler.STOP) : start.run();
     Program program =
         Objects.requireNonNull(run.change().owned() ? hooks.onClaim() : hooks.onRelease());
-    var invocation = new Invocation(node, name, program, hooks.timeout(), run, healthy.test(name));
+    String command = run.change().owned() ? Invocation.ON_CLAIM : Invocation.ON_RELEASE;
+    var invocation =
+        new Invocation(node, name, command, program, hooks.timeout(), run, healthy.test(name));
     statusOf(name)
         .computeIfPresent(
             invocation.command(), (_, it) -> it.started(run.change().reason(), System.nanoTime()));

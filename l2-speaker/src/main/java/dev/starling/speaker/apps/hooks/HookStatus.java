@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The runs of one command of one service, for the status and the metrics.
  *
- * @param command {@code onClaim} or {@code onRelease}
+ * @param command the name of its setting
  * @param reason why the last run started
  * @param sinceNanos when the last run started or ended
  * @param last how the last finished run ended; null before the first

@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** One run of {@code onClaim} or {@code onRelease}: its environment, and its line in the log. */
+/** One run of a service's command: its environment, and its line in the log. */
 record Invocation(
     String node,
     String service,
+    String command,
     Program program,
     Duration timeout,
     Transitions.Run run,
@@ -32,10 +33,6 @@ record Invocation(
 
   boolean isClaim() {
     return run.change().owned();
-  }
-
-  String command() {
-    return isClaim() ? ON_CLAIM : ON_RELEASE;
   }
 
   Map<String, String> environment() {

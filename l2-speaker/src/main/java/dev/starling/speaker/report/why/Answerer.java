@@ -144,7 +144,19 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
             .toList(),
         status == null ? List.of() : damping(status.service(), whole),
         conflict(text),
-        division != null && division.bytes() <= room ? division : null);
+        division != null && division.bytes() <= room ? division : null,
+        status != null && status.links().contains(ServicePlan.PROVIDED) ? provider(status) : null);
+  }
+
+  private IpFacts.Provider provider(NodeStatus.Ip ip) {
+    return node.problems().stream()
+        .filter(it -> it.concernsProvider() && it.ips().contains(ip.ip()))
+        .findFirst()
+        .map(
+            it ->
+                new IpFacts.Provider(
+                    it.code() == ProblemCode.PROVIDER_PENDING, cut(it.message()), it.remedy()))
+        .orElse(new IpFacts.Provider(ip.answering(), "", ""));
   }
 
   private @Nullable Division division(ServiceIp ip) {

@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param advertisement null if it is not announced by BGP
  */
 public record Announce(
-    boolean l2, @Nullable Advertisement advertisement, boolean staticRoutes, boolean ownerOnly) {
+    boolean l2,
+    @Nullable Advertisement advertisement,
+    boolean staticRoutes,
+    boolean ownerOnly,
+    boolean provider) {
   /** The default. */
-  public static final Announce L2 = new Announce(true, null, false, false);
+  public static final Announce L2 = new Announce(true, null, false, false, false);
 
   /** Whether routers reach it by BGP or by a static route. */
   public boolean isRouted() {
@@ -22,13 +26,16 @@ public record Announce(
 
   /** Whether its IPs take part in the election. */
   public boolean hasOwner() {
-    return l2 || ownerOnly;
+    return l2 || ownerOnly || provider;
   }
 
   /** Returns the value of {@code announce}. */
   public List<String> words() {
     return Stream.of(
-            l2 ? "l2" : "", advertisement != null ? "bgp" : "", staticRoutes ? "static" : "")
+            l2 ? "l2" : "",
+            advertisement != null ? "bgp" : "",
+            staticRoutes ? "static" : "",
+            provider ? "provider" : "")
         .filter(word -> !word.isEmpty())
         .toList();
   }

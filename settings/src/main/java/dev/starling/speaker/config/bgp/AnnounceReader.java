@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads {@code announce} and {@code bgp} of a service or a pool. */
 public final class AnnounceReader {
-  private static final List<String> WAYS = List.of("l2", "bgp", "static");
+  private static final List<String> WAYS = List.of("l2", "bgp", "static", "provider");
   private static final Map<String, String> OTHER_WORDS =
       Map.of(
           "layer2",
@@ -62,6 +62,12 @@ public final class AnnounceReader {
   public static ClusterSettings.@Nullable Pool ofPool(
       Section pool, Setting interfaces, boolean bgpEnabled) {
     Announce announce = new AnnounceReader(ClusterTable.POOLS, null).read(pool);
+    if (announce != null && announce.provider()) {
+      pool.fault(
+          ClusterTable.POOLS.announce(),
+          "has provider, which works only on hosts",
+          "give l2 or bgp");
+    }
     if (announce == null || !announce.isRouted()) {
       return null;
     }
@@ -106,7 +112,8 @@ public final class AnnounceReader {
     } else if (node != null && !node.isNothing()) {
       service.fault(
           "bgp",
-          "has no effect, because announce has only l2",
+          "has no effect, because announce has only "
+              + (ways.contains("provider") ? "provider" : "l2"),
           "add announce: [bgp] or [l2, bgp], or remove it");
     }
     var announce =
@@ -114,22 +121,29 @@ public final class AnnounceReader {
             ways.contains("l2"),
             advertisement,
             ways.contains("static"),
-            fields.isSet(table.ownerOnly()));
+            fields.isSet(table.ownerOnly()),
+            ways.contains("provider"));
     return service.faultCount() == before ? announce : null;
   }
 
   private static Set<String> ways(Value list) {
     Set<String> ways = new HashSet<>();
     for (Value item : list.items()) {
-      String word = item.word("l2, bgp or static");
+      String word = item.word("l2, bgp, static or provider");
       String way = word == null ? null : word.toLowerCase(Locale.ROOT);
       if (way != null && !WAYS.contains(way)) {
         String meant = OTHER_WORDS.getOrDefault(way, Nearest.to(way, WAYS));
         item.refuse(
-            "is unknown", meant == null ? "give l2, bgp or static" : "did you mean " + meant + "?");
+            "is unknown",
+            meant == null ? "give l2, bgp, static or provider" : "did you mean " + meant + "?");
       } else if (way != null && !ways.add(way)) {
         item.refuseRepeat();
       }
+    }
+    if (ways.contains("provider") && ways.size() > 1) {
+      list.fault(
+          "combines provider with another method, but the provider's API alone decides where such an IP goes",
+          "give only provider, or remove it");
     }
     return list.isPresent() ? ways : Set.of("l2");
   }

@@ -25,7 +25,10 @@ public record AnnounceTable(
         rows.row("announce", Kind.NAMES, 1, 3)
             .byDefault("l2")
             .doc(
-                "Any of `l2` (ARP and NDP), `bgp`, and `static`: routers have static routes, and the sessions of `bgp.staticBfd` are up only while the node can serve the IPs."),
+                "Any of `l2` (ARP and NDP), `bgp`, and `static`: routers have static routes, and the sessions of `bgp.staticBfd` are up only while the node can serve the IPs."
+                    + (prefix.startsWith("services")
+                        ? " Or only `provider`: the owner runs `routeCommand`."
+                        : "")),
         rows.flag("bgp.ownerOnly")
             .doc(
                 "Only the elected owner of an IP announces it to routers. Otherwise every healthy node does."),

@@ -48,7 +48,8 @@ public final class RouteRules {
             "ips",
             Faults.shown(ip.text()) + " is the address of a router in the section bgp",
             "give one that no host has");
-      } else if (announce.isRouted() && ip.address().isLinkLocalAddress()) {
+      } else if ((announce.isRouted() || announce.provider())
+          && ip.address().isLinkLocalAddress()) {
         fields.fault(
             "ips",
             Faults.shown(ip.text()) + " is link-local, and routers do not forward to it",

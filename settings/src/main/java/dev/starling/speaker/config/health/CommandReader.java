@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads argument lists: {@code onClaim}, {@code onRelease} and a check's {@code exec}. */
+/** Reads argument lists: a service's commands, and a check's {@code exec}. */
 public final class CommandReader {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int ARGUMENT_MAX = 4_096;
@@ -26,15 +26,20 @@ public final class CommandReader {
 
   /** Returns the commands of a service. */
   public static Hooks hooks(Section fields) {
-    if (!fields.has(HealthSettings.ON_CLAIM) && !fields.has(HealthSettings.ON_RELEASE)) {
+    if (!fields.has(HealthSettings.ON_CLAIM)
+        && !fields.has(HealthSettings.ON_RELEASE)
+        && !fields.has(HealthSettings.ROUTE_COMMAND)) {
       fields.refuseWithout(
-          "onClaim or onRelease", HealthSettings.COMMAND_TIMEOUT, HealthSettings.COMMAND_USER);
-      return new Hooks(null, null, TIMEOUT);
+          "onClaim, onRelease or routeCommand",
+          HealthSettings.COMMAND_TIMEOUT,
+          HealthSettings.COMMAND_USER);
+      return new Hooks(null, null, null, TIMEOUT);
     }
     String user = user(fields.get(HealthSettings.COMMAND_USER));
     return new Hooks(
         program(fields, HealthSettings.ON_CLAIM, user),
         program(fields, HealthSettings.ON_RELEASE, user),
+        program(fields, HealthSettings.ROUTE_COMMAND, user),
         fields.duration(HealthSettings.COMMAND_TIMEOUT));
   }
 

@@ -136,14 +136,18 @@ public final class HealthSettings {
   public static final Setting ON_RELEASE =
       ROWS.row("onRelease", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc("Command that runs after this node has released them, or starts as a standby.");
+  public static final Setting ROUTE_COMMAND =
+      ROWS.row("routeCommand", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
+          .doc(
+              "For `announce: [provider]`: command that has [the provider](../guides/provider.md) route an IP to this node.");
   static final Setting COMMAND_TIMEOUT =
       ROWS.row("commandTimeout", Kind.DURATION, 100, TIMEOUT_MILLIS_MAX)
           .byDefault("30s")
-          .doc("Time after which `onClaim` or `onRelease` is killed.");
+          .doc("Time after which a command is killed.");
   static final Setting COMMAND_USER =
       ROWS.row("commandUser", Kind.NAME, 1, 65)
           .otherwise("the speaker's user")
-          .doc("`user` or `user:group` that runs both commands. The speaker must run as root.");
+          .doc("`user` or `user:group` that runs the commands. The speaker must run as root.");
 
   /** The rows, in the order of the table. */
   public static final List<Setting> ALL = ROWS.all();

@@ -157,8 +157,13 @@ public final class HostAddresses implements Part {
     return dropped;
   }
 
-  /** Keeps the addresses of these IPs, which this node drains or serves beside their owner. */
-  public void keep(Set<ServiceIp> ips) {
+  /** Keeps the addresses of the IPs that this node serves beside their owner. */
+  public void keep(Set<ServiceIp> forConnections, Set<ServiceIp> forProvider) {
+    Set<ServiceIp> ips =
+        forProvider.isEmpty()
+            ? forConnections
+            : Stream.concat(forConnections.stream(), forProvider.stream())
+                .collect(Collectors.toSet());
     stale |= !ips.equals(draining);
     draining = ips;
   }

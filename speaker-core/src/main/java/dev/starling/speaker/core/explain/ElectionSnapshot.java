@@ -4,6 +4,7 @@ import dev.starling.election.NodeFacts;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.provider.PendingRoute;
 import dev.starling.speaker.core.restart.Grace;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +24,8 @@ public record ElectionSnapshot(
     SortedMap<String, NodeFacts> facts,
     List<String> expected,
     List<Reporter> reporters,
-    List<Grace> graces) {
+    List<Grace> graces,
+    List<PendingRoute> pendingRoutes) {
   /** Whether all members have {@code spread: even}. */
   public boolean spreadsEvenly() {
     return !facts.isEmpty() && facts.keySet().stream().allMatch(outcome.standings()::spreads);

@@ -352,7 +352,15 @@ public final class L2Advertiser implements Advertiser {
   private SortedMap<ServiceIp, SortedSet<String>> ownedLinks(
       BiFunction<ServiceIp, ServicePlan, SortedSet<String>> linksOf) {
     SortedMap<ServiceIp, SortedSet<String>> owned = new TreeMap<>();
-    assignment.owned().forEach((ip, service) -> owned.put(ip, linksOf.apply(ip, service)));
+    assignment
+        .owned()
+        .forEach(
+            (ip, service) ->
+                owned.put(
+                    ip,
+                    service.isProvided()
+                        ? Collections.emptySortedSet()
+                        : linksOf.apply(ip, service)));
     return owned;
   }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -129,11 +130,13 @@ public final class LinkPlan {
     IdentityHashMap<Eligibility, Names> known = new IdentityHashMap<>();
     for (ServicePlan service : plan.services()) {
       Names names = known.computeIfAbsent(service.eligibility(), each -> names(each, general));
+      // The links of a provider's IPs are opened only for the link checks and the witness.
+      Set<ServiceIp> answered = service.isProvided() ? Set.of() : service.ips();
       for (String link : names.all) {
-        ips.computeIfAbsent(link, _ -> new TreeSet<>()).addAll(service.ips());
+        ips.computeIfAbsent(link, _ -> new TreeSet<>()).addAll(answered);
       }
       for (String link : names.own) {
-        ownable.computeIfAbsent(link, _ -> new TreeSet<>()).addAll(service.ips());
+        ownable.computeIfAbsent(link, _ -> new TreeSet<>()).addAll(answered);
       }
     }
     policy
@@ -188,7 +191,7 @@ public final class LinkPlan {
     for (String name : terms.links()) {
       if (name.equals(ServicePlan.ANY_LINK)) {
         links.addAll(general);
-      } else if (!name.equals(ServicePlan.ROUTED)) {
+      } else if (!name.equals(ServicePlan.ROUTED) && !name.equals(ServicePlan.PROVIDED)) {
         links.add(name);
       }
     }

@@ -44,7 +44,7 @@ public final class LinkTable {
   public void plan(Plan plan) {
     named = plan.links();
     services = plan.services();
-    routedIsNamed = services.stream().anyMatch(ServicePlan::isRouted);
+    routedIsNamed = services.stream().anyMatch(it -> it.isRouted() && !it.isProvided());
     lost.update(all(), services);
   }
 

@@ -76,7 +76,7 @@ public final class OwnerLedger {
     gained = Map.of();
   }
 
-  void announced(ServiceIp ip, @Nullable String member) {
+  public void announced(ServiceIp ip, @Nullable String member) {
     entry(ip).announced = member;
   }
 

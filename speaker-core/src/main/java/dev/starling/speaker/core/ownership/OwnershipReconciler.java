@@ -104,10 +104,14 @@ public final class OwnershipReconciler implements ElectionPart {
         MemberId member = members.memberWithMac(claim.mac());
         table.ledger.announced(claim.ip(), member == null ? null : members.nameOf(member));
       }
-      case Event.Announced _ ->
-          failovers.announced(nowNanos).forEach(flight -> out.note(new Note.Failover(flight)));
+      case Event.Announced _ -> announced(nowNanos, out);
+      case Event.RouteCommandEnded it when it.error().isEmpty() -> announced(nowNanos, out);
       default -> {}
     }
+  }
+
+  private void announced(long nowNanos, StepEffects out) {
+    failovers.announced(nowNanos).forEach(flight -> out.note(new Note.Failover(flight)));
   }
 
   private void plan(Plan plan) {

@@ -7,11 +7,13 @@ import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionPart;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.provider.ProviderRoutes;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.step.StepEffects;
 
 /** Decides when a drain is finished, and when the speaker may end or restart. */
-record Handover(LocalNode local, RestartGrace restarts, OwnerTable table) implements ElectionPart {
+record Handover(LocalNode local, RestartGrace restarts, OwnerTable table, ProviderRoutes provider)
+    implements ElectionPart {
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
     if (event instanceof Event.DrainRequested) {
@@ -22,7 +24,9 @@ record Handover(LocalNode local, RestartGrace restarts, OwnerTable table) implem
   @Override
   public void emit(Assignment assignment, long nowNanos, StepEffects out) {
     DrainState drain = local.drain();
-    if (drain.isDraining() && local.own().effective().draining()) {
+    if (drain.isDraining()
+        && local.own().effective().draining()
+        && !provider.delaysDrain(nowNanos)) {
       drain.handedOver(local.own().missedAcks(), table.unowned(), nowNanos).forEach(out::note);
     }
     if (drain.leaveIfDue(local.members().others().isEmpty(), nowNanos)) {

@@ -72,7 +72,9 @@ public final class Inspector {
         parts.step.plan() == null ? List.of(parts.step.node()) : List.copyOf(parts.step.expected());
     var reporters = reporters();
     List<Grace> graces = parts.restarts.graces();
-    return () -> new ElectionSnapshot(status.get(), outcome, facts, expected, reporters, graces);
+    var pending = parts.provider.pending();
+    return () ->
+        new ElectionSnapshot(status.get(), outcome, facts, expected, reporters, graces, pending);
   }
 
   /** Returns this speaker and the members that can send it their status reports. */

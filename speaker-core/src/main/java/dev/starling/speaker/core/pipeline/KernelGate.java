@@ -21,7 +21,7 @@ record KernelGate(Parts parts) {
     boolean stopping = parts.local.drain().isLeaving();
     Set<ServiceIp> awaitingRules =
         connections.elected(assignment, inputs.facts(), stopping, nowNanos, out);
-    parts.addresses.keep(connections.kept());
+    parts.addresses.keep(connections.kept(), parts.provider.elected(assignment, inputs, nowNanos));
     Set<ServiceIp> awaitingAddresses = parts.addresses.elected(assignment, awaitingRules);
     parts.l2.withhold(awaitingAddresses, awaitingRules);
     parts.bgp.withhold(connections.unjoined(), parts.probes.unproven());

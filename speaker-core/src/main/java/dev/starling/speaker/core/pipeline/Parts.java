@@ -28,6 +28,7 @@ import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.probe.ServiceProbes;
+import dev.starling.speaker.core.provider.ProviderRoutes;
 import dev.starling.speaker.core.restart.ProxyAdvertiser;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
@@ -52,6 +53,7 @@ final class Parts {
   final Placement placement;
   final L2Advertiser l2;
   final BgpAdvertiser bgp;
+  final ProviderRoutes provider;
   final RestartGrace restarts;
   final StallGrace stalls;
   final OwnershipReconciler ownership;
@@ -119,7 +121,8 @@ final class Parts {
 
     describer = new Describer(step, local, links, placement, spread, ownership, this::fields);
     candidacy = newCandidacy();
-    handover = new Handover(local, restarts, table);
+    provider = new ProviderRoutes(step, local, table.ledger, restarts::isInGrace);
+    handover = new Handover(local, restarts, table, provider);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
     all = inOrder(rules, proxies, hidden);
     electionParts = ofType(ElectionPart.class);
@@ -158,6 +161,7 @@ final class Parts {
         hidden,
         l2,
         bgp,
+        provider,
         connections,
         addresses,
         // What follows from the result: changed fields, the end of a drain, and the state.

@@ -53,6 +53,9 @@ final class AbsentNode {
   /** The probes of the node's kernel, on each link where this speaker is its proxy. */
   final SortedMap<String, HostMonitor> monitors = new TreeMap<>();
 
+  /** Replaces the monitors if this speaker would take over only IPs that a provider routes. */
+  final EchoMonitor echo = new EchoMonitor();
+
   /** By link, for each of the monitors. */
   final Map<String, DeadHostCheck> checks = new HashMap<>();
 

@@ -91,6 +91,10 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
           each.lastHeardNanos = nowNanos;
           stale |= first;
         }
+      } else if (event instanceof Event.HostAnswered(String peer)
+          && peer.equals(each.departure.node())) {
+        each.echo.resetMisses();
+        each.lastHeardNanos = nowNanos;
       } else if (event instanceof Event.ForeignClaim claim
           && claim.states()
           && each.proxies.containsKey(claim.ip())
@@ -136,7 +140,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     }
     boolean able =
         proxy.equals(node)
-            ? !sharedLinks(absent, service).isEmpty()
+            ? service.isProvided() || !sharedLinks(absent, service).isEmpty()
             : absent.restored
                 || absent.declaredByNanos != Instants.NEVER
                 || grace.absent.honours(proxy, absent);
@@ -179,12 +183,14 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     lastStalled = stalled.get();
     for (AbsentNode each : grace.absent.all()) {
       each.monitors.values().forEach(monitor -> monitor.probe(listening.at(nowNanos), out));
+      each.echo.probe(each.departure.node(), listening.at(nowNanos), out);
     }
   }
 
   private void adopt(Assignment assignment, long listeningNanos) {
     Map<String, SortedMap<ServiceIp, String>> proxies = new HashMap<>();
     Map<ServiceIp, List<String>> elected = new HashMap<>();
+    Set<String> pinged = new HashSet<>();
     assignment
         .proxies()
         .forEach(
@@ -193,7 +199,11 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
               if (proxy.node().equals(node)) {
                 AbsentNode absent = Objects.requireNonNull(grace.absent.get(proxy.owner()));
                 ServicePlan service = Objects.requireNonNull(assignment.services().apply(ip));
-                elected.put(ip, proxy.mayAnswer() ? sharedLinks(absent, service) : List.of());
+                if (service.isProvided()) {
+                  pinged.add(proxy.owner());
+                } else {
+                  elected.put(ip, proxy.mayAnswer() ? sharedLinks(absent, service) : List.of());
+                }
               }
             });
     stale |= !elected.isEmpty() || !answered.isEmpty();
@@ -203,6 +213,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       Set<String> used = new HashSet<>();
       each.proxies.keySet().forEach(ip -> used.addAll(answered.getOrDefault(ip, List.of())));
       each.monitor(used, listeningNanos);
+      each.echo.enable(used.isEmpty() && pinged.contains(each.departure.node()), listeningNanos);
     }
   }
 

@@ -61,6 +61,7 @@ public final class RestartGrace implements Part, FieldSource {
   private final Placement placement;
   private final ListeningClock listening;
   private final int missesWithinTimeout;
+  private final long timeoutNanos;
   private final OwnRestart own;
   private final PeerField<RestartField> peers =
       new PeerField<>(FieldCodec.RESTART, RestartField::parse, RestartField.NONE);
@@ -121,7 +122,8 @@ public final class RestartGrace implements Part, FieldSource {
     own = new OwnRestart(members, drain);
     missed = new MissedRestarts(members, peers, table);
     absent = new AbsentNodes(members, peers, missed, table, step.crashHints());
-    missesWithinTimeout = HostMonitor.missesWithin(step.leaseNanos());
+    timeoutNanos = step.leaseNanos();
+    missesWithinTimeout = HostMonitor.missesWithin(timeoutNanos);
     missLimit = missesWithinTimeout;
   }
 
@@ -227,7 +229,10 @@ public final class RestartGrace implements Part, FieldSource {
   }
 
   private boolean isDead(AbsentNode each, boolean cutOff, long listeningNanos, StepEffects out) {
-    boolean dead = false;
+    if (cutOff) {
+      each.echo.resetMisses();
+    }
+    boolean dead = each.echo.isSilent(timeoutNanos);
     for (var on : each.monitors.entrySet()) {
       String link = on.getKey();
       dead |=
@@ -414,6 +419,7 @@ public final class RestartGrace implements Part, FieldSource {
         Instants.earlier(own.deadlineNanos(), Instants.earlier(awaitEndNanos, hearEndNanos));
     for (AbsentNode each : absent.all()) {
       next = Instants.earlier(next, Instants.earlier(each.endNanos, each.declaredByNanos));
+      next = Instants.earlier(next, listening.when(each.echo.deadlineNanos()));
       for (HostMonitor monitor : each.monitors.values()) {
         next = Instants.earlier(next, listening.when(monitor.deadlineNanos()));
       }

@@ -491,6 +491,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
   }
 
   private void proxyOnLinks(SilentPeer peer, IpRanking ranking, Input now, boolean mayAnswer) {
+    if (ranking.service().isProvided()) {
+      return;
+    }
     SortedSet<String> own = ranking.service().linksOf(node);
     for (String name : own.isEmpty() ? ranking.service().linksOf(peer.node) : own) {
       for (String link : now.usableLinks.getOrDefault(name, Collections.emptySortedSet())) {

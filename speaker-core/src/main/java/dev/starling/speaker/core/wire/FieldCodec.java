@@ -55,6 +55,9 @@ public final class FieldCodec {
   /** The field with the balanced IPs for which a member takes new flows. */
   public static final int OFFERS = 17;
 
+  /** The field with a member's calls to a provider's API. */
+  public static final int PROVIDER_CALLS = 20;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

@@ -2,6 +2,7 @@ package dev.starling.speaker.status.cluster;
 
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.provider.PendingRoute;
 import dev.starling.speaker.status.node.BalancedIp;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.GroupStatus;
@@ -70,7 +71,13 @@ public final class ClusterAssembler {
           }
         });
     return new IpTable.Reported(
-        byNode, byNode.keySet().containsAll(election.facts().keySet()), refusals);
+        byNode,
+        byNode.keySet().containsAll(election.facts().keySet()),
+        refusals,
+        election.pendingRoutes().stream()
+            .filter(PendingRoute::unserved)
+            .map(PendingRoute::ip)
+            .collect(Collectors.toSet()));
   }
 
   private static List<ClusterState.Node> nodes(

@@ -5,6 +5,7 @@ import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.provider.PendingRoute;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -44,6 +45,7 @@ final class ClusterVerdict {
       verdict.judgeStart();
     } else {
       verdict.judgeIps();
+      verdict.judgeProviderRoutes();
       verdict.judgeMembers();
       verdict.judgeStates();
       verdict.judgeExclusions();
@@ -104,6 +106,18 @@ final class ClusterVerdict {
               + Findings.listed(names, rows.size())
               + ".",
           "Run `starling why " + rows.getFirst().ip() + "` for the cause and the remedy.");
+    }
+  }
+
+  /** The owner's report has the details, but may arrive after the election. */
+  private void judgeProviderRoutes() {
+    List<String> reporting =
+        named(node -> node.reported().problems().stream().anyMatch(Problem::concernsProvider));
+    for (PendingRoute route : state.election().pendingRoutes()) {
+      if (!reporting.contains(route.owner())) {
+        Problem problem = route.problem("");
+        findings.add(problem.cause(), List.of(route.owner()), problem.message(), problem.remedy());
+      }
     }
   }
 

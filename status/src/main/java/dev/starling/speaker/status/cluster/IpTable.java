@@ -45,11 +45,13 @@ public final class IpTable {
    * @param routes by node; a member is missing if its routes are not known
    * @param complete whether no member is missing
    * @param refusals by node and IP: why it does not answer for an IP that it has won
+   * @param unrouted the IPs that their provider routes to no member
    */
   record Reported(
       SortedMap<String, BitSet> routes,
       boolean complete,
-      Map<String, Map<String, String>> refusals) {}
+      Map<String, Map<String, String>> refusals,
+      Set<ServiceIp> unrouted) {}
 
   private static final Comparator<Row> ORDER =
       Comparator.comparing((Row row) -> !row.problem())
@@ -93,7 +95,9 @@ public final class IpTable {
     String owner = refusal.isEmpty() ? winner : null;
     int routed = routes.indexOf(wanted.ip());
     boolean problem =
-        owner == null || (wanted.service().isRouted() && routed >= 0 && lacksRoute(routed));
+        owner == null
+            || reported.unrouted().contains(wanted.ip())
+            || (wanted.service().isRouted() && routed >= 0 && lacksRoute(routed));
     return new Row(
         wanted.ip(), wanted.service().name(), wanted, index, routed, owner, refusal, problem);
   }

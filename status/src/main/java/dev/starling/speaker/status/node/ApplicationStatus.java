@@ -11,6 +11,9 @@ import java.util.TreeMap;
 public record ApplicationStatus(
     @Json.OmitEmpty List<Check> checks, @Json.OmitEmpty List<Command> commands) {
 
+  /** The one command that is repeated, and has problems of its own. */
+  public static final String ROUTE_COMMAND = "routeCommand";
+
   /** The status of a speaker that has neither. */
   public static final ApplicationStatus NONE = new ApplicationStatus(List.of(), List.of());
 
@@ -18,7 +21,7 @@ public record ApplicationStatus(
   public List<Problem> failedCommands() {
     Map<String, Command> latest = new TreeMap<>();
     commands.stream()
-        .filter(each -> !each.state().equals("not-run"))
+        .filter(each -> !each.state().equals("not-run") && !each.command().equals(ROUTE_COMMAND))
         .forEach(
             each ->
                 latest.merge(
@@ -63,7 +66,7 @@ public record ApplicationStatus(
   }
 
   /**
-   * The runs of {@code onClaim} or {@code onRelease} of one service.
+   * The runs of one command of one service.
    *
    * @param state not-run, running, succeeded or failed
    * @param reason why the last run started

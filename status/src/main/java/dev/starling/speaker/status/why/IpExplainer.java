@@ -128,6 +128,7 @@ final class IpExplainer {
 
   private void owner(List<String> mute) {
     Election own = of(owner);
+    boolean explained = provider();
     if (answering.isEmpty() && view.grace() != null) {
       restarting(view.grace());
     } else if (mute.contains(owner)) {
@@ -139,7 +140,7 @@ final class IpExplainer {
       remedy(owner, reason);
     } else if (own.answering()) {
       details.add(owner + " won the election because " + victory(own) + ".");
-    } else if (answering.isEmpty()) {
+    } else if (answering.isEmpty() && !explained) {
       String code = Objects.requireNonNullElse((own.elected() ? own : view).silence(), "");
       if (code.isEmpty()) {
         code = own.elected() && !own.permit() ? "LOCAL_STALL" : "";
@@ -163,7 +164,35 @@ final class IpExplainer {
     }
   }
 
+  /** Adds the state of a provider's route, and returns whether the owner has reported one. */
+  private boolean provider() {
+    IpFacts own = facts.get(owner);
+    IpFacts.Provider route = own == null ? null : own.provider();
+    if (route == null || (!route.served() && route.problem().isEmpty())) {
+      return false;
+    }
+    announced |= route.served();
+    if (route.problem().isEmpty()) {
+      routing.add(owner);
+      headlines.add(owner + " owns " + ip + ", and its routeCommand has succeeded.");
+    } else {
+      headlines.add(route.problem());
+      remedies.add(route.remedy());
+    }
+    return true;
+  }
+
   private void restarting(IpFacts.Grace grace) {
+    details.add(
+        "The IP moves if the host falls silent, or when the restart grace ends in "
+            + Prose.age(grace.graceMillis())
+            + ".");
+    if (facts.values().stream().anyMatch(it -> it.provider() != null)) {
+      announced = true;
+      headlines.add(
+          owner + " keeps " + ip + " and the provider's route while its speaker restarts.");
+      return;
+    }
     List<String> holders = where(Election::isProxying);
     announced |= !holders.isEmpty();
     headlines.add(
@@ -175,10 +204,6 @@ final class IpExplainer {
                     ? "but no node answers"
                     : "and " + Prose.subject(holders, "answers", "answer"),
                 ip.contains(":") ? "NDP" : "ARP"));
-    details.add(
-        "The IP moves if the host falls silent, or when the restart grace ends in "
-            + Prose.age(grace.graceMillis())
-            + ".");
     if (holders.isEmpty()) {
       remedies.add("Ask again. An IP with the policy unique needs a quorum without " + owner + ".");
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param damping the failback delays that apply to the IP; likewise
  * @param conflict the MAC address of another machine that uses the IP; only the owner knows it
  * @param balance null unless the IP is balanced; a peer sends it only if it is in force there
+ * @param provider null unless a provider routes the IP
  */
 public record IpFacts(
     String ip,
@@ -27,7 +28,10 @@ public record IpFacts(
     @Json.OmitEmpty List<ConnectionsStatus.Drain> drains,
     @Json.OmitEmpty List<NodeStatus.Damping> damping,
     @Json.OmitNull @Nullable String conflict,
-    @Json.OmitNull @Nullable Division balance) {
+    @Json.OmitNull @Nullable Division balance,
+    @Json.OmitNull @Nullable Provider provider) {
+  /** What the owner knows of the provider's route. The texts are empty if it has no problem. */
+  public record Provider(boolean served, String problem, String remedy) {}
 
   /**
    * The election as the node sees it. {@code candidates} and {@code excluded} are null in the

@@ -121,7 +121,13 @@ public final class LargeCluster {
     ElectionSnapshot real = election();
     return assembler.assemble(
         new ElectionSnapshot(
-            real.status(), real.outcome(), real.facts(), real.expected(), real.reporters(), graces),
+            real.status(),
+            real.outcome(),
+            real.facts(),
+            real.expected(),
+            real.reporters(),
+            graces,
+            List.of()),
         membership,
         drains,
         balance,

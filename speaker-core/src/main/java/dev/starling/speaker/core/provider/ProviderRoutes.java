@@ -1,0 +1,241 @@
+package dev.starling.speaker.core.provider;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.cluster.LocalNode;
+import dev.starling.speaker.core.cluster.PeerField;
+import dev.starling.speaker.core.ownership.Advertiser;
+import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ownership.ElectionInputs;
+import dev.starling.speaker.core.ownership.OwnerLedger;
+import dev.starling.speaker.core.step.StepContext;
+import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.wire.FieldCodec;
+import dev.starling.speaker.core.wire.FieldSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the provider route each owned IP to this node. The provider obeys the last call, so the
+ * members declare their calls, and the owner calls again after every other node's. A node that
+ * loses an IP lets a running call end, because killing the command would not recall its request.
+ */
+public final class ProviderRoutes implements Advertiser, FieldSource {
+  /** How long a stopping speaker serves on while the next owner's command has not succeeded. */
+  public static final Duration STOP_LIMIT = Duration.ofSeconds(25);
+
+  /** No probe can find the quorum's owner, so a minority first waits for the partition to heal. */
+  private static final long MINORITY_NANOS = 3_000_000_000L;
+
+  private static final int RUNNING_MAX = 8;
+
+  private final StepContext step;
+  private final LocalNode local;
+  private final OwnerLedger ledger;
+  private final Predicate<String> isInGrace;
+  private final PeerField<SortedMap<ServiceIp, CallReport>> peers =
+      new PeerField<>(FieldCodec.PROVIDER_CALLS, CallReport::parse, null);
+  private final SortedMap<ServiceIp, ProvidedIp> ips = new TreeMap<>();
+  private final Set<ServiceIp> running = new HashSet<>();
+  private SortedMap<ServiceIp, CallReport> reports = Collections.emptySortedMap();
+  private @Nullable List<Byte> field;
+  private List<PendingRoute> pending = List.of();
+  private List<Problem> problems = List.of();
+  private boolean hasSettled;
+  private boolean minority;
+  private long stopNanos = Instants.NEVER;
+  private long deadlineNanos = Instants.NEVER;
+
+  /** {@code isInGrace} tests whether a node's speaker restarts. */
+  public ProviderRoutes(
+      StepContext step, LocalNode local, OwnerLedger ledger, Predicate<String> isInGrace) {
+    this.step = step;
+    this.local = local;
+    this.ledger = ledger;
+    this.isInGrace = isInGrace;
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.ProviderConfigured(var commands) -> {
+        ips.keySet().retainAll(commands.keySet());
+        commands.forEach(
+            (ip, command) ->
+                ips.computeIfAbsent(ip, _ -> new ProvidedIp(ip, step.node(), command, nowNanos))
+                    .configure(command, nowNanos));
+      }
+      case Event.Restored(var state) when !state.isExpired(nowNanos) ->
+          ips.values().stream()
+              .filter(it -> state.owned().contains(it.ip))
+              .forEach(ProvidedIp::inherit);
+      case Event.RouteCommandEnded(ServiceIp ip, String error) -> {
+        running.remove(ip);
+        Optional.ofNullable(ips.get(ip)).ifPresent(it -> it.ended(error, nowNanos));
+      }
+      // A new speaker cannot report what its predecessor did outside the view.
+      case Event.ViewInstalled(View view) when !ips.isEmpty() && bringsPeers(view) ->
+          ips.values().forEach(it -> it.schedule.peerJoined(nowNanos));
+      case Event.PermitChanged _ when step.hasRegainedLease() ->
+          ips.values().forEach(it -> it.schedule.leaseReturned(nowNanos));
+      default -> {}
+    }
+  }
+
+  private boolean bringsPeers(View view) {
+    return view.isMerge() || !local.members().previous().members().containsAll(view.members());
+  }
+
+  /** Records an election, and returns the lost IPs whose traffic may still arrive here. */
+  public Set<ServiceIp> elected(Assignment assignment, ElectionInputs inputs, long nowNanos) {
+    boolean settled = local.own().effective().settled();
+    hasSettled |= settled;
+    // Until a new speaker has settled, its election gives its own IPs to other nodes.
+    if (ips.isEmpty() || !hasSettled) {
+      return Set.of();
+    }
+    peers.update(local.members());
+    minority = inputs.quorum().missingNodesAreQuorum();
+    for (ProvidedIp each : ips.values()) {
+      ServicePlan service = assignment.services().apply(each.ip);
+      if (service == null || !service.isProvided()) {
+        each.elected(null, nowNanos);
+        each.updateAddress(false, nowNanos);
+        continue;
+      }
+      each.elected(assignment.owners().get(each.ip), nowNanos);
+      each.follow(reportsOf(each.ip), nowNanos);
+      if (each.isOwned() && inputs.resuming()) {
+        each.inherit();
+      }
+      each.miss(missing(service, inputs), service.unique(), nowNanos);
+      boolean merges = !settled || inputs.quorum().yields();
+      boolean filesDiffer = assignment.refused().test(each.ip) && !inputs.draining();
+      each.updateAddress(!service.unique() && (merges || filesDiffer), nowNanos);
+    }
+    return where(ProvidedIp::isKept);
+  }
+
+  private Map<String, CallReport> reportsOf(ServiceIp ip) {
+    Map<String, CallReport> found = new TreeMap<>();
+    peers.byNode().forEach((peer, all) -> found.compute(peer, (_, _) -> all.get(ip)));
+    return found;
+  }
+
+  private Set<String> missing(ServicePlan service, ElectionInputs inputs) {
+    return step.expected().stream()
+        .filter(node -> !inputs.facts().containsKey(node) && !isInGrace.test(node))
+        .filter(node -> service.eligibility().of(node) != null)
+        .collect(Collectors.toSet());
+  }
+
+  private Set<ServiceIp> where(Predicate<ProvidedIp> test) {
+    return ips.values().stream().filter(test).map(it -> it.ip).collect(Collectors.toSet());
+  }
+
+  @Override
+  public void emit(Assignment assignment, long nowNanos, StepEffects out) {
+    if (ips.isEmpty() && reports.isEmpty()) {
+      return;
+    }
+    if (local.drain().isLeaving()) {
+      stopNanos = Instants.earlier(stopNanos, nowNanos + STOP_LIMIT.toNanos());
+    }
+    deadlineNanos = delaysDrain(nowNanos) ? stopNanos : Instants.NEVER;
+    SortedMap<ServiceIp, CallReport> next = new TreeMap<>();
+    for (ProvidedIp each : ips.values()) {
+      callIfDue(each, nowNanos, out);
+      deadlineNanos = Instants.earlier(deadlineNanos, each.releaseNanos());
+      next.put(each.ip, each.report());
+    }
+    if (!next.equals(reports)) {
+      reports = next;
+      field = CallReport.encode(next);
+    }
+    review(assignment);
+  }
+
+  private void callIfDue(ProvidedIp each, long nowNanos, StepEffects out) {
+    long dueNanos = each.schedule.dueNanos(minority);
+    boolean entitled = each.isOwned() && step.hasLease() && !local.drain().isDraining();
+    if (!entitled || dueNanos == Instants.NEVER || running.contains(each.ip)) {
+      return;
+    }
+    dueNanos = minority ? Instants.later(dueNanos, step.viewNanos() + MINORITY_NANOS) : dueNanos;
+    if (!Instants.hasCome(dueNanos, nowNanos)) {
+      deadlineNanos = Instants.earlier(deadlineNanos, dueNanos);
+    } else if (running.size() < RUNNING_MAX) {
+      running.add(each.ip);
+      out.send(each.call(nowNanos));
+    }
+  }
+
+  private void review(Assignment assignment) {
+    pending = new ArrayList<>();
+    problems = new ArrayList<>();
+    for (ProvidedIp each : ips.values()) {
+      String owner = assignment.owners().get(each.ip);
+      CallReport report = each.ofOwner();
+      if (report.has(CallReport.SERVES)) {
+        // The graces cover only the IPs that their owner has announced.
+        ledger.announced(each.ip, owner);
+      }
+      if (hasSettled
+          && owner != null
+          && !isInGrace.test(owner)
+          && !report.has(CallReport.CONFIRMED)) {
+        pending.add(new PendingRoute(each.ip, owner, report.has(CallReport.UNSERVED)));
+        if (each.isOwned()) {
+          problems.add(pending.getLast().problem(each.obstacle()));
+        }
+      }
+    }
+  }
+
+  /** Whether a drain is unfinished, because the provider may still send traffic here. */
+  public boolean delaysDrain(long nowNanos) {
+    return !Instants.hasCome(stopNanos, nowNanos)
+        && ips.values().stream().anyMatch(ProvidedIp::isKept);
+  }
+
+  /** Returns the unconfirmed routes of all members. The list does not change. */
+  public List<PendingRoute> pending() {
+    return pending;
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return problems;
+  }
+
+  @Override
+  public Predicate<ServiceIp> advertised() {
+    return where(it -> it.report().has(CallReport.OWNS | CallReport.SERVES))::contains;
+  }
+
+  @Override
+  public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
+    sink.accept(FieldCodec.PROVIDER_CALLS, field);
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+}
