@@ -45,6 +45,21 @@ class ProviderSimTest {
   }
 
   @Test
+  void anOldOwnerServesThroughARestartWhileTheFailbackIsUnfinished() {
+    drain(n1, true);
+    serve(5_000);
+    api.replies.put("n1", Reply.REFUSED);
+    drain(n1, false);
+    serve(5_000);
+    player.play(new Line.Fault(Kind.RESTART, "n2", 2_000));
+    for (int i = 0; i < 400; i++) {
+      player.play(new Line.Wait(100));
+      assertThat(api.isServed()).as("after %s00 ms", i).isTrue();
+    }
+    assertThat(api.target).isEqualTo("n2");
+  }
+
+  @Test
   void aStopWaitsForTheProviderUntilItsDeadline() {
     api.replies.put("n2", Reply.REFUSED);
     cluster.terminate(0);

@@ -41,6 +41,7 @@ final class ProvidedIp {
   private boolean mayReceive;
 
   private boolean kept;
+  private boolean restarted;
   private long releaseNanos = Instants.NEVER;
 
   ProvidedIp(ServiceIp ip, String node, RouteCommand command, long nowNanos) {
@@ -56,6 +57,8 @@ final class ProvidedIp {
       schedule.startOver("reload", nowNanos);
     }
   }
+
+  void restore(boolean owned) { restarted = true; if (owned) { inherit(); } }
 
   /** Takes over the route that the previous speaker of this host has set. */
   void inherit() {
@@ -127,6 +130,9 @@ final class ProvidedIp {
    * @param awaitsOwner whether the IP may have an owner that this speaker does not know yet
    */
   void updateAddress(boolean awaitsOwner, long nowNanos) {
+    // This host's previous speaker may have kept the address for the owner.
+    mayReceive |= restarted && ofOwner().has(UNSERVED);
+    restarted &= !isOwned() && !ofOwner().has(OWNS);
     boolean needless = owner == null ? !awaitsOwner : ofOwner().has(CONFIRMED) && !calling;
     if (isOwned() || !mayReceive || !needless) {
       releaseNanos = Instants.NEVER;
