@@ -38,6 +38,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with:
+          # The RPM needs a JDK that runs with glibc 2.28.
           distribution: temurin
           java-version: 25
       - run: bin/release build "$GITHUB_REF_NAME"

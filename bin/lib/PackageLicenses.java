@@ -22,8 +22,8 @@ final class PackageLicenses {
       Starling is licensed under the Apache License 2.0, which is in licenses/Apache-2.0.txt.
 
       The Java runtime is OpenJDK, under GPL-2.0-only WITH Classpath-exception-2.0. Its licences and
-      notices are in the folder runtime/legal of the installation (/usr/lib/starling for the Debian
-      package). sbom.cdx.json names its vendor and version; the vendor publishes its source.
+      notices are in the folder runtime/legal of the installation (/usr/lib/starling for the .deb
+      and the RPM). sbom.cdx.json names its vendor and version; the vendor publishes its source.
 
       The libraries follow, with their Maven coordinates, under which their sources are published.
       Their licence texts and notices are in the folder licenses.

@@ -30,7 +30,7 @@ class ClonePackagesIT {
             home);
 
     Shell packages = Shell.in(folder.resolve("a clone/target/packages"));
-    assertThat(packages.run("sha256sum --check SHA256SUMS")).hasLineCount(2);
+    assertThat(packages.run("sha256sum --check SHA256SUMS")).contains(".deb: OK", ".tar.gz: OK");
     assertThat(packages.run("tar -xf ./*.tar.gz; starling-*/bin/starling --version"))
         .contains("commit " + packages.run("git rev-parse HEAD"));
   }

@@ -8,6 +8,8 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Remains;
+import dev.starling.chaos.observe.EchoServer;
+import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.RequestClient;
 import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
@@ -25,14 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The life of the packages on two hosts under systemd, in order. The first owner has the Debian
- * package, and the other host the archive. They are made of the jars of this build; {@code
- * -Dpackages=FOLDER} takes those of {@code bin/package} instead.
+ * package and later the RPM, and the other host the archive. They are made of the jars of this
+ * build; {@code -Dpackages=FOLDER} takes those of {@code bin/package} instead.
  */
 @Steps
 @Tag("packages")
 class HostPackagesIT {
   private static final String UNPACKED = "/opt/my programs";
   private static final String FILES = "cd /etc/starling; stat -c '%n %a %U' *; sha256sum *";
+  private static final String LEFTOVERS =
+      "find /etc/{a*,systemd} /usr/{bin,lib,share} -maxdepth 4 -name 'starling*'";
 
   private final Plan plan = Plan.of(2);
   private final List<AutoCloseable> resources = new ArrayList<>();
@@ -81,7 +85,8 @@ class HostPackagesIT {
   @Test
   @Order(1)
   void aFreshInstallationStartsNothing() throws IOException {
-    assertThat(Shell.in(packages).run("sha256sum --check SHA256SUMS")).hasLineCount(2);
+    assertThat(Shell.in(packages).run("sha256sum --check SHA256SUMS"))
+        .contains(".deb: OK", ".tar.gz: OK");
     assertThat(deb.attempt("java -version").code()).isEqualTo(127);
     assertThat(tutorial.installPackage()).contains("systemctl enable --now starling");
     assertThat(deb.unit("ActiveState")).isEqualTo("inactive");
@@ -362,13 +367,96 @@ class HostPackagesIT {
     awaitServedBy(plan.nextOwner());
     assertThat(deb.run("dpkg --purge starling")).contains("kept the settings and the key");
     assertThat(deb.run(FILES)).isEqualTo(files);
-    assertThat(deb.run("find /etc/{a*,systemd} /usr/{bin,lib,share} -maxdepth 4 -name 'starling*'"))
+    assertThat(deb.run(LEFTOVERS)).isEmpty();
+  }
+
+  @Test
+  @Order(13)
+  void theRpmSuitsEnterpriseLinux8AndStartsNothing(@TempDir Path scratch) {
+    needRpm();
+    assertThat(deb.run("rpm -qp --qf '%{PAYLOADCOMPRESSOR} %{FILEDIGESTALGO}' /mnt/*.rpm"))
+        .isEqualTo("gzip 8");
+    assertThat(deb.run("rpm -qp --requires /mnt/*.rpm | grep -oP 'rpmlib.\\K\\w+'").lines())
+        .as("features of rpm 4.14")
+        .isSubsetOf(
+            "CompressedFileNames", "FileDigests", "PayloadFilesHavePrefix", "TildeInVersions");
+    assertThat(deb.attempt("rpm --install /mnt/*.rpm").output())
+        .contains("libpcap.so.1()(64bit) is needed", "glibc >= 2.28 is needed");
+
+    RpmHost.declareSystemd(deb, 239);
+    RpmHost.buildEarlierVersion(deb, packages, scratch);
+    assertThat(deb.run("mv /etc/starling /tmp/settings; rpm --install /tmp/earlier.rpm"))
+        .contains("systemctl enable --now starling");
+    assertThat(deb.unit("ActiveState")).isEqualTo("inactive");
+    assertThat(deb.unit("UnitFileState")).isEqualTo("disabled");
+    assertThat(deb.run("systemctl cat starling | grep -oP '^\\w+(?==)'").lines())
+        .isSubsetOf(RpmHost.SYSTEMD_239);
+    deb.run("mv /tmp/settings/* /etc/starling/; systemctl enable --now starling");
+    awaitServedBy(plan.firstOwner());
+  }
+
+  @Test
+  @Order(14)
+  void anRpmUpgradeKeepsTheIpAndTheFiles() {
+    needRpm();
+    String files = deb.run("chmod 750 /etc/starling; " + FILES);
+    assertRestartsInPlace("rpm --upgrade /mnt/*.rpm");
+    assertThat(deb.run("cat /proc/$1/{cmdline,maps}", deb.unit("MainPID")))
+        .doesNotContain(RpmHost.OLD_JAR)
+        .contains("starling.aot\n");
+    assertThat(deb.run(FILES)).isEqualTo(files);
+    assertThat(deb.run("stat -c %a /etc/starling")).isEqualTo("750");
+    assertThat(deb.unit("UnitFileState")).isEqualTo("enabled");
+    assertThat(deb.run("rpm --verify starling; systemd-analyze verify --man=no starling.service"))
         .isEmpty();
   }
 
   @Test
   @Tag("long")
-  @Order(13)
+  @Order(15)
+  void aRestartANewerSystemdAndAnRpmRollbackKeepTheIp() {
+    needRpm();
+    assertRestartsInPlace("systemctl restart starling");
+    RpmHost.declareSystemd(deb, 252);
+    assertRestartsInPlace("rpm --upgrade --oldpackage /tmp/earlier.rpm");
+    assertThat(deb.unit("OOMPolicy")).isEqualTo("continue");
+  }
+
+  @Test
+  @Order(16)
+  void theRpmHostFailsOverAndReturns() {
+    needRpm();
+    network.onSwitch(Network.cut(plan.firstOwner()));
+    awaitServedBy(plan.nextOwner());
+    network.heal();
+    awaitServedBy(plan.firstOwner());
+  }
+
+  @Test
+  @Order(17)
+  void erasingTheRpmHandsOverAndKeepsTheFilesAndTheFirewall() {
+    needRpm();
+    deb.await("systemctl is-active app");
+    String files = deb.run(FILES);
+    String output =
+        deb.run(
+            """
+            mkdir -p /etc/firewalld/zones
+            echo '<zone><service name="starling"/></zone>' >/etc/firewalld/zones/public.xml
+            rpm --erase starling
+            """);
+    assertThat(output).contains("kept the settings and the key").doesNotContain("warning");
+    assertThat(deb.attempt("systemctl is-active app").output()).isEqualTo("inactive");
+    awaitServedBy(plan.nextOwner());
+    assertThat(deb.run("ip address")).doesNotContain(plan.ipv4() + "/");
+    assertThat(deb.run(FILES)).isEqualTo(files);
+    assertThat(deb.run("cat /etc/firewalld/services/starling.xml")).contains("port=\"7946\"");
+    assertThat(deb.run(LEFTOVERS)).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  @Order(18)
   void thePackageLeavesAManualInstallationRunning() {
     String pid = archive.unit("MainPID");
     assertThat(archive.run("dpkg --install /mnt/*.deb")).contains("still runs /opt/starling");
@@ -379,7 +467,7 @@ class HostPackagesIT {
 
   @Test
   @Tag("long")
-  @Order(14)
+  @Order(19)
   void theManualsStepsReplaceAManualInstallation() throws IOException {
     String page = Files.readString(Needs.home().resolve("docs/guides/upgrading.md"));
     String steps =
@@ -389,6 +477,32 @@ class HostPackagesIT {
         .startsWith("/usr/lib/starling/");
     assertThat(archive.unit("UnitFileState")).isEqualTo("enabled");
     awaitServedBy(plan.nextOwner());
+  }
+
+  private void needRpm() {
+    Needs.need(
+        deb.attempt("grep [.]rpm /mnt/SHA256SUMS").code() == 0,
+        "bin/package built no RPM; set JAVA_HOME to a JDK for glibc 2.28");
+  }
+
+  /** The script replaces the owner's speaker, while the owner serves every request. */
+  private void assertRestartsInPlace(String script) {
+    deb.await("systemctl is-active app");
+    String application = "systemctl show -P InvocationID app";
+    String before = deb.run(application);
+    String pid = deb.unit("MainPID");
+    var patient = new RequestClient.Style(20, 900, 3_000, 0);
+    try (var client =
+        new RequestClient(network.client(), List.of(plan.ipv4()), EchoServer.PORT, patient)) {
+      deb.run(script);
+      deb.await("systemctl show -P StatusText starling | grep 'IPs answered: 1 of'");
+      assertThat(client.take())
+          .extracting(each -> each.answer().map(Probe.Answer::node).orElse(each.failure()))
+          .as(this::journals)
+          .containsOnly(plan.firstOwner());
+    }
+    assertThat(deb.unit("MainPID")).isNotIn(pid, "0");
+    assertThat(deb.run(application)).as("no onRelease has run").isEqualTo(before);
   }
 
   private void awaitServedBy(String node) {

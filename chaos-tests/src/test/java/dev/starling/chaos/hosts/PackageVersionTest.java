@@ -2,6 +2,7 @@ package dev.starling.chaos.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.Needs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +41,7 @@ class PackageVersionTest {
     versions.add(commit(1_900_000_003));
     versions.add(tag("v1.10.0", "1.10.0"));
     for (int i = 1; i < versions.size(); i++) {
-      shell.run(
-          "dpkg --compare-versions $1 lt $2 || ! echo $*", versions.get(i - 1), versions.get(i));
+      assertRises(versions.get(i - 1), versions.get(i));
     }
   }
 
@@ -54,7 +54,7 @@ class PackageVersionTest {
     for (String copy : List.of("shallow", "plain")) {
       String version = shell.run(copy + "/bin/lib/version");
       assertThat(version).startsWith("1.2.0~git20300317174641.");
-      shell.run("dpkg --compare-versions $1 lt $2", earlier, version);
+      assertRises(earlier, version);
     }
   }
 
@@ -65,7 +65,15 @@ class PackageVersionTest {
     assertThat(version()).isEqualTo("1.2.0~dev");
     shell.run("git init -q");
     assertThat(version()).isEqualTo("1.2.0~dev");
-    shell.run("dpkg --compare-versions $1 lt $2", version(), known);
+    assertRises(version(), known);
+  }
+
+  private void assertRises(String earlier, String later) {
+    shell.run("dpkg --compare-versions $1 lt $2 || ! echo $*", earlier, later);
+    Needs.need(shell.attempt("type rpm").code() == 0, "rpm is missing; run bin/setup");
+    assertThat(shell.run("rpm --eval \"%{lua:print(rpm.vercmp('$1', '$2'))}\"", earlier, later))
+        .as("rpm's order of %s and %s", earlier, later)
+        .isEqualTo("-1");
   }
 
   private String commit(int time) {

@@ -31,6 +31,7 @@ class ReleaseIT {
         echo 'echo gh "$@" >>calls' >stub/gh
         chmod +x stub/*
         echo '  image: localhost/starling:dev' >target/release/starling-static-pod.yaml
+        echo rpm | tee target/release/starling-1.2.0-rc1-1.{x86_64,aarch64}.rpm
         for arch in amd64 arm64; do
           echo $arch | tee target/release/starling{_1.2.0-rc1_$arch.deb,-1.2.0-rc1-linux-$arch.tar.gz}
           ARCH=$arch NAME=starling:1 TIME=2020-01-01 SOURCE_DATE_EPOCH=1 VERSION=1 REVISION=1 \\
@@ -60,12 +61,15 @@ class ReleaseIT {
         .contains(speaker, frr)
         .doesNotContain("localhost/");
     assertThat(shell.run("cd target/release; sha256sum --check SHA256SUMS"))
-        .contains("arm64.deb", "amd64.tar.gz", "starling.yaml", "rc1.tgz", "starling-frr-sources");
+        .contains("arm64.deb", "amd64.tar.gz", "starling.yaml", "rc1.tgz", "starling-frr-sources")
+        .contains("x86_64.rpm", "aarch64.rpm");
     assertThat(shell.run("cat calls").lines())
         .satisfiesExactly(
             call -> assertThat(call).startsWith("skopeo").endsWith(IMAGE + "-frr:1.2.0-rc1"),
             call -> assertThat(call).startsWith("skopeo").endsWith(IMAGE + ":1.2.0-rc1"),
-            call -> assertThat(call).contains("create v1.2.0-rc1", "--prerelease", "arm64.deb"));
+            call ->
+                assertThat(call)
+                    .contains("create v1.2.0-rc1", "--prerelease", "arm64.deb", "x86_64.rpm"));
   }
 
   @Test
@@ -97,6 +101,8 @@ class ReleaseIT {
     assertRefused(IMAGE, "v1.2.0", "these sources are 1.2.0~rc1, not v1.2.0");
     shell.run("rm target/release/starling-frr-sources-*-arm64.tar");
     assertRefused(IMAGE, "v1.2.0-rc1", "starling-frr-sources-1.2.0-rc1-arm64.tar is missing");
+    shell.run("rm target/release/*aarch64.rpm");
+    assertRefused(IMAGE, "v1.2.0-rc1", "starling-1.2.0-rc1-1.aarch64.rpm is missing");
     shell.run("rm target/release/*arm64.deb");
     assertRefused(IMAGE, "v1.2.0-rc1", "run bin/release build on arm64");
     assertThat(shell.run("cat calls")).isEmpty();

@@ -48,6 +48,11 @@ final class SystemdHost {
     await("systemctl is-active multi-user.target");
   }
 
+  /** Returns the host's root folder, as seen from outside. */
+  Path root() {
+    return Path.of("/proc", Shell.in(shell.folder()).run("cat pid"), "root");
+  }
+
   Shell shell() {
     return shell;
   }
