@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the maps of a {@link BalanceTable} to a batch. */
+/** Adds maps to a batch. */
 final class Maps {
   /** The kernel completes the name. */
   static final String ANONYMOUS = "__map%d";

@@ -2,6 +2,8 @@ package dev.starling.netfilter;
 
 import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -73,6 +75,12 @@ final class Rule {
   private static final byte ICMPV6 = 58;
   private static final byte DESTINATION_UNREACHABLE = 3;
   private static final byte PARAMETER_PROBLEM = 4;
+  private static final byte ECHO_REQUEST = 8;
+  private static final byte ECHO_REQUEST_IPV6 = (byte) 128;
+  private static final byte SOLICITATION = (byte) 135;
+  private static final int META_IIFKIND = 26;
+  private static final int LIMIT_INVERTED = 1;
+  private static final int NAT_DESTINATION = 1;
 
   private final Request out;
   private final Family family;
@@ -218,6 +226,66 @@ final class Rule {
     boolean ipv6 = family == Family.IPV6;
     meta(META_L4PROTO).compare(EQUAL, ipv6 ? ICMPV6 : ICMP).load(TRANSPORT_HEADER, 0, 1);
     return ipv6 ? compare(AT_MOST, PARAMETER_PROBLEM) : compare(EQUAL, DESTINATION_UNREACHABLE);
+  }
+
+  Rule echoRequest() {
+    boolean ipv6 = family == Family.IPV6;
+    meta(META_L4PROTO).compare(EQUAL, ipv6 ? ICMPV6 : ICMP).load(TRANSPORT_HEADER, 0, 1);
+    return compare(EQUAL, ipv6 ? ECHO_REQUEST_IPV6 : ECHO_REQUEST);
+  }
+
+  Rule neighbourSolicitation() {
+    return meta(META_L4PROTO).compare(EQUAL, ICMPV6).carries(0, new byte[] {SOLICITATION});
+  }
+
+  Rule arrivesOnBridge() {
+    return meta(META_IIFKIND).compare(EQUAL, linkName("bridge"));
+  }
+
+  Rule from(Subnet sources) {
+    if (sources.length() == 0) {
+      return this;
+    }
+    load(NETWORK_HEADER, family.source, family.addressBytes);
+    if (sources.length() < family.addressBytes * Byte.SIZE) {
+      byte[] ones = new byte[family.addressBytes];
+      Arrays.fill(ones, (byte) -1);
+      mask(new Subnet(ServiceIp.ofBytes(ones), sources.length()).first().toBytes());
+    }
+    return compare(EQUAL, sources.first().toBytes());
+  }
+
+  Rule exceeds(int perSecond, int burst) {
+    return end(excess(expression("limit"), perSecond, burst));
+  }
+
+  /** Keeps a rate for each source in a set. A source that does not fit the set never matches. */
+  Rule sourceExceeds(String set, int perSecond, int burst) {
+    load(NETWORK_HEADER, family.source, family.addressBytes);
+    expression("dynset").text(1, set).u32(3, DYNSET_UPDATE).u32(4, REGISTER);
+    return end(excess(out.nest(7).text(1, "limit").nest(2), perSecond, burst).end().end());
+  }
+
+  private static Request excess(Request limit, int perSecond, int burst) {
+    limit.bytes(1, ByteBuffer.allocate(Long.BYTES).putLong(perSecond).array());
+    limit.bytes(2, ByteBuffer.allocate(Long.BYTES).putLong(1).array());
+    return limit.u32(3, burst).u32(5, LIMIT_INVERTED);
+  }
+
+  /** Sets the conntrack zone of this direction. Replies find the flow without a rule. */
+  Rule setOriginalZone(short zone) {
+    immediate(REGISTER, Request.struct(Short.BYTES).putShort(zone).array());
+    return end(expression("ct").u32(4, REGISTER).u32(2, CT_ZONE).bytes(3, CT_ORIGINAL));
+  }
+
+  void dnat(ServiceIp to) {
+    immediate(REGISTER, to.toBytes());
+    end(expression("nat").u32(1, NAT_DESTINATION).u32(2, family.number).u32(3, REGISTER)).proceed();
+  }
+
+  /** Translates the destination to an address of the link on which the packet has arrived. */
+  void redirect() {
+    end(expression("redir")).proceed();
   }
 
   Rule transport(boolean udp) {

@@ -62,6 +62,14 @@ final class Sets {
     out.end();
   }
 
+  /** Adds a set that {@link Rule#sourceExceeds} fills, unless it exists. */
+  static void addSources(Batch batch, Family family, String set, int size, Duration lifetime) {
+    add(batch, family, set, size, lifetime)
+        .u32(FLAGS, FLAG_TIMEOUT | FLAG_DYNAMIC)
+        .u32(KEY_TYPE, addressType(family))
+        .u32(KEY_LENGTH, family.addressBytes);
+  }
+
   /** Adds a set that rules fill with {@link Rule#addresses}, unless it exists. */
   static void addClients(Batch batch, Family family, String set, int size, Duration lifetime) {
     add(batch, family, set, size, lifetime)
