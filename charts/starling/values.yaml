@@ -42,6 +42,10 @@ balance:
   # only Services with the annotation starling.dev/balance are balanced.
   enabled: false
 
+ping:
+  # The service IPs answer ping (docs/reference/kubernetes.md#ping). The speakers get NET_ADMIN.
+  enabled: false
+
 # Pods on a dead node (docs/guides/dead-nodes.md).
 deadNodes:
   # Mark them as not ready, for every Service that Starling serves and that does not opt out. The

@@ -130,7 +130,7 @@
     {{- fail (printf "settings.kubernetes.metallbNamespace is %q, which is not the name of a namespace." .) }}
   {{- end }}
 {{- end }}
-{{- $netAdmin := or (.Values.connections).enabled (.Values.balance).enabled }}
+{{- $netAdmin := or (.Values.connections).enabled (.Values.balance).enabled (.Values.ping).enabled }}
 {{- range $key, $value := $settings }}
   {{- if and $value (ne (toString $value) "off") (regexMatch `^connections(\.|$)` $key) (not $netAdmin) }}
     {{- fail (printf "settings.%s needs connections.enabled=true, which grants NET_ADMIN." $key) }}
@@ -143,6 +143,9 @@
   {{- if and .gateway (ne (toString .gateway) "none") (not $netAdmin) }}
     {{- fail (printf "The gateway of the pool %s needs connections.enabled=true, which grants NET_ADMIN." .name) }}
   {{- end }}
+{{- end }}
+{{- if and (eq (include "starling.kubernetesSetting" (list . "ping") | lower) "true") (not $netAdmin) }}
+  {{- fail "settings.kubernetes.ping needs ping.enabled=true, which grants NET_ADMIN." }}
 {{- end }}
 {{- if not (.Values.bgp).enabled }}
   {{- range $key, $value := $settings }}

@@ -96,7 +96,7 @@ loadBalancerClass, which needs a restart while the speakers assign IPs.
 */}}
 {{- define "starling.restartDigest" -}}
 {{- $settings := include "starling.settings" . | fromYaml }}
-{{- $kubernetes := omit $settings.kubernetes "pools" "ignoreExcludeLabel" "notReady" "outOfService" "cordoned" "cordonedLast" "excludeInterfaces" "balance" }}
+{{- $kubernetes := omit $settings.kubernetes "pools" "ignoreExcludeLabel" "notReady" "outOfService" "cordoned" "cordonedLast" "excludeInterfaces" "balance" "ping" }}
 {{- $bgp := omit ($settings.bgp | default dict) "localAs" "routerId" "listenPort" "fastWithdrawal" "announceDelay" "peers" "bfdProfiles" "staticBfd" }}
 {{- $others := omit $settings "kubernetes" "bgp" "prefer" "failback" "failbackDamping" "spread" "witness" "drain" "restartGrace" "connections" }}
 {{- list $others $kubernetes $bgp | toJson | sha256sum }}

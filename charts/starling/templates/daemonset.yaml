@@ -80,6 +80,9 @@ spec:
             {{- if (.Values.balance).enabled }}
             - {name: STARLING_BALANCE, value: "true"}
             {{- end }}
+            {{- if (.Values.ping).enabled }}
+            - {name: STARLING_PING, value: "true"}
+            {{- end }}
             {{- if not $key.existingSecret }}
             - {name: STARLING_GENERATE_KEY, value: "true"}
             {{- end }}
@@ -109,7 +112,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              add: [NET_RAW{{ if or (.Values.connections).enabled (.Values.balance).enabled }}, NET_ADMIN{{ end }}]
+              add: [NET_RAW{{ if or (.Values.connections).enabled (.Values.balance).enabled (.Values.ping).enabled }}, NET_ADMIN{{ end }}]
           resources:
             {{- .Values.resources | default dict | toYaml | nindent 12 }}
           startupProbe:

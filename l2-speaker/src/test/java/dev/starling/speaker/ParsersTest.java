@@ -212,6 +212,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "jvm.PortDescriptor", "reads the kernel's fixed socket address"),
           Map.entry(SPEAKER + "kube.model.BalanceFacts", "splits the words that it has joined"),
           Map.entry(SPEAKER + "kube.model.KubeService", "at most five digits, by a pattern"),
+          Map.entry(SPEAKER + "kube.plan.PingPlan", "three digits by a pattern, and ServiceIp"),
           Map.entry(SPEAKER + "source.kubernetes.ProxyChecks", "makes a URI of a node's address"),
           Map.entry(SPEAKER + "cli.status.StatusView", "splits a message into words"),
           Map.entry(SPEAKER + "status.why.SharedCheck", "splits a check's name from its error"),

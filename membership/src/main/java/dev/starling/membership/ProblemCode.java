@@ -135,6 +135,10 @@ public enum ProblemCode {
    * The kernel answers for the IPs on `kube-ipvs0`. Set [`strictARP`](kubernetes.md#kube-proxy).
    */
   KUBE_PROXY_ARP(Topic.KERNEL_ARP, Severity.FAILURE),
+  /** The message says what this node lacks for `kubernetes.ping`. */
+  PING_NOT_ANSWERED(Topic.SPEAKER, Severity.WARNING),
+  /** Merge entries of `loadBalancerSourceRanges`. */
+  PING_RANGES_EXCEEDED(Topic.SPEAKER, Severity.WARNING, Blame.NO_NODE),
   /** Give all hosts the same file, or all Pods the same `loadBalancerClass`. */
   SETTINGS_DIFFER(Topic.SETTINGS, Severity.FAILURE),
   ROUTES_DIFFER(Topic.SETTINGS, Severity.FAILURE),

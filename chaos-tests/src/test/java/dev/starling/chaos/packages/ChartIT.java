@@ -75,7 +75,8 @@ final class ChartIT {
           {assign: false, connections: {enabled: true}, bgp: {enabled: true, bfd: true}} \
                                                  | generate-key bgp connections bfd
           {balance: {enabled: true}}             | assign generate-key balance
-          {connections: ~, balance: ~}           | assign generate-key
+          {ping: {enabled: true}}                | assign generate-key ping
+          {connections: ~, balance: ~, ping: ~}  | assign generate-key
           {key: ~, bgp: ~, monitoring: ~, pools: ~, settings: ~} | assign generate-key
           """)
   void eachFeatureEqualsItsComponents(String values, String components) throws IOException {
@@ -190,6 +191,7 @@ final class ChartIT {
           {settings: {bgp: {localAs: 1}}}                | needs bgp.enabled
           {settings: {connections: {drain: 1m}}}         | needs connections.enabled
           {settings: {kubernetes: {balance: true}}}      | needs balance.enabled
+          {settings: {kubernetes: {ping: true}}}         | needs ping.enabled
           {deadNodes: {enabled: true, namespaces: [a]}}  | covers all namespaces
           {settings: {kubernetes: {pools: []}}}          | Use the value `pools`
           {settings: {http.port: 80}}                    | Use the value `httpPort`

@@ -40,6 +40,7 @@ final class ComponentsIT {
               Map.entry("assign", Map.of("STARLING_ASSIGN", "true")),
               Map.entry("auto-rotate", Map.of()),
               Map.entry("balance", Map.of("STARLING_BALANCE", "true")),
+              Map.entry("ping", Map.of("STARLING_PING", "true")),
               Map.entry("bfd", Map.of()),
               Map.entry("bgp", Map.of("STARLING_FRR_SOCKETS", "/run/starling-frr")),
               Map.entry(

@@ -9,6 +9,7 @@ import dev.starling.netfilter.BalanceTable;
 import dev.starling.netfilter.ConntrackSettings;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
+import dev.starling.netfilter.PingTable;
 import dev.starling.netfilter.RedrawTable;
 import dev.starling.netfilter.ReplyMarks;
 import dev.starling.netfilter.ResetGuard;
@@ -68,7 +69,8 @@ final class CleanupCommand implements Command {
                 BalanceTable.removeAll(),
                 ForwardingTable.removeAll(),
                 RedrawTable.removeAll(),
-                ReplyMarks.removeAll())
+                ReplyMarks.removeAll(),
+                PingTable.removeAll())
             .flatMap(Set::stream)
             .forEach(name -> console.out().println("removed the nftables table " + name));
       }

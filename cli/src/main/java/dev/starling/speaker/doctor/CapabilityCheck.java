@@ -18,7 +18,7 @@ public final class CapabilityCheck {
 
   /** Failover works without the capabilities that only these need. */
   private static final Set<String> OPTIONAL =
-      Set.of("the setting realtime", "the setting connections");
+      Set.of("the setting realtime", "the setting connections", "the setting ping");
 
   private CapabilityCheck() {}
 
@@ -86,7 +86,8 @@ public final class CapabilityCheck {
         "Add " + missing + " to securityContext.capabilities.add of the speaker's container";
     return switch (missing) {
       case SYS_NICE -> "Remove the setting realtime, and raise resources.requests.cpu instead.";
-      case NET_ADMIN -> add + "; with Helm, set connections.enabled or balance.enabled.";
+      case NET_ADMIN ->
+          add + "; with Helm, set connections.enabled, balance.enabled or ping.enabled.";
       default -> add + ".";
     };
   }
@@ -157,6 +158,9 @@ public final class CapabilityCheck {
     }
     if (ConnectionCheck.applies(config)) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting connections");
+    }
+    if (config.kubernetes() != null && config.kubernetes().ping()) {
+      needed.putIfAbsent(Capability.NET_ADMIN, "the setting ping");
     }
     if (config.realtime() && !process.realtimeLimit()) {
       needed.put(Capability.SYS_NICE, "the setting realtime");

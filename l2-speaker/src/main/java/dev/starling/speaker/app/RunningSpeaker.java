@@ -232,6 +232,7 @@ final class RunningSpeaker {
     var _ = joined.thenRun(kernel::begin);
     var _ = joined.thenRun(gateways::begin);
     var _ = joined.thenRun(portDescriptor::begin);
+    var _ = joined.thenRun(() -> plans.beginPing(links::withheld));
     routers.start();
     loop.start();
     watchdog.start(timer);
@@ -319,6 +320,7 @@ final class RunningSpeaker {
         gateways::problems,
         routers::problems,
         plans::keyProblems,
+        plans::pingProblems,
         () -> UnusedPeers.problems(inForce),
         bgpMonitor::poll,
         deadNodes::problems,
@@ -559,6 +561,7 @@ final class RunningSpeaker {
     kernel.close();
     bgp.awaitStop();
     gateways.close(restart, plans.mustRemoveRules());
+    plans.endPing(restart);
     addresses.close();
     if (reloader != null) {
       reloader.close();

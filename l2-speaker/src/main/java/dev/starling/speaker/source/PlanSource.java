@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +130,20 @@ public interface PlanSource extends AutoCloseable {
   default boolean mustRemoveRules() {
     return false;
   }
+
+  /** Applies {@code kubernetes.ping} to all IPs but the reserved ones. Call it after the join. */
+  @Internal
+  default void beginPing(Supplier<List<ReservedAddresses.Withheld>> reserved) {}
+
+  /** Returns why an IP answers no ping. It must not block. */
+  @Internal
+  default List<Problem> pingProblems() {
+    return List.of();
+  }
+
+  /** Removes the rules for ping, unless the next speaker takes them over. */
+  @Internal
+  default void endPing(boolean restart) throws InterruptedException {}
 
   /** Receives each note of the core. */
   default void onNote(Note note) {}

@@ -81,6 +81,7 @@ final class KubernetesReader {
         allServices,
         backends(section, variables, allServices),
         section.isSet(Settings.AVOID_DEAD_PODS),
+        isOn(section.get(Settings.PING, variables, Variables.PING)),
         isOn(section.get(Settings.BALANCE_LOCAL, variables, Variables.BALANCE)));
   }
 

@@ -41,6 +41,7 @@ public record KubernetesSection(
     boolean deadNodesAllServices,
     boolean deadNodesBackends,
     boolean avoidDeadPods,
+    boolean ping,
     boolean balance) {
   /**
    * Which states of a Node count.

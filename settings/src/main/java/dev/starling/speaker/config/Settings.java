@@ -299,6 +299,11 @@ public final class Settings {
               "Where connections are kept, each node [avoids](../guides/dead-nodes.md#avoidance)"
                   + " the Pods of a silent host.");
 
+  static final Setting PING =
+      ROWS.row("kubernetes.ping", Kind.FLAG)
+          .fromVariable(Variables.PING, "false")
+          .doc("The service IPs [answer ping](kubernetes.md#ping). Needs CAP_NET_ADMIN.");
+
   static final Setting BALANCE_LOCAL =
       ROWS.row("kubernetes.balance", Kind.FLAG)
           .fromVariable(Variables.BALANCE, "false")

@@ -22,6 +22,7 @@ public record Variables(Map<String, String> environment) {
   public static final String CONNECTIONS_DRAIN = "STARLING_CONNECTIONS_DRAIN";
   public static final String CONNECTIONS_RESET = "STARLING_CONNECTIONS_RESET";
   public static final String BALANCE = "STARLING_BALANCE";
+  public static final String PING = "STARLING_PING";
 
   public static final Variables NONE = new Variables(Map.of());
 

@@ -9,7 +9,7 @@ class DeadNodeModeTest {
   static final String FULL =
       file(
           "deadNodes: log, deadNodesAllServices: false,"
-              + " deadNodesBackends: false, avoidDeadPods: false");
+              + " deadNodesBackends: false, avoidDeadPods: false, ping: false");
 
   @Test
   void theFileOverridesTheVariableWhichOverridesTheDefault() {

@@ -6,6 +6,7 @@ import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
+import dev.starling.chaos.links.Ping;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
@@ -58,7 +59,7 @@ class KubeSpeakersIT extends SpeakersCase {
 
   @Override
   String moreOf(String node) {
-    return ", cacheFile: " + known(node);
+    return ", ping: true, cacheFile: " + known(node);
   }
 
   /** Where a speaker keeps what it knows of the cluster. */
@@ -191,6 +192,15 @@ class KubeSpeakersIT extends SpeakersCase {
     cluster.endpoints(lab.plan().nodes());
     lab.network().heal();
     awaitPage(owner, "/status", "\"owner\":\"" + owner + "\"");
+  }
+
+  @Test
+  void anIpThatNoNodeHasAnswersPing() {
+    undo.add(cluster::removeService);
+    cluster.addService();
+    try (var ping = new Ping(lab.network().client(), Cluster.OTHER_IP, "-i0.02")) {
+      ping.awaitMoreReplies();
+    }
   }
 
   @Test

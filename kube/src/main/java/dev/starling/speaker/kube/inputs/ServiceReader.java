@@ -66,7 +66,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
     private List<String> ingress = List.of();
     private List<BalanceFacts.Port> ports = List.of();
     private boolean clientAffinity;
-    private boolean sourceRanges;
+    private List<String> sourceRanges = List.of();
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
@@ -74,7 +74,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
         case "loadBalancerClass" -> loadBalancerClass = Json.text(json);
         case "externalTrafficPolicy" -> externalTrafficPolicy = Json.text(json);
         case "ports" -> ports = Json.list(json, PortDraft::read);
-        case "loadBalancerSourceRanges" -> sourceRanges = !Json.list(json, Json::text).isEmpty();
+        case "loadBalancerSourceRanges" -> sourceRanges = Json.texts(json);
         case "sessionAffinity" -> clientAffinity = "ClientIP".equals(Json.text(json));
         case "healthCheckNodePort" -> {
           if (json.hasToken(JsonToken.VALUE_NUMBER_INT) && json.getTextLength() <= PORT_DIGITS) {
@@ -106,8 +106,8 @@ public final class ServiceReader implements ObjectReader<KubeService> {
       if (possible && clientAffinity) {
         facts.put(shared.one(BalanceFacts.AFFINITY), shared.one("ClientIP"));
       }
-      if (possible && sourceRanges) {
-        facts.put(shared.one(BalanceFacts.SOURCE_RANGES), shared.one("set"));
+      if (possible && !sourceRanges.isEmpty()) {
+        facts.put(shared.one(BalanceFacts.SOURCE_RANGES), String.join(",", sourceRanges));
       }
       return facts;
     }

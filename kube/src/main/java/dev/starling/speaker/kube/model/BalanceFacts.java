@@ -22,7 +22,9 @@ public final class BalanceFacts {
   /** The key that a Service has with {@code sessionAffinity: ClientIP}. */
   public static final String AFFINITY = "client affinity";
 
-  /** The key that a Service has with {@code loadBalancerSourceRanges}. */
+  /**
+   * The key of {@code loadBalancerSourceRanges}, with commas. Older cache files say {@code set}.
+   */
   public static final String SOURCE_RANGES = "source ranges";
 
   /** The most ports of a balanced Service. */

@@ -35,6 +35,11 @@ public record Rules(
   @Internal
   public static final String CONNECTIONS_RESET_ANNOTATION = "starling.dev/connections-reset";
 
+  /** The annotation of a Service that stands in for an empty {@code loadBalancerSourceRanges}. */
+  @Internal
+  public static final String SOURCE_RANGES_ANNOTATION =
+      "service.beta.kubernetes.io/load-balancer-source-ranges";
+
   /** The annotation of a Service that turns {@code balance} on or off. */
   @Internal public static final String BALANCE_ANNOTATION = "starling.dev/balance";
 
@@ -68,6 +73,7 @@ public record Rules(
     names.add(FAILBACK_ANNOTATION);
     names.add(CONNECTIONS_DRAIN_ANNOTATION);
     names.add(CONNECTIONS_RESET_ANNOTATION);
+    names.add(SOURCE_RANGES_ANNOTATION);
     names.add(BALANCE_ANNOTATION);
     names.add(BALANCE_HASH_ANNOTATION);
     names.add(GATEWAY_ANNOTATION);

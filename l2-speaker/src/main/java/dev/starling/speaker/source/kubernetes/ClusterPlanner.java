@@ -30,6 +30,7 @@ import dev.starling.speaker.kube.plan.CheckedSnapshot;
 import dev.starling.speaker.kube.plan.ConnectionPlanner;
 import dev.starling.speaker.kube.plan.GatewayPlanner;
 import dev.starling.speaker.kube.plan.OwnershipRecord;
+import dev.starling.speaker.kube.plan.PingPlan;
 import dev.starling.speaker.kube.plan.PlacementPlanner;
 import dev.starling.speaker.kube.plan.Planned;
 import dev.starling.speaker.kube.plan.Planner;
@@ -89,6 +90,7 @@ final class ClusterPlanner {
   private @Nullable BgpObjects plannedObjects;
   private @Nullable Retention retention;
   private @Nullable ProxyChecks proxyChecks;
+  private Consumer<PingWorker.Wanted> pings = _ -> {};
   private Set<ObjectName> withoutLayer2 = Set.of();
   private @Nullable Snapshot snapshot;
   private @Nullable Planned last;
@@ -154,6 +156,11 @@ final class ClusterPlanner {
   /** Ranks this node by its cordon and its Pods. Call it before the first snapshot. */
   void enableDemotions(ProxyChecks enabled) {
     proxyChecks = enabled;
+  }
+
+  /** Passes on which IPs answer ping. Call it before the first snapshot. */
+  void sharePings(Consumer<PingWorker.Wanted> receiver) {
+    pings = receiver;
   }
 
   /** Passes on the verdicts of each plan. Call it before the first snapshot. */
@@ -340,8 +347,23 @@ final class ClusterPlanner {
               config.evenSpread(),
               demotions,
               !demotions.isEmpty() && kubernetes.nodeStates().cordonedLast() == null);
+      planPings(kubernetes.ping(), known, result);
       apply(shared, rules, result.bgp(), kept, probes(known, result), kubernetes);
     }
+  }
+
+  private void planPings(boolean on, Snapshot known, BgpPlanner.Result result) {
+    PingPlan plan =
+        on
+            ? PingPlan.of(known, result.admitted(), result.planned().plan(), result.bgp())
+            : PingPlan.NONE;
+    var bind = new ServiceIp(config.bind());
+    List<ServiceIp> own = new ArrayList<>(List.of(bind));
+    result.resolution().peers().stream()
+        .filter(it -> it.node().equals(config.node()))
+        .flatMap(it -> Stream.ofNullable(it.host(!bind.isIpv6())))
+        .forEach(own::add);
+    pings.accept(new PingWorker.Wanted(plan, own, config.restartGrace()));
   }
 
   private ProbePlan probes(Snapshot known, BgpPlanner.Result result) {
@@ -372,7 +394,10 @@ final class ClusterPlanner {
     BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
       Rules rules = ClusterRules.rules(kubernetes);
-      Admissions all = admits ? Resolver.admit(known, rules, config.node(), _ -> true) : null;
+      Admissions all =
+          admits || kubernetes.ping()
+              ? Resolver.admit(known, rules, config.node(), _ -> true)
+              : null;
       Resolution resolved =
           all == null ? Resolver.resolve(known, rules, config.node()) : all.resolution();
       List<Admitted> admitted = all == null ? List.of() : all.services();

@@ -41,6 +41,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +60,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private final GuardedExecutor planning;
   private final ClusterPlanner planner;
   private final ProxyChecks proxyChecks;
+  private final PingWorker pings = new PingWorker();
   private final @Nullable AssignFeed assign;
   private @Nullable Retention retention;
   private volatile @Nullable ClusterConnection connection;
@@ -83,6 +85,7 @@ public final class KubernetesPlanSource implements PlanSource {
     proxyChecks =
         new ProxyChecks(first.node(), first.bind(), planner::replan, System::nanoTime, fatalErrors);
     planner.enableDemotions(proxyChecks);
+    planner.sharePings(pings::want);
   }
 
   /** Whether the settings or the Pod's environment name an API server. */
@@ -150,6 +153,24 @@ public final class KubernetesPlanSource implements PlanSource {
   public List<Problem> keyProblems() {
     ClusterConnection open = connection;
     return open == null ? List.of() : open.keyProblems();
+  }
+
+  @Internal
+  @Override
+  public void beginPing(Supplier<List<ReservedAddresses.Withheld>> reserved) {
+    pings.start(first.cluster(), reserved);
+  }
+
+  @Internal
+  @Override
+  public List<Problem> pingProblems() {
+    return pings.problems();
+  }
+
+  @Internal
+  @Override
+  public void endPing(boolean restart) throws InterruptedException {
+    pings.end(restart && !mustRemoveRules());
   }
 
   /** Blocks until the snapshot is planned: the caller paces its snapshots by that time. */
