@@ -8,6 +8,7 @@ import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Patience;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.address.AddressWorker;
@@ -123,7 +124,7 @@ class ServiceRoutesIT {
   @Test
   void aCommandWaitsForRoutesWhoseAddressIsWithheld() {
     long began = System.nanoTime();
-    request(true, List.of(), LONG_SECONDS);
+    request("web", List.of(), LONG_SECONDS);
     assertThat(problems()).isEmpty();
     worker.awaitRoutes();
     assertThat(System.nanoTime() - began).as("the whole limit").isGreaterThan(1_000_000_000L);
@@ -154,6 +155,27 @@ class ServiceRoutesIT {
         .contains("0.0.0.0/1 via 10.7.0.253");
   }
 
+  @Test
+  void aSharedRouteStaysWithEitherServiceAndExpiresWithTheLast() {
+    String shared = "{to: 10.8.0.0/16, via: 10.7.0.254}, {to: 'fd08::/64', via: 'fd07::fe'}";
+    config =
+        settings(shared + "]}, {name: mail, ips: 10.7.0.25, address: owner, routes: [" + shared);
+
+    for (String owned : List.of("web|mail", "web", "mail")) {
+      own(owned, LONG_SECONDS);
+      // A guard that watches the other service's address would delete the route meanwhile.
+      Patience.pause(300);
+      assertThat(routes()).hasSize(2);
+      assertThat(problems()).isEmpty();
+    }
+    own("", LONG_SECONDS);
+    soon().until(this::routes, List::isEmpty);
+
+    own("mail", 2);
+    assertThat(routes()).hasSize(2);
+    soon().until(this::routes, List::isEmpty);
+  }
+
   private void startWorker() {
     worker = host.call(() -> new AddressWorker(config, this::take, () -> true, Map::of));
     worker.begin();
@@ -177,15 +199,23 @@ class ServiceRoutesIT {
 
   /** Asks for the addresses, and waits until the worker has dealt with each route. */
   private void request(boolean owner, int seconds) {
-    request(owner, config.services().getFirst().ips(), seconds);
+    request(owner ? "web" : "", config.services().getFirst().ips(), seconds);
   }
 
-  private void request(boolean owner, List<ServiceIp> addresses, int seconds) {
-    ServiceSettings web = config.services().getFirst();
+  /** Asks for the addresses and routes of the services whose names match. */
+  private void own(String names, int seconds) {
+    var owned = config.services().stream().filter(service -> service.name().matches(names));
+    request(names, owned.flatMap(service -> service.ips().stream()).toList(), seconds);
+  }
+
+  private void request(String owned, List<ServiceIp> addresses, int seconds) {
     var services = new TreeMap<ServiceIp, String>();
-    web.ips().forEach(ip -> services.put(ip, web.name()));
+    for (ServiceSettings service : config.services()) {
+      service.ips().forEach(ip -> services.put(ip, service.name()));
+    }
     var routes = FilePlan.of(config).serviceRoutes();
-    var wish = new RouteWish(routes, owner ? routes : List.of(), List.of());
+    var wanted = routes.stream().filter(route -> route.service().matches(owned)).toList();
+    var wish = new RouteWish(routes, wanted, List.of());
     long number = ++requests;
     worker.apply(
         new SetAddresses(

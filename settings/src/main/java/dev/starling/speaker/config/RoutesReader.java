@@ -51,7 +51,10 @@ final class RoutesReader {
 
   static final List<Setting> ALL = ROWS.all();
 
-  private final Map<ServiceRoute.Key, Integer> lineByKey = new HashMap<>();
+  private record Use(ServiceRoute route, int line) {}
+
+  private final Map<ServiceRoute.Key, Use> lastUses = new HashMap<>();
+  private int count;
 
   /** Returns the routes of a service. */
   List<ServiceRoute> read(Section service, String name, List<ServiceIp> ips, AddressMode address) {
@@ -96,7 +99,7 @@ final class RoutesReader {
     var route = new ServiceRoute(service, ip, key, via, link, source, onLink);
     checkAddresses(fields, route, ips);
     checkLink(item, fields, route);
-    checkKey(item, fields, key);
+    checkKey(item, fields, route);
     return route;
   }
 
@@ -169,19 +172,22 @@ final class RoutesReader {
     }
   }
 
-  private void checkKey(Value item, Section fields, ServiceRoute.Key key) {
+  private void checkKey(Value item, Section fields, ServiceRoute route) {
+    ServiceRoute.Key key = route.key();
     if (key.isIpv6() && key.metric() == 0) {
       fields.refuse(METRIC, "means 1024 in IPv6", "give 1 or more");
     }
     if (key.table() == LOCAL_TABLE) {
       fields.refuse(TABLE, "is the kernel's table of local addresses", "give another");
     }
-    Integer first = lineByKey.putIfAbsent(key, item.line());
-    if (first != null) {
+    Use last = lastUses.put(key, new Use(route, item.line()));
+    boolean shared = last != null && !last.route.service().equals(route.service());
+    if (last != null && !(shared && last.route.text().equals(route.text()))) {
       item.fault(
-          "has the destination, metric and table of the route in line " + first,
-          "give it another metric, because one host may own both");
-    } else if (lineByKey.size() == ROUTES_MAX + 1) {
+          "has the destination, metric and table of the route in line " + last.line,
+          "give it another metric, because one host may own both"
+              + (shared ? "; services can share only an identical route" : ""));
+    } else if (++count == ROUTES_MAX + 1) {
       item.fault("the file has too many routes", "at most " + ROUTES_MAX);
     }
   }

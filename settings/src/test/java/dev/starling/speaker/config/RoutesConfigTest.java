@@ -110,6 +110,18 @@ class RoutesConfigTest {
   }
 
   @Test
+  void servicesShareOnlyAnIdenticalRoute() {
+    String a = "{name: a, ips: 10.0.0.81, address: owner, routes: [{to: default, via: 10.0.0.1}]}";
+    String b = a.replace("a, ips: 10.0.0.81", "b, ips: 10.0.0.82");
+
+    assertThat(faults(ServiceFiles.text(a, b))).isEmpty();
+    assertThat(faults(ServiceFiles.text(a, b.replace("10.0.0.1", "10.0.0.2"))))
+        .singleElement()
+        .asString()
+        .contains("only an identical route");
+  }
+
+  @Test
   void aFileHasALimitOfRoutes() {
     String[] services =
         IntStream.range(1, 3)

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,6 +57,10 @@ final class RouteKeeper {
   private int lifetimeSeconds;
   private boolean renewalDue;
   private volatile List<ServiceRoute> planned = List.of();
+
+  /** Services may share a route. This has the route of the one whose address keeps it here. */
+  private volatile Map<ServiceRoute.Key, ServiceRoute> holders = Map.of();
+
   private volatile Set<ServiceRoute.Key> present = Set.of();
   private volatile Map<ServiceRoute.Key, String> failures = Map.of();
 
@@ -90,7 +95,10 @@ final class RouteKeeper {
   void close(Set<String> kept) {
     desired.all().forEach(route -> managed.add(route.key()));
     List<ServiceRoute> staying =
-        desired.all().stream().filter(route -> kept.contains(route.service())).toList();
+        Stream.of(installed(), desired.wanted(), desired.all())
+            .flatMap(List::stream)
+            .filter(route -> kept.contains(route.service()))
+            .toList();
     desired = new RouteWish(desired.all(), List.of(), staying);
     reconcile();
   }
@@ -100,16 +108,27 @@ final class RouteKeeper {
     desired.wanted().forEach(route -> managed.add(route.key()));
     Map<ServiceRoute.Key, String> failed = new LinkedHashMap<>();
     Set<ServiceRoute.Key> found = new HashSet<>();
+    Map<ServiceRoute.Key, ServiceRoute> held = new HashMap<>();
     try {
       List<Entry> entries = list();
       removeUnwanted(entries, found, failed);
       if (!desired.wanted().isEmpty()) {
-        keepWanted(entries, found, failed);
+        HostSnapshot now = HostSnapshot.read(host);
+        desired
+            .wanted()
+            .forEach(
+                route ->
+                    held.merge(route.key(), route, (a, b) -> now.of(a.ip()).isEmpty() ? b : a));
+        keepWanted(held, now, entries, found, failed);
       }
     } catch (IOException e) {
       managed.forEach(key -> failed.put(key, "netlink fails (" + e.getMessage() + ")"));
       found.addAll(present);
     }
+    Stream.of(desired.wanted(), desired.fading(), desired.all())
+        .flatMap(List::stream)
+        .forEach(route -> held.putIfAbsent(route.key(), route));
+    holders = held;
     renewalDue = false;
     present = found;
     failures = failed;
@@ -151,12 +170,15 @@ final class RouteKeeper {
   }
 
   private void keepWanted(
-      List<Entry> entries, Set<ServiceRoute.Key> found, Map<ServiceRoute.Key, String> failed)
-      throws IOException {
-    HostSnapshot now = HostSnapshot.read(host);
+      Map<ServiceRoute.Key, ServiceRoute> held,
+      HostSnapshot now,
+      List<Entry> entries,
+      Set<ServiceRoute.Key> found,
+      Map<ServiceRoute.Key, String> failed) {
     // Add the routes without a gateway first: another route may need one to reach its gateway.
     List<ServiceRoute> directFirst =
         desired.wanted().stream()
+            .filter(route -> route.equals(held.get(route.key())))
             .sorted(Comparator.comparing(route -> route.via() != null))
             .toList();
     for (ServiceRoute route : directFirst) {
@@ -247,10 +269,14 @@ final class RouteKeeper {
     LOG.atInfo().addKeyValue("event", event).addKeyValue("route", route).log(text, route);
   }
 
-  /** Returns the routes that this speaker has in the kernel. */
+  /** Returns the routes that this speaker has in the kernel, a shared one only once. */
   List<ServiceRoute> installed() {
     Set<ServiceRoute.Key> keys = present;
-    return planned.stream().filter(route -> keys.contains(route.key())).toList();
+    return planned.stream()
+        .filter(route -> keys.contains(route.key()))
+        .map(route -> holders.getOrDefault(route.key(), route))
+        .distinct()
+        .toList();
   }
 
   List<NodeStatus.ServiceRoute> status() {
@@ -275,12 +301,9 @@ final class RouteKeeper {
   }
 
   private Problem problem(ServiceRoute.Key key, String error) {
+    ServiceRoute holder = holders.get(key);
     String route =
-        planned.stream()
-            .filter(each -> each.key().equals(key))
-            .map(each -> each.text() + " of the service " + each.service())
-            .findAny()
-            .orElse(key.toString());
+        holder == null ? key.toString() : holder.text() + " of the service " + holder.service();
     return ProblemCode.ROUTE_FAILED.of(
         "The speaker cannot manage the route " + route + ", because " + error + ".",
         "Correct the route in the settings, or the host's network. The speaker tries each second.");

@@ -25,7 +25,7 @@ public record ServiceRoute(
   /** A VPN adds the same halves with the metric 0, and must precede a default route. */
   private static final long HALVES_METRIC = 946;
 
-  /** What the kernel selects a route by. No two routes of a file have the same key. */
+  /** What the kernel selects a route by. Services that use the same key share one route. */
   public record Key(Subnet to, long metric, long table) {
     public boolean isIpv6() {
       return to.first().isIpv6();
