@@ -101,7 +101,7 @@ public final class AddressCheck {
         .warning(
             "No link of this host has " + Phrases.some(ips) + ", so the kernel drops its packets.",
             "Set 'address: owner' for the service ('healthy' if it is routed), or put the IP on lo."
-                + " Ignore this if nftables or IPVS takes the packets.")
+                + " Ignore this if nftables takes the packets.")
         .fixedBy(ips.size() > COMMANDS_MAX ? "" : String.join(" && ", commands));
   }
 }

@@ -42,7 +42,7 @@ public final class AddressFindings {
       new Kind(
           ProblemCode.ADDRESS_MISSING,
           "No link of this host has ",
-          ", so the kernel drops its packets unless nftables or IPVS takes them.",
+          ", so the kernel drops its packets unless nftables takes them.",
           "Set address: owner for the service, or put the IP on lo. Ignore this if the host"
               + " redirects the packets.");
   static final Kind MISSING_ROUTED =
