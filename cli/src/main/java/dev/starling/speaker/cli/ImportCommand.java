@@ -15,14 +15,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -30,6 +33,7 @@ import picocli.CommandLine.ParseResult;
 /** {@code starling import keepalived}. */
 final class ImportCommand implements Command {
   private static final String FORMAT = "keepalived";
+  private static final String REMAINDER = "--remainder";
 
   @Override
   public String name() {
@@ -44,12 +48,20 @@ final class ImportCommand implements Command {
             "Prints one settings file for all hosts. Standard error lists each directive that it"
                 + " does not carry over, with its line. A value that the files lack becomes"
                 + " FILL-IN, which 'starling check' refuses. A virtual_server becomes balance if"
-                + " it routes directly to the hosts themselves. Mail is out of scope.")
+                + " it routes directly to the hosts themselves, and a check if each host"
+                + " lists only itself. Any other stays in a keepalived.conf without VRRP, which"
+                + " follows the list. Mail is out of scope.")
         .footer(
             "",
             "Example: starling import keepalived lb1=lb1/keepalived.conf lb2=lb2/keepalived.conf",
             "",
-            "Exit codes: 0 settings printed, 1 a file cannot be read, 2 faults.");
+            "Exit codes: 0 settings printed, 1 a file cannot be read or written, 2 faults.");
+    spec.addOption(
+        OptionSpec.builder(REMAINDER)
+            .paramLabel("DIR")
+            .type(Path.class)
+            .description("Write each remaining keepalived.conf to DIR/NAME.ipvs.conf.")
+            .build());
     spec.addPositional(
         PositionalParamSpec.builder()
             .paramLabel(FORMAT)
@@ -77,10 +89,16 @@ final class ImportCommand implements Command {
   @Override
   public int run(ParseResult arguments, Console console) {
     String name = arguments.commandSpec().qualifiedName();
+    Path folder = arguments.matchedOptionValue(REMAINDER, null);
     Result result;
+    List<String> remainders;
     try {
       List<Input> inputs = inputs(arguments);
       result = KeepalivedImport.convert(inputs, new Disk(inputs));
+      remainders = result.settings() == null ? List.of() : remainders(result, folder, inputs);
+    } catch (IOException e) {
+      console.err().println(name + ": cannot write to " + folder + ": " + SettingsFiles.reason(e));
+      return ExitCode.SOFTWARE;
     } catch (ImportException e) {
       console.err().println(name + ": " + e.getMessage());
       return e.unreadable() ? ExitCode.SOFTWARE : ExitCode.USAGE;
@@ -90,12 +108,55 @@ final class ImportCommand implements Command {
       console.out().flush();
     }
     result.report().forEach(console.err()::println);
+    remainders.forEach(console.err()::println);
     if (result.settings() == null) {
       String remedy = "; give the keepalived.conf of a host that has one";
       console.err().println(name + ": found no vrrp_instance with a virtual address" + remedy);
       return ExitCode.USAGE;
     }
     return ExitCode.OK;
+  }
+
+  /** Returns the lines about what stays in keepalived, and writes its files to {@code folder}. */
+  private static List<String> remainders(Result result, @Nullable Path folder, List<Input> inputs)
+      throws IOException {
+    if (result.remainders().isEmpty()) {
+      return folder == null ? List.of() : List.of("Nothing stays in keepalived.");
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add("Keep keepalived running without VRRP; see docs/guides/keepalived.md#keep-ipvs.");
+    Map<String, List<String>> hostsByText = new LinkedHashMap<>();
+    for (var each : result.remainders().entrySet()) {
+      if (folder == null) {
+        hostsByText.computeIfAbsent(each.getValue(), _ -> new ArrayList<>()).add(each.getKey());
+      } else {
+        Path file = folder.resolve(each.getKey().replace('/', '_') + ".ipvs.conf");
+        requireWritable(folder, file, inputs);
+        Files.createDirectories(folder);
+        Files.writeString(file, each.getValue());
+        lines.add("The new keepalived.conf of " + each.getKey() + " is " + file + ".");
+      }
+    }
+    hostsByText.forEach(
+        (text, hosts) -> {
+          lines.add(
+              "The new keepalived.conf of %s (%s DIR writes it):"
+                  .formatted(String.join(", ", hosts), REMAINDER));
+          lines.addAll(text.indent(2).lines().toList());
+        });
+    return lines;
+  }
+
+  private static void requireWritable(Path folder, Path file, List<Input> inputs)
+      throws IOException {
+    if (Files.exists(folder) && !Files.isDirectory(folder)) {
+      throw new IOException("it is not a folder");
+    }
+    for (Input input : inputs) {
+      if (Files.exists(file) && Files.isSameFile(file, input.file())) {
+        throw new IOException(file.getFileName() + " is one of the imported files");
+      }
+    }
   }
 
   private static List<Input> inputs(ParseResult arguments) {

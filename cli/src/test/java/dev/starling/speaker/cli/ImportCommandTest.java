@@ -42,6 +42,22 @@ class ImportCommandTest {
   }
 
   @Test
+  void theRemainderGoesToAFolderAndReplacesNoInput() throws IOException {
+    Path main = Files.copy(SAMPLES.resolve("pair.conf"), folder.resolve("lb1.ipvs.conf"));
+
+    assertThat(run("import", "keepalived", "--remainder=" + folder, main.toString())).isOne();
+    assertThat(run("import", "keepalived", "--remainder=" + main, main.toString())).isOne();
+    assertThat(err.toString()).contains("is one of the imported files", "it is not a folder");
+    assertThat(out.toString()).isEmpty();
+
+    assertThat(run("import", "keepalived", "--remainder=" + folder + "/new", main.toString()))
+        .isZero();
+    assertThat(folder.resolve("new/lb2.ipvs.conf"))
+        .content()
+        .contains("router_id right", "real_server 192.0.2.21 80");
+  }
+
+  @Test
   void aCycleThroughALinkEnds() throws IOException {
     Files.createSymbolicLink(folder.resolve("again"), folder);
     Path main = Files.writeString(folder.resolve("main"), "include again/main\n");

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,16 +48,11 @@ final class BalanceWriter {
   private final Report report;
   private final Map<ServiceIp, List<Block>> blocks = new HashMap<>();
 
-  /** {@code roots} has the top level of each file, in the order of the hosts. */
-  BalanceWriter(Cluster cluster, List<Directive> roots, Report report) {
+  BalanceWriter(Cluster cluster, List<HostFile> files, Report report) {
     this.cluster = cluster;
     this.report = report;
-    for (int i = 0; i < roots.size(); i++) {
-      for (Directive child : roots.get(i).children()) {
-        if (child.keyword().equals("virtual_server")) {
-          add(cluster.hosts().get(i), roots.get(i), child);
-        }
-      }
+    for (HostFile file : files) {
+      file.virtualServers().forEach(server -> add(file.host(), file.root(), server));
     }
   }
 
@@ -65,8 +61,7 @@ final class BalanceWriter {
     if (ip != null) {
       blocks.computeIfAbsent(ip, _ -> new ArrayList<>()).add(new Block(host, root, server, ip));
     } else if (server.value().matches("fwmark|group")) {
-      server.markAllRead();
-      report.missing(
+      report.kept(
           server,
           "balance selects packets by IP and port, not by a "
               + server.value()
@@ -91,17 +86,35 @@ final class BalanceWriter {
     try {
       Result result = convert(service, base, own, notes);
       report.addAll(notes);
+      own.forEach(block -> block.server.markReplaced());
       return result;
     } catch (Unconvertible e) {
-      report.missing(e.line(), String.valueOf(e.getMessage()));
+      report.kept(e.line(), String.valueOf(e.getMessage()));
       for (Block block : own) {
-        block.server.markAllRead();
+        block.server.markRead();
+        reportServingHosts(block);
         if (!block.server.place().equals(e.line().place())) {
-          report.missing(
-              block.server, "the service gets no balance, because of " + e.line().place());
+          report.kept(block.server, "the service gets no balance, because of " + e.line().place());
         }
       }
       return Result.NONE;
+    }
+  }
+
+  private void reportServingHosts(Block block) {
+    for (Directive real : block.server.peek("real_server")) {
+      ServiceIp address = ServiceIp.parse(real.value());
+      Host host = address == null ? null : cluster.hostAt(address);
+      boolean direct =
+          Stream.of(block.server, real)
+              .flatMap(scope -> scope.peek("lb_kind|lvs_method").stream())
+              .anyMatch(method -> method.value().matches("DR|TUN"));
+      if (direct && host != null && host.number() != block.host.number()) {
+        report.kept(
+            real,
+            "this host also serves as a standby, so leave the IP on its lo; set address:"
+                + " none if all hosts always have it there");
+      }
     }
   }
 
@@ -141,7 +154,7 @@ final class BalanceWriter {
     }
     List<String> lines = setting(service, servers, notes);
     describe(service, base, servers, notes);
-    return new Result(lines, checks.stream().flatMap(keys -> element(keys).stream()).toList());
+    return new Result(lines, ChecksWriter.elements(checks));
   }
 
   private static void requireAlike(Service service, List<VirtualServer> servers)
@@ -249,11 +262,5 @@ final class BalanceWriter {
       }
       texts.forEach(text -> notes.add(Kind.CHANGED, server.block(), text));
     }
-  }
-
-  private static List<String> element(List<String> keys) {
-    List<String> lines = new ArrayList<>();
-    keys.forEach(key -> lines.add((lines.isEmpty() ? "  - " : "    ") + key));
-    return lines;
   }
 }

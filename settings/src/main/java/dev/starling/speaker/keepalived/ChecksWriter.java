@@ -78,6 +78,16 @@ final class ChecksWriter {
     return lines;
   }
 
+  /** Returns the elements of {@code checks} for the keys of some checks. */
+  static List<String> elements(Collection<List<String>> checks) {
+    List<String> lines = new ArrayList<>();
+    for (List<String> keys : checks) {
+      lines.add("  - " + keys.getFirst());
+      keys.stream().skip(1).forEach(key -> lines.add("    " + key));
+    }
+    return lines;
+  }
+
   /** Returns {@code checks} with these elements, some of which may be commented out. */
   static List<String> section(List<String> elements) {
     List<String> lines = new ArrayList<>(elements);

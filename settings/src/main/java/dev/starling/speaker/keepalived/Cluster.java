@@ -96,11 +96,12 @@ final class Cluster {
     return instance.peers().stream().map(Peer::address).filter(Objects::nonNull).toList();
   }
 
-  private boolean isFree(ServiceIp ip) {
+  boolean isFree(ServiceIp ip) {
     return ip.isIpv6() == ipv6 && !vips.contains(ip) && !addresses.containsValue(ip);
   }
 
-  private void assign(int number, @Nullable ServiceIp ip) {
+  /** Gives a host its address in {@code peers}, if that address is free. */
+  void assign(int number, @Nullable ServiceIp ip) {
     if (ip != null && isFree(ip)) {
       addresses.put(number, ip);
     }

@@ -15,10 +15,14 @@ final class Directive {
   private final Place place;
   private final List<String> words;
   private final List<Directive> children = new ArrayList<>();
+  private final String text;
+  private boolean block;
   private boolean read;
+  private boolean replaced;
 
   Directive(Place place, List<String> words) {
     this.place = place;
+    this.text = String.join(" ", words);
     this.words = words.stream().map(Words::unquoted).toList();
   }
 
@@ -52,6 +56,35 @@ final class Directive {
 
   List<Directive> children() {
     return children;
+  }
+
+  /** The children whose keyword matches a regular expression. It marks none as read. */
+  List<Directive> peek(String keywords) {
+    Pattern wanted = Pattern.compile(keywords);
+    return children.stream().filter(child -> wanted.matcher(child.keyword()).matches()).toList();
+  }
+
+  /** Its words with their quotes. */
+  String text() {
+    return text;
+  }
+
+  /** Whether braces follow it, even empty ones. */
+  boolean isBlock() {
+    return block;
+  }
+
+  void markBlock() {
+    block = true;
+  }
+
+  /** Whether the settings do the job of this virtual server, so that it leaves keepalived. */
+  boolean isReplaced() {
+    return replaced;
+  }
+
+  void markReplaced() {
+    replaced = true;
   }
 
   boolean isRead() {

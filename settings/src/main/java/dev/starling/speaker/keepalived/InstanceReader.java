@@ -86,6 +86,8 @@ final class InstanceReader {
     Directive source = block.single(report, "unicast_src_ip", "mcast_src_ip");
     Directive given = block.single(report, "interface");
     String link = given == null ? null : link(given, given.value());
+    List<Vip> vips = vips(block, link);
+    tracked.addAll(routeLinks(block, link, vips));
     return new Instance(
         block,
         block.children().stream()
@@ -96,13 +98,31 @@ final class InstanceReader {
         priority,
         master,
         failback(block, master || priority == ADDRESS_OWNER),
-        vips(block, link),
+        vips,
         source == null ? null : hostAddress(source, source.value()),
         block.entries("unicast_peer").stream().map(this::peer).toList(),
         tracked,
         notifications,
         has(block, "dont_track_primary") ? null : link,
         scripts(tracked, notifications));
+  }
+
+  /** keepalived also gives up the IPs when the interface of a virtual route goes down. */
+  private List<Tracker> routeLinks(Directive block, @Nullable String own, List<Vip> vips) {
+    List<Tracker> links = new ArrayList<>();
+    for (Directive route : block.entries("virtual_routes")) {
+      List<String> words = route.words();
+      int at = Math.max(words.indexOf("dev"), words.indexOf("oif")) + 1;
+      if (at > 0
+          && at < words.size()
+          && words.stream().noneMatch(word -> word.matches("no[_-]track|nexthop"))) {
+        String name = link(route, words.get(at));
+        if (!name.equals(own) && vips.stream().map(Vip::link).noneMatch(name::equals)) {
+          links.add(TrackerReader.link(route, name));
+        }
+      }
+    }
+    return links;
   }
 
   private Map<Directive, ScriptText> scripts(List<Tracker> tracked, List<Notification> notified) {

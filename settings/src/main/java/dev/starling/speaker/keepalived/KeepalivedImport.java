@@ -5,8 +5,10 @@ import dev.starling.speaker.keepalived.Preprocessor.Line;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the keepalived files of a group of hosts to one settings file. */
@@ -19,14 +21,17 @@ public final class KeepalivedImport {
    *
    * @param settings the YAML text; null if the files have no instance with an address
    * @param report the lines that list what was not carried over
+   * @param remainders the keepalived.conf that must run beside Starling, by the name of each host
+   *     that needs one
    */
-  public record Result(@Nullable String settings, List<String> report) {}
+  public record Result(
+      @Nullable String settings, List<String> report, Map<String, String> remainders) {}
 
   private final Sources sources;
   private final Budget budget = new Budget();
   private final Report report = new Report();
   private final List<Host> hosts = new ArrayList<>();
-  private final List<Directive> roots = new ArrayList<>();
+  private final List<HostFile> files = new ArrayList<>();
   private final Map<String, String> unknownLinks = new HashMap<>();
 
   private KeepalivedImport(Sources sources) {
@@ -42,8 +47,16 @@ public final class KeepalivedImport {
     KeepalivedImport conversion = new KeepalivedImport(sources);
     inputs.forEach(input -> conversion.read(input, inputs.size() == 1));
     String settings = conversion.settings();
-    conversion.roots.forEach(root -> Leftovers.report(root, conversion.report));
-    return new Result(settings, conversion.report.lines());
+    Map<String, String> remainders = new LinkedHashMap<>();
+    for (HostFile file : conversion.files) {
+      if (!file.virtualServers().isEmpty()) {
+        String name =
+            Objects.requireNonNullElse(file.host().name(), "host-" + file.host().number());
+        remainders.put(name, Remainder.of(file, conversion.report));
+      }
+      Leftovers.report(file.root(), conversion.report);
+    }
+    return new Result(settings, conversion.report.lines(), remainders);
   }
 
   private void read(Input input, boolean only) {
@@ -98,18 +111,16 @@ public final class KeepalivedImport {
     }
     List<Line> lines = new Preprocessor(sources, budget, report, file, id).read();
     Directive root = Parser.parse(file.toString(), lines, budget, report);
-    roots.add(root);
     String routerId =
         root.all("global_defs").stream()
             .flatMap(global -> global.children().stream())
             .filter(directive -> directive.keyword().equals("router_id"))
             .map(directive -> ", router_id " + directive.value())
             .reduce("", (_, last) -> last);
-    List<Instance> instances =
-        new InstanceReader(
-                root, new Includes(sources, budget, Includes.folderOf(file)), unknownLinks, report)
-            .read();
+    var beside = new Includes(sources, budget, Includes.folderOf(file));
+    List<Instance> instances = new InstanceReader(root, beside, unknownLinks, report).read();
     hosts.add(new Host(hosts.size() + 1, name, origin + routerId, instances));
+    files.add(new HostFile(hosts.getLast(), root, beside));
   }
 
   private @Nullable String settings() {
@@ -130,7 +141,7 @@ public final class KeepalivedImport {
       return null;
     }
     Cluster cluster = new Cluster(hosts, report);
-    String settings = new SettingsWriter(cluster, roots, report).write(services);
+    String settings = new SettingsWriter(cluster, files, services, report).write();
     Validator.requireGood(settings, hosts.getFirst(), cluster.isIpv6());
     return settings;
   }

@@ -46,6 +46,9 @@ final class Parser {
         words.add("");
       } else if (word.equals("{}")) {
         flush(words, line.place());
+        if (previous != null) {
+          previous.markBlock();
+        }
       } else if (word.equals("}")) {
         flush(words, line.place());
         close(line.place());
@@ -92,6 +95,7 @@ final class Parser {
       throw new ImportException(
           place, "blocks are nested more than " + Budget.DEPTH + " deep; add the missing }");
     }
+    previous.markBlock();
     open.push(previous);
     previous = null;
   }

@@ -164,7 +164,8 @@ final class RealServerChecks {
             "delay_before_retry",
             kind.endsWith("_GET") ? 3_000 : kind.equals("DNS_CHECK") ? loop : 1_000);
     int usual = kind.equals("MISC_CHECK") ? 0 : kind.equals("DNS_CHECK") ? 3 : 1;
-    Directive retry = option(checker, "retry", "nb_get_retry");
+    Directive retry =
+        kind.endsWith("_GET") ? option(checker, "retry", "nb_get_retry") : option(checker, "retry");
     int retries =
         retry == null ? usual : retry.integerOf(report, retry.value(), 0, FALL_MAX, usual);
     long interval = Math.clamp(retries == 0 ? loop : Math.min(loop, pause), 50, 3_600_000);

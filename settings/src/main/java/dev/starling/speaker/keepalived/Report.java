@@ -14,6 +14,7 @@ final class Report {
   /** The sections of the report, the most urgent first. */
   enum Kind {
     MISSING("Not carried over:"),
+    KEPT("Stays in keepalived:"),
     CHANGED("Carried over with a difference:"),
     NEEDLESS("Not needed with Starling:");
 
@@ -46,6 +47,10 @@ final class Report {
 
   void missing(Directive directive, String text) {
     add(Kind.MISSING, directive, text);
+  }
+
+  void kept(Directive directive, String text) {
+    add(Kind.KEPT, directive, text);
   }
 
   void changed(Directive directive, String text) {

@@ -1,6 +1,7 @@
 package dev.starling.speaker.keepalived;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.address.ServiceRoute;
 import dev.starling.speaker.keepalived.Service.Member;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,8 +43,10 @@ final class RoutesWriter {
 
   private final Report report;
 
-  /** The destination, metric and table of each route that is written. */
-  private final Set<String> written = new HashSet<>();
+  /** The text of each route that is written. Services may share an identical one. */
+  private final Map<ServiceRoute.Key, String> written = new HashMap<>();
+
+  private int count;
 
   RoutesWriter(Report report) {
     this.report = report;
@@ -63,12 +66,13 @@ final class RoutesWriter {
       }
     }
     List<String> lines = new ArrayList<>();
+    Set<ServiceRoute.Key> own = new HashSet<>();
     routes.forEach(
         (route, entries) -> {
           String fault =
               entries.size() < service.members().size()
                   ? "the hosts' files differ in this route, and one file serves all"
-                  : faultOf(route, service, managed);
+                  : faultOf(route, service, managed, own);
           if (fault == null) {
             lines.add("  - " + yaml(route));
             if (route.getOrDefault("to", "").contains(":") && !route.containsKey("metric")) {
@@ -84,7 +88,8 @@ final class RoutesWriter {
     return lines;
   }
 
-  private @Nullable String faultOf(Map<String, String> route, Service service, boolean managed) {
+  private @Nullable String faultOf(
+      Map<String, String> route, Service service, boolean managed, Set<ServiceRoute.Key> own) {
     if (!managed) {
       return "a route needs a managed address";
     }
@@ -102,12 +107,16 @@ final class RoutesWriter {
     if (fault != null) {
       return fault;
     }
-    if (written.size() == ROUTES_MAX) {
+    if (count == ROUTES_MAX) {
       return "Starling sets at most " + ROUTES_MAX + " routes";
     }
-    return written.add(Validator.keyOfRoute(ips, yaml(route)))
-        ? null
-        : "another route has the same destination, metric and table";
+    ServiceRoute read = Validator.route(ips, yaml(route));
+    if (!written.computeIfAbsent(read.key(), _ -> read.text()).equals(read.text())
+        || !own.add(read.key())) {
+      return "another route has the same destination, metric and table";
+    }
+    count++;
+    return null;
   }
 
   private @Nullable Map<String, String> read(Directive entry) {

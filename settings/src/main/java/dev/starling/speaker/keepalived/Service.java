@@ -1,5 +1,6 @@
 package dev.starling.speaker.keepalived;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.keepalived.Instance.Vip;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -94,6 +95,12 @@ record Service(List<Member> members) {
 
   List<Vip> vips() {
     return instances().stream().flatMap(instance -> instance.vips().stream()).toList();
+  }
+
+  /** Whether this text is one of its IPs. */
+  boolean has(String address) {
+    ServiceIp ip = ServiceIp.parse(address);
+    return ip != null && vips().stream().map(Vip::ip).anyMatch(ip::equals);
   }
 
   /** What the trackers and notifications of all hosts run, by their lines. */

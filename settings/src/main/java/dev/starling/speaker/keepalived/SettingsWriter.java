@@ -22,7 +22,18 @@ final class SettingsWriter {
   private static final int NAME_LENGTH = 24;
   private static final int MANAGED_IPS_MAX = 1_000;
 
+  /** A service up to its checks. The rest depends on whether any virtual server needs IPVS. */
+  private record Draft(
+      Service service,
+      List<String> lines,
+      List<String> checks,
+      boolean demotes,
+      boolean excludes) {}
+
   private final Cluster cluster;
+  private final List<HostFile> files;
+  private final List<Service> services;
+  private final OwnServers ownServers;
   private final Report report;
   private final RoutesWriter routes;
   private final BalanceWriter balance;
@@ -32,15 +43,18 @@ final class SettingsWriter {
   private int unknownIps;
   private int managedIps;
 
-  SettingsWriter(Cluster cluster, List<Directive> roots, Report report) {
+  SettingsWriter(Cluster cluster, List<HostFile> files, List<Service> services, Report report) {
+    this.files = files;
+    this.services = services;
     this.cluster = cluster;
     this.report = report;
     this.routes = new RoutesWriter(report);
-    this.balance = new BalanceWriter(cluster, roots, report);
+    this.ownServers = new OwnServers(cluster, files, services, report);
+    this.balance = new BalanceWriter(cluster, files, report);
     this.withoutFile = cluster.hosts().stream().filter(host -> !host.hasFile()).toList();
   }
 
-  String write(List<Service> services) {
+  String write() {
     out.append(
         """
         # Converted by 'starling import keepalived'. The same file serves all hosts.
@@ -56,8 +70,13 @@ final class SettingsWriter {
     }
     out.append("peers:\n");
     cluster.hosts().forEach(this::peer);
+    List<Draft> drafts = services.stream().map(this::draft).toList();
+    List<HostFile> directors = files.stream().filter(it -> Remainder.serves(it, services)).toList();
+    if (!directors.isEmpty()) {
+      out.append("\n# IPVS would pass the probes on to the real servers.\nserviceProbes: false\n");
+    }
     out.append("\nservices:");
-    services.forEach(this::service);
+    drafts.forEach(draft -> service(draft, directors));
     return out.toString();
   }
 
@@ -87,25 +106,65 @@ final class SettingsWriter {
         .append('\n');
   }
 
-  private void service(Service service) {
-    Instance lead = service.lead();
-    String name =
-        unusedName(Objects.requireNonNullElse(lead.group(), lead.name()), "service", names);
+  private Draft draft(Service service) {
     List<String> lines = new ArrayList<>();
     Set<String> links = linksOf(service.vips());
     String address = addresses(service, links, lines);
     placement(service, lines);
-    failback(service, lines);
+    OwnServers.Result own = ownServers.of(service);
+    if (own.stops()) {
+      lines.add("failback: never  # a stopped keepalived did not take the IPs back");
+    } else {
+      failback(service, lines);
+    }
     ChecksWriter checks = new ChecksWriter(service, withoutFile.isEmpty(), report);
     List<String> elements = new ArrayList<>(checks.lines(links));
-    String conflict =
-        address.equals("link") ? "address: link" : checks.testsOwner() ? "when: owner" : null;
-    var balanced = balance.write(service, new BalanceWriter.Base(conflict, checks.count()));
+    elements.addAll(ChecksWriter.elements(own.checks()));
+    boolean testsOwner = checks.testsOwner() || own.has("when: owner");
+    String conflict = address.equals("link") ? "address: link" : testsOwner ? "when: owner" : null;
+    var balanced =
+        balance.write(
+            service, new BalanceWriter.Base(conflict, checks.count() + own.checks().size()));
     lines.addAll(balanced.lines());
     elements.addAll(balanced.checks());
-    lines.addAll(ChecksWriter.section(elements));
-    boolean demotes = checks.demotes() || !balanced.checks().isEmpty();
-    lines.addAll(new HooksWriter(service, demotes, checks.excludes(), report).lines());
+    return new Draft(
+        service,
+        lines,
+        elements,
+        checks.demotes() || !balanced.checks().isEmpty() || own.has("onFailure: demote"),
+        checks.excludes() || own.has("onFailure: exclude"));
+  }
+
+  /** Every service follows keepalived, because one may be the real servers' gateway. */
+  private List<String> keepalivedCheck(Service service, List<HostFile> directors) {
+    List<Integer> hosts = service.members().stream().map(it -> it.host().number()).toList();
+    List<HostFile> own =
+        directors.stream().filter(it -> hosts.contains(it.host().number())).toList();
+    if (own.size() == hosts.size()) {
+      note(Kind.CHANGED, service, "a check now moves its IPs from a host whose keepalived stops");
+      return ChecksWriter.elements(List.of(Remainder.check(own.getFirst())));
+    }
+    if (!own.isEmpty()) {
+      note(
+          Kind.MISSING,
+          service,
+          "only some hosts keep a virtual server, so a stop of keepalived moves no IP;"
+              + " give it to all and import again");
+    }
+    return List.of();
+  }
+
+  private void service(Draft draft, List<HostFile> directors) {
+    Service service = draft.service;
+    Instance lead = service.lead();
+    String name =
+        unusedName(Objects.requireNonNullElse(lead.group(), lead.name()), "service", names);
+    List<String> lines = draft.lines;
+    boolean followsKeepalived = draft.checks.addAll(keepalivedCheck(service, directors));
+    lines.addAll(ChecksWriter.section(draft.checks));
+    lines.addAll(
+        new HooksWriter(service, draft.demotes || followsKeepalived, draft.excludes, report)
+            .lines());
     String origin =
         service.members().getFirst().instances().stream()
             .map(instance -> instance.name() + " (" + instance.block().place() + ")")

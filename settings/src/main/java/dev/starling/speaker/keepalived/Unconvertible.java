@@ -5,8 +5,7 @@ final class Unconvertible extends Exception {
   private static final long serialVersionUID = 1L;
 
   /** The advice for a virtual server that only IPVS can run. */
-  static final String KEEP =
-      "keep keepalived for it, without its vrrp_instance blocks, or use a proxy such as HAProxy";
+  static final String KEEP = "leave it in keepalived";
 
   private final transient Directive line;
 

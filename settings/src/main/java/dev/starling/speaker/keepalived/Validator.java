@@ -3,6 +3,7 @@ package dev.starling.speaker.keepalived;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.address.ServiceRoute;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,16 +44,10 @@ final class Validator {
     return (key.startsWith("routes") ? "the route" : key) + " " + fault.problem();
   }
 
-  /** Returns the destination, metric and table of a route that has no fault. */
-  static String keyOfRoute(List<String> ips, String route) {
+  /** Reads a route that has no fault. */
+  static ServiceRoute route(List<String> ips, String route) {
     var config = ConfigFile.read(withRoute(ips, route), Surroundings.named("n")).config();
-    return Objects.requireNonNull(config)
-        .services()
-        .getFirst()
-        .routes()
-        .getFirst()
-        .key()
-        .toString();
+    return Objects.requireNonNull(config).services().getFirst().routes().getFirst();
   }
 
   private static String withRoute(List<String> ips, String route) {

@@ -52,7 +52,7 @@ final class VirtualServerReader {
       if (address == null || server == null) {
         throw foreign(real);
       }
-      int weight = number(real, "weight", 1);
+      int weight = number(real, "weight", number(block, "weight", 1));
       if (weights.put(
               server.number(), UNWEIGHTED.contains(scheduler) ? Math.min(weight, 1) : weight)
           != null) {
@@ -81,7 +81,7 @@ final class VirtualServerReader {
         Objects.requireNonNull(common));
   }
 
-  private static int port(Directive server) throws Unconvertible {
+  static int port(Directive server) throws Unconvertible {
     List<String> words = server.arguments();
     String text = words.size() < 2 ? "0" : words.get(1);
     if (words.size() > 2 || !text.matches("[0-9]{1,5}") || Integer.parseInt(text) > PORT_MAX) {
@@ -178,6 +178,9 @@ final class VirtualServerReader {
     String protocol = line == null ? "TCP" : line.value().toUpperCase(Locale.ROOT);
     if (line != null && !protocol.matches("TCP|UDP")) {
       throw new Unconvertible(line, "balance divides only TCP and UDP");
+    }
+    if (line == null) {
+      report.changed(block, "without protocol keepalived balanced UDP; balance has the TCP port");
     }
     return protocol.equals("UDP");
   }

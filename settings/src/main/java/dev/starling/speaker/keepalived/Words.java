@@ -44,6 +44,20 @@ final class Words {
     return code.toString().strip();
   }
 
+  /** Protects the comment signs that {@link #withoutComment} has left in a line. */
+  static String withEscapedSigns(String code) {
+    StringBuilder line = new StringBuilder();
+    boolean quoted = false;
+    boolean escaped = false;
+    for (int i = 0; i < code.length(); i++) {
+      char c = code.charAt(i);
+      line.append(!quoted && (c == '#' || c == '!') ? "\\" : "").append(c);
+      quoted ^= c == '"' && !escaped;
+      escaped = c == '\\' && !escaped;
+    }
+    return line.toString();
+  }
+
   /** The words with their quotes and backslashes, or null if a quote is not closed. */
   static @Nullable List<String> split(String line) {
     List<String> words = new ArrayList<>();

@@ -53,9 +53,9 @@ class BalanceConversionTest {
 
   private static void assertRefused(Result result, String cause) {
     assertThat(options(result).balance()).isNull();
+    assertThat(result.remainders()).containsKey("a");
     assertThat(report(result))
-        .startsWith("Not carried over:")
-        .contains(cause)
+        .containsSubsequence("Stays in keepalived:", cause)
         .doesNotContain("it became balance", "unknown in this place");
   }
 
@@ -79,6 +79,7 @@ class BalanceConversionTest {
   void theSchedulerGivesHashAndWeights(
       String own, String first, String second, boolean byClient, int a, int b) {
     Result result = both(server(80, own, first, second));
+    assertThat(result.remainders()).isEmpty();
     Balance.Group group = group(result);
 
     assertThat(group.byClient()).isEqualTo(byClient);
@@ -133,6 +134,7 @@ class BalanceConversionTest {
           TCP_CHECK {}                                    | tcp: "bind:80"; interval: 1s
           TCP_CHECK {}                                    | timeout: 5s; rise: 1; fall: 2
           TCP_CHECK { connect_ip OWN; connect_port 81 }   | tcp: "bind:81"
+          TCP_CHECK { nb_get_retry 9 }                    | rise: 1; fall: 2
           TCP_CHECK { retry 0; connect_timeout 3 }        | interval: 6s; timeout: 3s
           retry 2; TCP_CHECK { delay_before_retry 12 }    | interval: 6s; timeout: 5s; rise: 1; fall: 5
           HTTP_GET { url { path /up }; nb_get_retry 3 }   | "http://bind:80/up"; status: ["200-299"]
@@ -199,7 +201,9 @@ class BalanceConversionTest {
   void aServerThatWouldBehaveDifferentlyIsReported(String own, String first, String cause) {
     Result result = both(server(80, own, first, ""));
     assertRefused(result, cause);
-    assertThat(options(result).checks()).isEmpty();
+    assertThat(options(result).checks())
+        .extracting(check -> check.name())
+        .containsExactly("keepalived (IPVS)");
   }
 
   @Test

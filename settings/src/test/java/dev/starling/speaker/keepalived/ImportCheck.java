@@ -49,6 +49,9 @@ final class ImportCheck {
     for (String line : result.report()) {
       assertThat(line).matches("[A-Z][^:]+:|  [^:]+:[0-9]+\\P{Cc}+");
     }
+    assertThat(result.remainders().values())
+        .noneMatch(
+            text -> text.lines().anyMatch(line -> line.strip().startsWith("vrrp_instance ")));
     if (result.settings() != null) {
       var _ = filled(result);
     }

@@ -61,6 +61,26 @@ class RoutesConversionTest {
   }
 
   @Test
+  void twoInstancesShareOnlyAnIdenticalRoute() {
+    String first = routes("default via 192.0.2.1");
+    String second = first.replace("instance i", "instance j").replace("192.0.2.9", "192.0.2.8");
+
+    assertThat(ImportCheck.filled(ImportCheck.hosts(first + second)).services())
+        .extracting(service -> service.routes().size())
+        .containsExactly(1, 1);
+    assertThat(report(ImportCheck.hosts(first + second.replace("192.0.2.1", "192.0.2.2"))))
+        .contains("the same destination");
+  }
+
+  @Test
+  void theInterfaceOfARouteIsTrackedAsInKeepalived() {
+    assertThat(
+            ImportCheck.hosts(routes("10.0.0.1 dev eth1; 10.0.0.2 dev eth2 no_track")).settings())
+        .contains("eth1/operstate", "onFailure: exclude")
+        .doesNotContain("eth2/operstate");
+  }
+
+  @Test
   void aRouteThatDiffersBetweenTheHostsIsReported() {
     Result result = ImportCheck.hosts(routes("10.0.0.0/8 dev eth1"), routes("10.0.0.0/8 dev eth2"));
     assertThat(options(result).routes()).isEmpty();
