@@ -23,16 +23,17 @@ final class Guest {
 
   /**
    * The guest's memory is a file, for which /dev/shm may be too small or noexec. Each of its system
-   * calls switches between two host processes, which is fastest on one CPU.
+   * calls switches between two host processes, which is fastest on one CPU. A second guest gets
+   * another.
    */
   private static final String BOOT =
       """
       mkdir memory
       mount -t tmpfs memory memory
-      cpu=$(grep Cpus_allowed_list /proc/self/status | grep -o '[0-9]*$')
+      cpu=$(grep Cpus_allowed_list /proc/self/status | grep -oE '[0-9]+' | tail -${0#n} | head -1)
       export TMPDIR=$PWD/memory
       taskset -c $cpu tools/linux.uml mem=512M quiet uml_dir=$PWD con=null ssl=null \\
-        con0=fd:0,fd:1 eth0=tuntap,guest0 eth1=tuntap,guest1 root=/dev/root rootfstype=hostfs \\
+        con0=fd:0,fd:1 eth0=tuntap,$0-0 eth1=tuntap,$0-1 root=/dev/root rootfstype=hostfs \\
         rootflags=/ ro init=/bin/sh -- $PWD/init 2>&1 | cat >console
       """;
 
@@ -46,15 +47,19 @@ final class Guest {
         -append "console=ttyS0 quiet panic=-1 mitigations=off -- $PWD/init" \\
         -virtfs local,path=/,mount_tag=host,readonly=on,$share \\
         -virtfs local,path=$PWD,mount_tag=lab,$share \\
-        -nic $tap,ifname=guest0 -nic $tap,ifname=guest1 2>&1 | cat >console
+        -nic $tap,ifname=$0-0 -nic $tap,ifname=$0-1 2>&1 | cat >console
       """;
 
   private final Path folder;
   private final Process kernel;
   private int commands;
 
-  /** Boots the guest; with {@code stock}, Debian's own kernel in QEMU instead. */
-  Guest(Network network, Path folder, boolean stock) throws IOException, InterruptedException {
+  /**
+   * Boots the guest for a node such as n1; with {@code stock}, Debian's own kernel in QEMU instead.
+   * Its switch ports are NAME-0 and NAME-1.
+   */
+  Guest(Network network, String name, Path folder, boolean stock)
+      throws IOException, InterruptedException {
     this.folder = folder;
     Path scripts = Needs.home().resolve("chaos-tests/guest");
     Files.createSymbolicLink(
@@ -62,13 +67,15 @@ final class Guest {
     Files.copy(scripts.resolve("init"), folder.resolve("init"));
     network.onSwitch(
         """
-        tuntap add guest0 mode tap
-        tuntap add guest1 mode tap
-        link set guest0 master br0 up
-        link set guest1 master back0 up
-        """);
+        tuntap add %1$s-0 mode tap
+        tuntap add %1$s-1 mode tap
+        link set %1$s-0 master br0 up
+        link set %1$s-1 master back0 up
+        """
+            .formatted(name));
     List<String> words = new ArrayList<>(Priority.newSession());
-    words.addAll(network.switchNamespace().command(List.of("sh", "-ec", stock ? EMULATE : BOOT)));
+    words.addAll(
+        network.switchNamespace().command(List.of("sh", "-ec", stock ? EMULATE : BOOT, name)));
     kernel =
         new ProcessBuilder(words)
             .directory(folder.toFile())

@@ -73,7 +73,7 @@ abstract class GuestCase {
     files = new SpeakerFiles(remains.folder(), Plan.of(2), settings("owner"));
     server = TcpServer.naming(network.node(PEER), PEER);
     peer = new Speaker(PEER, network.node(PEER), Needs.home().resolve("bin/starling"), files);
-    guest = new Guest(network, remains.folder(), hasStockKernel());
+    guest = new Guest(network, GUEST, remains.folder(), hasStockKernel());
     guest.sh("echo 1 >/proc/sys/net/ipv4/tcp_l3mdev_accept");
     guest.sh("busybox nc -ll -p " + EchoServer.PORT + " -e busybox printf " + GUEST + " &");
     rack = new Rack(guest);
@@ -192,17 +192,20 @@ abstract class GuestCase {
 
   /** Returns who serves a TCP connection, or the error. */
   final String request(String ip) {
-    return clientOf(ip)
-        .call(
-            () -> {
-              try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(ip, EchoServer.PORT), REQUEST_MILLIS);
-                socket.setSoTimeout(4 * REQUEST_MILLIS);
-                return new String(socket.getInputStream().readNBytes(2), StandardCharsets.UTF_8);
-              } catch (IOException e) {
-                return e.toString();
-              }
-            });
+    return request(clientOf(ip), ip);
+  }
+
+  static String request(Namespace client, String ip) {
+    return client.call(
+        () -> {
+          try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(ip, EchoServer.PORT), REQUEST_MILLIS);
+            socket.setSoTimeout(4 * REQUEST_MILLIS);
+            return new String(socket.getInputStream().readNBytes(2), StandardCharsets.UTF_8);
+          } catch (IOException e) {
+            return e.toString();
+          }
+        });
   }
 
   final void awaitStatus(String text) {
