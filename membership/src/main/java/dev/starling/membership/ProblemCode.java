@@ -186,7 +186,10 @@ public enum ProblemCode {
   ROUTE_FAILED(Topic.SPEAKER, Severity.FAILURE),
   /** Some IPv4 routes would outlive a killed speaker. Install iproute2. */
   ROUTE_UNGUARDED(Topic.SPEAKER, Severity.FAILURE),
-  /** A [`gateway`](../guides/second-network.md) is on no link of the node, does not answer, or needs a default route. */
+  /**
+   * A [`gateway`](../guides/second-network.md) is on no link of the node, does not answer, or needs
+   * a default route.
+   */
   GATEWAY_UNREACHABLE(Topic.ADDRESSES, Severity.FAILURE),
   /** The speaker cannot write the rules for a `gateway`. The message names the cause. */
   GATEWAY_RULES_REFUSED(Topic.ADDRESSES, Severity.FAILURE),

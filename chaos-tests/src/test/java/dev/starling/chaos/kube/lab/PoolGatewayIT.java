@@ -7,6 +7,7 @@ import dev.starling.chaos.RoutedClients;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Server;
+import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
@@ -42,7 +43,7 @@ class PoolGatewayIT extends SpeakersCase {
 
   @Override
   String moreOf(String node) {
-    return ", cacheFile: " + lab.files().configuration(node).resolveSibling("cache");
+    return ", ping: true, cacheFile: " + lab.files().configuration(node).resolveSibling("cache");
   }
 
   @Test
@@ -54,6 +55,10 @@ class PoolGatewayIT extends SpeakersCase {
     annotatePool("=" + RoutedClients.GATEWAYS);
     clients.awaitServed(CLUSTER, nodes);
     clients.awaitServed(ALL, List.of());
+    for (String ip : ALL) {
+      assertThat(Command.run(clients.far().command(List.of("ping", "-c2", "-i0.2", "-w10", ip))))
+          .contains(" 0% packet loss");
+    }
     for (String node : nodes) {
       clients.awaitServed(lab.network().node(node), CLUSTER, nodes);
       clients.awaitServed(lab.network().node(node + "pod"), CLUSTER, nodes);
@@ -111,7 +116,9 @@ class PoolGatewayIT extends SpeakersCase {
   private void loseTheDefaultRoute() {
     String route = clients.run(owner, "ip route show default");
     clients.run(owner, "ip route del default");
-    Awaitility.await().atMost(LIMIT).until(() -> Files.readString(lab.files().log(owner)).contains("needs a default route"));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> Files.readString(lab.files().log(owner)).contains("needs a default route"));
     clients.run(owner, "ip route add " + route);
   }
 

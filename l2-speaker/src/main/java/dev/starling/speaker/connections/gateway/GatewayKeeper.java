@@ -162,8 +162,12 @@ final class GatewayKeeper implements AutoCloseable {
               "does not answer on " + card.name(),
               "Correct the gateway, or check the router and the switch port's VLAN.");
         } else if (host.kubernetes() && !survey.hasDefaultRoute()) {
- unreachable(survey, hop, "needs a default route of its family on this node", "Add a default route through that gateway.");
-}
+          unreachable(
+              survey,
+              hop,
+              "needs a default route of its family on this node",
+              "Add a default route through that gateway.");
+        }
       }
     }
   }

@@ -78,7 +78,9 @@ final class GatewaySurvey {
         .orElse(NO_LINK);
   }
 
-  boolean hasDefaultRoute() { return defaultLink != NO_LINK; }
+  boolean hasDefaultRoute() {
+    return defaultLink != NO_LINK;
+  }
 
   Set<ServiceIp> ipsOf(Hop hop) {
     return hops.getOrDefault(hop, Set.of());

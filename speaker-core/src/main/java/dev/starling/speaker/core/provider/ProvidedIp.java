@@ -58,7 +58,12 @@ final class ProvidedIp {
     }
   }
 
-  void restore(boolean owned) { restarted = true; if (owned) { inherit(); } }
+  void restore(boolean owned) {
+    restarted = true;
+    if (owned) {
+      inherit();
+    }
+  }
 
   /** Takes over the route that the previous speaker of this host has set. */
   void inherit() {

@@ -81,7 +81,8 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
                 ips.computeIfAbsent(ip, _ -> new ProvidedIp(ip, step.node(), command, nowNanos))
                     .configure(command, nowNanos));
       }
-      case Event.Restored(var state) when !state.isExpired(nowNanos) -> ips.values().forEach(it -> it.restore(state.owned().contains(it.ip)));
+      case Event.Restored(var state) when !state.isExpired(nowNanos) ->
+          ips.values().forEach(it -> it.restore(state.owned().contains(it.ip)));
       case Event.RouteCommandEnded(ServiceIp ip, String error) -> {
         running.remove(ip);
         Optional.ofNullable(ips.get(ip)).ifPresent(it -> it.ended(error, nowNanos));
