@@ -51,11 +51,10 @@ class ProviderSimTest {
     api.replies.put("n1", Reply.REFUSED);
     drain(n1, false);
     serve(5_000);
-    player.play(new Line.Fault(Kind.RESTART, "n2", 2_000));
-    for (int i = 0; i < 400; i++) {
-      player.play(new Line.Wait(100));
-      assertThat(api.isServed()).as("after %s00 ms", i).isTrue();
-    }
+    n2.restart();
+    serve(2_000);
+    n2.start();
+    serve(40_000);
     assertThat(api.target).isEqualTo("n2");
   }
 

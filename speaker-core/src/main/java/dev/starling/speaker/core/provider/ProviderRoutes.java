@@ -57,6 +57,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
   private @Nullable List<Byte> field;
   private List<PendingRoute> pending = List.of();
   private List<Problem> problems = List.of();
+  private @Nullable List<ServiceIp> ownedBefore;
   private boolean hasSettled;
   private boolean minority;
   private long stopNanos = Instants.NEVER;
@@ -81,8 +82,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
                 ips.computeIfAbsent(ip, _ -> new ProvidedIp(ip, step.node(), command, nowNanos))
                     .configure(command, nowNanos));
       }
-      case Event.Restored(var state) when !state.isExpired(nowNanos) ->
-          ips.values().forEach(it -> it.restore(state.owned().contains(it.ip)));
+      case Event.Restored(var state) when !state.isExpired(nowNanos) -> ownedBefore = state.owned();
       case Event.RouteCommandEnded(ServiceIp ip, String error) -> {
         running.remove(ip);
         Optional.ofNullable(ips.get(ip)).ifPresent(it -> it.ended(error, nowNanos));
@@ -104,6 +104,12 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
   public Set<ServiceIp> elected(Assignment assignment, ElectionInputs inputs, long nowNanos) {
     boolean settled = local.own().effective().settled();
     hasSettled |= settled;
+    List<ServiceIp> restored = ownedBefore;
+    if (hasSettled && restored != null) {
+      ips.values().forEach(it -> it.restore(restored.contains(it.ip)));
+      ownedBefore = null;
+    }
+
     // Until a new speaker has settled, its election gives its own IPs to other nodes.
     if (ips.isEmpty() || !hasSettled) {
       return Set.of();
