@@ -68,6 +68,25 @@
 {{- end }}
 {{- end }}
 
+{{- define "starling.checkGateways" -}}
+{{- range $gateway := without (toStrings .gateway) "none" "" }}
+  {{- $hex := include "starling.hex" $gateway }}
+  {{- $fault := ternary "is not an IP address" "has the family of none of its addresses" (empty $hex) }}
+  {{- range $.addresses }}
+    {{- $bounds := include "starling.bounds" . | splitList " " }}
+    {{- if eq (len $hex) (len (first $bounds)) }}
+      {{- $fault = "" }}
+      {{- if and (ge $hex (first $bounds)) (le $hex (last $bounds)) }}
+        {{- fail (printf "The gateway %q is an address of pool %q. Leave the router's address out of the pool." $gateway $.name) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- with $fault }}
+    {{- fail (printf "The gateway %q of pool %q %s." $gateway $.name .) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "starling.checkPools" -}}
 {{- $names := list }}
 {{- $entries := list }}
@@ -86,6 +105,7 @@
     {{- $bounds := include "starling.bounds" $range }}
     {{- $entries = append $entries (printf "%t %s %q of pool %q" (contains ":" $range) $bounds $range $pool.name) }}
   {{- end }}
+  {{- include "starling.checkGateways" $pool }}
   {{- if and (regexMatch "bgp|static" (toJson .announce)) (not ($.Values.bgp).enabled) }}
     {{- fail (printf "Pool %q is announced to routers, which needs bgp.enabled=true." .name) }}
   {{- end }}

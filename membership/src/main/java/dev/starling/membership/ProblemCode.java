@@ -120,6 +120,8 @@ public enum ProblemCode {
    */
   PROVIDER_PENDING(Topic.SPEAKER, Severity.WARNING),
   PROVIDER_UNROUTED(Topic.SPEAKER, Severity.FAILURE),
+  /** The node cannot start its `routeCommand`, so a failover to it would fail. */
+  ROUTE_COMMAND_UNUSABLE(Topic.SPEAKER, Severity.FAILURE),
   /**
    * [Another machine uses a service IP](../guides/troubleshooting.md#another-machine-has-the-ip).
    * `peer` is its MAC address.
@@ -187,8 +189,8 @@ public enum ProblemCode {
   /** Some IPv4 routes would outlive a killed speaker. Install iproute2. */
   ROUTE_UNGUARDED(Topic.SPEAKER, Severity.FAILURE),
   /**
-   * A [`gateway`](../guides/second-network.md) is on no link of the node, does not answer, or needs
-   * a default route.
+   * A [`gateway`](../guides/second-network.md) cannot carry the replies. The message names the
+   * cause.
    */
   GATEWAY_UNREACHABLE(Topic.ADDRESSES, Severity.FAILURE),
   /** The speaker cannot write the rules for a `gateway`. The message names the cause. */

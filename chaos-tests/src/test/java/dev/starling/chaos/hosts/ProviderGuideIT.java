@@ -91,6 +91,9 @@ class ProviderGuideIT {
   @Tag("long")
   void aRestartACrashAndAStallMoveNothingButADeathInTheGraceDoes() {
     assertThat(lab.on("n1").run("starling doctor")).contains("No service IP on layer 2");
+    lab.on("n2").run("chmod 600 /etc/starling/route");
+    lab.await("n1", "! starling status --check" + ONE_LINE, "route is not executable");
+    lab.on("n2").run("chmod 700 /etc/starling/route");
     provider.answers.clear();
     losesNoRequest(
         () -> {
@@ -120,6 +123,7 @@ class ProviderGuideIT {
           provider.delayed = "n2";
           assertThat(lab.on("n1").attempt("starling drain --timeout 2s").output())
               .contains("still handing over");
+          lab.await("n1", "! starling status --check" + ONE_LINE, "n1 is still handing its IPs");
           Patience.await("n2's call", GuideLab.LIMIT, () -> provider.hasDelayedCall, lab::logs);
           provider.answers.clear();
           lab.on("n1").run("starling undrain");

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,11 +171,24 @@ class SecondNetworkIT extends ServedCase {
   void theStatusNamesAWrongGatewayAndAMissingCapability() {
     configure("gateway: 10.99.0.1");
     assertThat(awaitProblem(heir, "gateway_unreachable")).contains("10.99.0.1", "on no link");
-    configure("gateway: 10.77.0.99");
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
-        .until(
-            () -> problem(heir, "gateway_unreachable").orElse("").contains("not answer on eth0"));
+    Map.of(
+            "10.77.0.99",
+            "not answer on eth0",
+            "10.78.0.253",
+            "is on eth1, and not",
+            Plan.ipv4Of(owner),
+            "an address of this node")
+        .forEach(
+            (gateway, cause) -> {
+              configure("gateway: " + gateway);
+              Awaitility.await()
+                  .atMost(Duration.ofSeconds(30))
+                  .until(() -> problem(owner, "gateway_unreachable").orElse("").contains(cause));
+              assertThat(
+                      clients.run(
+                          heir, Needs.home().resolve("bin/starling") + " why " + ips.getFirst()))
+                  .contains("Routed clients may get no reply from " + owner);
+            });
     turnOn();
 
     Path program = Needs.home().resolve("bin/starling");

@@ -167,6 +167,12 @@ final class ChartIT {
           {addresses: [192.0.2.100-120]}                 | "120" is not an IP address
           {addresses: [192.0.2.256]}                     | "192.0.2.256" is not an IP address
           {addresses: [""]}                              | "" is not an IP address
+          {ping: {enabled: true}, pools: [{name: a, addresses: [10.0.0.9], \
+            gateway: router}]} | is not an IP address
+          {ping: {enabled: true}, pools: [{name: a, addresses: [10.0.0.9], \
+            gateway: 10.0.0.9}]} | is an address of pool
+          {ping: {enabled: true}, pools: [{name: a, addresses: [10.0.0.9], \
+            gateway: "fe80::1"}]} | the family of none
           {addresses: [192.0.2.100-192.0.2.99]}          | ends before it starts
           {addresses: ["2001:db8::1:0-2001:db8::ff"]}    | ends before it starts
           {addresses: ["2001:db8:1/64"]}                 | is not an IP address

@@ -168,6 +168,10 @@ final class ImportCommand implements Command {
     if (!arguments.matchedPositionalValue(0, "").equals(FORMAT) || words.isEmpty()) {
       refuse.accept("give the format and the files: starling import keepalived FILE...");
     }
+    Path folder = arguments.matchedOptionValue(REMAINDER, Path.of(""));
+    if (folder.toString().contains("=") && !Files.isDirectory(folder)) {
+      refuse.accept(REMAINDER + " needs a folder before the files, and " + folder + " is none");
+    }
     List<Input> inputs = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (String word : words) {

@@ -47,7 +47,9 @@ class ImportCommandTest {
 
     assertThat(run("import", "keepalived", "--remainder=" + folder, main.toString())).isOne();
     assertThat(run("import", "keepalived", "--remainder=" + main, main.toString())).isOne();
-    assertThat(err.toString()).contains("is one of the imported files", "it is not a folder");
+    assertThat(run("import", "keepalived", "--remainder", "a=" + main, "b=" + main)).isEqualTo(2);
+    assertThat(err.toString())
+        .contains("is one of the imported files", "it is not a folder", "needs a folder");
     assertThat(out.toString()).isEmpty();
 
     assertThat(run("import", "keepalived", "--remainder=" + folder + "/new", main.toString()))

@@ -1,8 +1,6 @@
 package dev.starling.speaker.app;
 
 import dev.starling.frr.daemon.Daemons;
-import dev.starling.frr.daemon.GuardOptions;
-import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.KeyText;
 import dev.starling.membership.Keyring;
@@ -13,8 +11,6 @@ import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.address.AddressWorker;
 import dev.starling.speaker.announce.bgp.BgpBackend;
-import dev.starling.speaker.announce.bgp.BgpWorker;
-import dev.starling.speaker.announce.bgp.FrrK8sWorker;
 import dev.starling.speaker.announce.bgp.observe.BgpMonitor;
 import dev.starling.speaker.announce.bgp.observe.UnusedPeers;
 import dev.starling.speaker.announce.link.EchoProbers;
@@ -29,7 +25,6 @@ import dev.starling.speaker.announce.link.Routers;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.probe.ServiceProber;
 import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.connections.gateway.GatewayWorker;
 import dev.starling.speaker.connections.kernel.FinalDrainTimer;
 import dev.starling.speaker.connections.kernel.KernelWorker;
@@ -42,12 +37,12 @@ import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.core.restart.RestartState;
 import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.PortDescriptor;
 import dev.starling.speaker.jvm.WarmUps;
-import dev.starling.speaker.kube.frrk8s.rules.Target;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.FramePermit;
@@ -83,7 +78,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -166,7 +160,7 @@ final class RunningSpeaker {
     this.fatalErrors = fatalErrors;
     queue = new EventQueue(System::nanoTime, fatalErrors);
     inForce = config;
-    bgp = bgpBackend(config);
+    bgp = BgpWiring.backend(() -> inForce, this::startDaemons, queue, fatalErrors);
     echo = new EchoProbers(config.bind());
 
     deadNodes = new DeadNodeWiring(config, peers, resets);
@@ -251,32 +245,11 @@ final class RunningSpeaker {
     membership.send(to, payload);
   }
 
-  private BgpBackend bgpBackend(SpeakerSettings config) {
-    String namespace = config.frr().frrK8sNamespace();
-    if (namespace == null) {
-      return new BgpWorker(this::startDaemons, queue::post, fatalErrors);
-    }
-    var target = new Target(namespace, config.node());
-    return new FrrK8sWorker(
-        KubernetesPlanSource.access(config),
-        target,
-        () -> inForce.bgpSection().shared(),
-        queue::post,
-        fatalErrors);
-  }
-
   private Daemons startDaemons() {
-    FrrSettings frr = inForce.frr();
-    Path sockets = frr.sockets() == null ? null : Path.of(frr.sockets());
-    Duration timeout = Objects.requireNonNullElse(frr.guardTimeout(), FrrSettings.GUARD_TIMEOUT);
-    var daemons =
-        GuardedDaemons.start(
-            new GuardOptions(Path.of(frr.programs()), sockets, frr.external(), timeout),
-            () -> bgp.isStopping() || System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS);
-    if (frr.guardTimeout() == null) {
-      daemons.extendTo(() -> Duration.ofNanos(stallGraceNanos()));
-    }
-    return daemons;
+    return BgpWiring.startDaemons(
+        inForce.frr(),
+        () -> bgp.isStopping() || System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS,
+        this::stallGraceNanos);
   }
 
   private KernelWorker.Host kernelHost(SpeakerSettings config) {
@@ -322,6 +295,7 @@ final class RunningSpeaker {
         plans::keyProblems,
         plans::pingProblems,
         () -> UnusedPeers.problems(inForce),
+        () -> ProgramAudit.unusableRouteCommands(inForce),
         bgpMonitor::poll,
         deadNodes::problems,
         () -> resets.status().problems(),

@@ -1,5 +1,7 @@
 package dev.starling.speaker.host;
 
+import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Check;
@@ -9,8 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Tests the programs that a settings file names, without running them. */
@@ -55,6 +59,26 @@ public final class ProgramAudit {
             });
     warnings.addAll(ArgumentWarnings.about(config));
     return warnings;
+  }
+
+  /** A standby does not run its {@code routeCommand}, so only this test finds a broken one. */
+  public static List<Problem> unusableRouteCommands(SpeakerSettings config) {
+    Set<Problem> problems = new LinkedHashSet<>();
+    for (ServiceSettings service : config.services()) {
+      Program route = service.hooks().route();
+      var nodes = service.nodes();
+      if (route != null && (nodes == null || nodes.contains(config.node()))) {
+        try {
+          var _ = CommandLines.find(route.file());
+        } catch (IOException e) {
+          problems.add(
+              ProblemCode.ROUTE_COMMAND_UNUSABLE.of(
+                  "This node cannot start routeCommand: " + e.getMessage() + ".",
+                  "Repair the file before this node has to take over."));
+        }
+      }
+    }
+    return List.copyOf(problems);
   }
 
   /** Returns each distinct program, with the first setting that names it. */

@@ -114,7 +114,7 @@ final class DrainProgress {
       return name + " still announces " + count(now.held.size(), "IP");
     }
     if (node.isHandingOver() || !node.agreesOnOwned()) {
-      return name + " is still handing over";
+      return name + " is still handing over; 'starling status' names any obstacle";
     }
     if (node.routes() > 0) {
       return name + " still announces " + count(node.routes(), "route");

@@ -22,7 +22,6 @@ import dev.starling.speaker.host.Sysctls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -133,7 +132,9 @@ final class GatewayKeeper implements AutoCloseable {
     for (Hop hop : survey.hops.keySet()) {
       Card card = survey.cards.get(hop.link());
       Integer slot = slots.get(hop);
-      if (card == null) {
+      if (card == null && survey.isOwnAddress(hop)) {
+        unreachable(survey, hop, "is an address of this node", "Name the router's address.");
+      } else if (card == null) {
         unreachable(
             survey,
             hop,
@@ -155,20 +156,31 @@ final class GatewayKeeper implements AutoCloseable {
         } else if (!hop.gateway().isIpv6()) {
           loosenFilter(card);
         }
-        if (isSilent(hop, card)) {
-          unreachable(
-              survey,
-              hop,
-              "does not answer on " + card.name(),
-              "Correct the gateway, or check the router and the switch port's VLAN.");
-        } else if (host.kubernetes() && !survey.hasDefaultRoute()) {
-          unreachable(
-              survey,
-              hop,
-              "needs a default route of its family on this node",
-              "Add a default route through that gateway.");
-        }
+        diagnose(survey, hop, card);
       }
+    }
+  }
+
+  private void diagnose(GatewaySurvey survey, Hop hop, Card card) throws IOException {
+    List<ServiceIp> misdirected = survey.misdirected(hop);
+    if (!misdirected.isEmpty()) {
+      report(
+          hop,
+          misdirected,
+          "is on " + card.name() + ", and not on that IP's link",
+          "Name the router's address in the IP's subnet.");
+    } else if (isSilent(hop, card)) {
+      unreachable(
+          survey,
+          hop,
+          "does not answer on " + card.name(),
+          "Correct the gateway, or check the router and the switch port's VLAN.");
+    } else if (host.kubernetes() && !survey.hasDefaultRoute()) {
+      unreachable(
+          survey,
+          hop,
+          "needs a default route of its family on this node",
+          "Add a default route through that gateway.");
     }
   }
 
@@ -234,11 +246,14 @@ final class GatewayKeeper implements AutoCloseable {
 
   private void unreachable(GatewaySurvey survey, Hop hop, String why, String remedy) {
     if (survey.isNeeded(hop)) {
-      ServiceIp ip = Collections.min(survey.ipsOf(hop));
-      problems.add(
-          ProblemCode.GATEWAY_UNREACHABLE.of(
-              "The gateway %s of %s %s.".formatted(hop.gateway(), ip, why), remedy));
+      report(hop, survey.ipsOf(hop), why, remedy);
     }
+  }
+
+  private void report(Hop hop, Collection<ServiceIp> affected, String why, String remedy) {
+    List<String> ips = affected.stream().sorted().map(ServiceIp::text).toList();
+    String message = "The gateway %s of %s %s.".formatted(hop.gateway(), ips.getFirst(), why);
+    problems.add(new Problem(ProblemCode.GATEWAY_UNREACHABLE.word(), "", message, remedy, ips));
   }
 
   private Problem refusal(IOException e) {

@@ -33,6 +33,7 @@ final class GatewaySurvey {
 
   private final Event.PlanChanged plan;
   private final Map<Integer, List<Subnet>> subnets = new TreeMap<>();
+  private final Set<ServiceIp> ownAddresses = new HashSet<>();
   private final int defaultLink;
 
   GatewaySurvey(
@@ -46,6 +47,7 @@ final class GatewaySurvey {
     defaultLink = routing.route(ReplyRoutes.remoteClient(family == Family.IPV6), null, 0).egress();
     for (HostNetwork.Address own : addresses) {
       var subnet = new Subnet(new ServiceIp(own.ip()), own.prefixLength());
+      ownAddresses.add(new ServiceIp(own.ip()));
       boolean single = own.prefixLength() == (family == Family.IPV6 ? 128 : 32);
       if (Family.of(subnet.first()) == family && !single && !own.ip().isLinkLocalAddress()) {
         subnets.computeIfAbsent(own.device(), _ -> new ArrayList<>()).add(subnet);
@@ -76,6 +78,20 @@ final class GatewaySurvey {
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse(NO_LINK);
+  }
+
+  boolean isOwnAddress(Hop hop) {
+    return ownAddresses.contains(hop.gateway());
+  }
+
+  /** Returns the IPs of another link whose gateway is on the default route's link. */
+  List<ServiceIp> misdirected(Hop hop) {
+    List<Subnet> near = subnets.getOrDefault(hop.link(), List.of());
+    return hop.link() != defaultLink
+        ? List.of()
+        : ipsOf(hop).stream()
+            .filter(ip -> linkOf(ip) != NO_LINK && near.stream().noneMatch(it -> it.contains(ip)))
+            .toList();
   }
 
   boolean hasDefaultRoute() {

@@ -145,7 +145,16 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         status == null ? List.of() : damping(status.service(), whole),
         conflict(text),
         division != null && division.bytes() <= room ? division : null,
-        status != null && status.links().contains(ServicePlan.PROVIDED) ? provider(status) : null);
+        status != null && status.links().contains(ServicePlan.PROVIDED) ? provider(status) : null,
+        receives ? gatewayFault(text) : null);
+  }
+
+  private @Nullable String gatewayFault(String ip) {
+    return node.problems().stream()
+        .filter(it -> it.code() == ProblemCode.GATEWAY_UNREACHABLE && it.ips().contains(ip))
+        .map(it -> cut(it.message()))
+        .findFirst()
+        .orElse(null);
   }
 
   private IpFacts.Provider provider(NodeStatus.Ip ip) {

@@ -64,6 +64,10 @@ public record ClusterState(
     }
 
     /** Whether only the label that kubeadm gives each control-plane node drains it. */
+    boolean isHandingOver() {
+      return Drain.parse(reported().why()).handingOver();
+    }
+
     boolean isExcluded() {
       return member != null
           && Drain.parse(reported().why()).reasons().equals(List.of("EXCLUDE_LABEL"));

@@ -217,12 +217,7 @@ final class ClusterVerdict {
         "is starting, and answers for no IP yet.",
         "are starting, and answer for no IP yet.",
         "Wait a few seconds; then run `starling status` there.");
-    findings.addAbout(
-        ProblemCode.NODE_DRAINING,
-        named(node -> node.state().equals("DRAINING") && !node.isExcluded()),
-        "is drained.",
-        "are drained.",
-        "After the maintenance, run `starling undrain` there, or remove the cause that its status names.");
+    drains();
     findings.addAbout(
         ProblemCode.NODE_UNEXPECTED,
         named(node -> !node.expected()),
@@ -247,6 +242,22 @@ final class ClusterVerdict {
             ? "Raise `resources.requests.cpu` of the speakers, and remove any CPU limit."
             : "Run `starling doctor` there. Lower the node's load or lift a CPU limit,"
                 + " or set `realtime: true`.");
+  }
+
+  private void drains() {
+    findings.addAbout(
+        ProblemCode.NODE_DRAINING,
+        named(node -> node.isHandingOver() && !node.isExcluded()),
+        "is still handing its IPs over.",
+        "are still handing their IPs over.",
+        "Begin no maintenance before `starling drain` has succeeded there.");
+    findings.addAbout(
+        ProblemCode.NODE_DRAINING,
+        named(
+            node -> node.state().equals("DRAINING") && !node.isExcluded() && !node.isHandingOver()),
+        "is drained.",
+        "are drained.",
+        "After the maintenance, run `starling undrain` there, or remove the cause that its status names.");
   }
 
   private boolean isOnKubernetes() {

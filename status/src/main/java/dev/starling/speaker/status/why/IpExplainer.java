@@ -56,6 +56,7 @@ final class IpExplainer {
     answering = where(it -> it.answering() && it.layer2());
     answering.forEach(this::answers);
     conflict();
+    gateway();
     routes();
     shares = ShareExplainer.of(ip, self, owner.isEmpty() ? routing : List.of(owner), facts);
     if (view.elected()) {
@@ -113,6 +114,17 @@ final class IpExplainer {
         details.add(node + " leaves " + ip + " free because " + why + ".");
       }
     }
+  }
+
+  private void gateway() {
+    facts.forEach(
+        (node, each) -> {
+          if (each.gatewayFault() != null) {
+            details.add(
+                "Routed clients may get no reply from " + node + ". " + each.gatewayFault());
+            remedies.add(node + ": Correct the gateway; starling status there has the remedy.");
+          }
+        });
   }
 
   private void conflict() {

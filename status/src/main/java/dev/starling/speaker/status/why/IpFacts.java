@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param conflict the MAC address of another machine that uses the IP; only the owner knows it
  * @param balance null unless the IP is balanced; a peer sends it only if it is in force there
  * @param provider null unless a provider routes the IP
+ * @param gatewayFault why the replies of the announcing node cannot take their gateway
  */
 public record IpFacts(
     String ip,
@@ -29,7 +30,8 @@ public record IpFacts(
     @Json.OmitEmpty List<NodeStatus.Damping> damping,
     @Json.OmitNull @Nullable String conflict,
     @Json.OmitNull @Nullable Division balance,
-    @Json.OmitNull @Nullable Provider provider) {
+    @Json.OmitNull @Nullable Provider provider,
+    @Json.OmitNull @Nullable String gatewayFault) {
   /** What the owner knows of the provider's route. The texts are empty if it has no problem. */
   public record Provider(boolean served, String problem, String remedy) {}
 
