@@ -13,6 +13,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerSettings;
+import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.TcpServer;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
@@ -131,6 +132,24 @@ class KubePingIT extends SpeakersCase {
     pings.forEach(it -> assertThat(it.replies()).doesNotHaveDuplicates());
     assertThat(lab.plan().nodes())
         .allSatisfy(it -> assertThat(on(it, "nft list table inet seen")).contains("packets 0 "));
+  }
+
+  @Test
+  void aFloodCostsNoArpOrNdpReply() {
+    Steadiness.await(lab);
+    var host = lab.network().attach("asker", 247);
+    try (var asker = new Asker(host, Plan.macOf(247), IPS)) {
+      long start = System.nanoTime();
+      IPS.forEach(ip -> new Ping(lab.network().client(), ip, "-c60000 -l60000").finish());
+      long end = System.nanoTime();
+      soon()
+          .untilAsserted(
+              () ->
+                  assertThat(asker.since(start))
+                      .filteredOn(it -> it.nanos() - end < 0)
+                      .isNotEmpty()
+                      .allMatch(it -> !it.answers().isEmpty()));
+    }
   }
 
   @Test
