@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BgpSourceIT {
   private static final KubeTimes TIMES =
-      new KubeTimes(5_000, 5_000, 5_000, 5_000, 60_000, 10, 50, 1_000, 50, 60_000, 1);
+      new KubeTimes(5_000, 30_000, 120_000, 75_000, 60_000, 10, 50, 1_000, 50, 60_000, 1);
   private static final String PEERS = "/apis/metallb.io/v1beta2/namespaces/lb/bgppeers";
   private static final String ADS = "/apis/metallb.io/v1beta1/namespaces/lb/bgpadvertisements";
   private static final String SECRETS = "/api/v1/namespaces/lb/secrets";

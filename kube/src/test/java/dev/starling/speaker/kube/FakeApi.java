@@ -32,6 +32,13 @@ final class FakeApi implements AutoCloseable {
   /** The request for the first page of a list. */
   static final String LIST = "limit=500";
 
+  /**
+   * Short retries with the speaker's own timeouts. A busy machine exceeds shorter timeouts, so only
+   * the test of a timeout may shorten it.
+   */
+  static final KubeTimes TIMES =
+      new KubeTimes(5_000, 30_000, 120_000, 75_000, 300_000, 10, 100, 60_000, 100, 800, 20);
+
   private static final String END = "";
   private static final Pattern VERSION = Pattern.compile("'resourceVersion':'(\\d+)'");
 

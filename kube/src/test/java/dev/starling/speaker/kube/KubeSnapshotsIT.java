@@ -8,6 +8,7 @@ import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.store.FairShares;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,8 +29,7 @@ class KubeSnapshotsIT {
   private static final String METALLB = "/apis/metallb.io/v1beta1/namespaces/there/";
   private static final String POOLS = METALLB + "ipaddresspools";
   private static final String ADS = METALLB + "l2advertisements";
-  private static final KubeTimes TIMES =
-      new KubeTimes(2_000, 2_000, 2_000, 60_000, 300_000, 10, 100, 60_000, 50, 800, 20);
+  private static final Duration LIST_LIMIT = Duration.ofMillis(FakeApi.TIMES.list());
 
   private final List<Snapshot> snapshots = new CopyOnWriteArrayList<>();
   private final List<Throwable> broken = new CopyOnWriteArrayList<>();
@@ -43,7 +43,7 @@ class KubeSnapshotsIT {
     server.list(SLICES, 10);
     server.list("/api/v1/namespaces/here/pods", 10);
     server.list(NODES, 10, node(5));
-    api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), TIMES);
+    api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), FakeApi.TIMES);
   }
 
   private void start(Consumer<Snapshot> listener) {
@@ -51,11 +51,12 @@ class KubeSnapshotsIT {
   }
 
   private void start(Consumer<Snapshot> listener, int watches) {
-    var settings = new KubeSettings("here", "there", "a=b", Rules.DEFAULTS.annotations(), TIMES);
+    var settings =
+        new KubeSettings("here", "there", "a=b", Rules.DEFAULTS.annotations(), FakeApi.TIMES);
     KubeSource made = new KubeSource(api, settings, listener, broken::add);
     source = made;
     made.start();
-    await().until(() -> server.watched().size() >= watches);
+    await().atMost(LIST_LIMIT).until(() -> server.watched().size() >= watches);
   }
 
   @AfterEach
@@ -135,6 +136,7 @@ class KubeSnapshotsIT {
 
     server.event(SERVICES, "ADDED", service("turned", 11));
     await()
+        .atMost(LIST_LIMIT)
         .until(
             () -> {
               server.event(SLICES, "BOOKMARK", "{'metadata':{'resourceVersion':'10'}}");

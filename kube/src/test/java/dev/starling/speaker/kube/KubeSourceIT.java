@@ -24,7 +24,7 @@ class KubeSourceIT {
   private static final String PODS = "/api/v1/namespaces/here/pods";
   private static final String POOLS = "/apis/metallb.io/v1beta1/namespaces/there/ipaddresspools";
   private static final String ADS = "/apis/metallb.io/v1beta1/namespaces/there/l2advertisements";
-  private static final KubeTimes TIMES =
+  private static final KubeTimes SHORT_TIMEOUTS =
       new KubeTimes(1_000, 1_000, 2_000, 2_000, 300_000, 10, 100, 60_000, 100, 800, 20);
 
   private final List<Snapshot> snapshots = new CopyOnWriteArrayList<>();
@@ -40,11 +40,21 @@ class KubeSourceIT {
     server.list(SLICES, 10, slice("a-1", 5, "a", "n1"), slice("other-1", 6, "other", "n1"));
     server.list(NODES, 10, node("n1", 5));
     server.list(PODS, 10, pod("p1", 5, "n1"));
-    api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), TIMES);
+    connect(FakeApi.TIMES);
+  }
+
+  private void shortenTimeouts() throws IOException {
+    source.close();
+    api.close();
+    connect(SHORT_TIMEOUTS);
+  }
+
+  private void connect(KubeTimes times) throws IOException {
+    api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), times);
     source =
         new KubeSource(
             api,
-            new KubeSettings("here", "there", "a=b", Rules.DEFAULTS.annotations(), TIMES),
+            new KubeSettings("here", "there", "a=b", Rules.DEFAULTS.annotations(), times),
             snapshots::add,
             broken::add);
   }
@@ -203,7 +213,8 @@ class KubeSourceIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aSilentWatchIsBegunAgainAndNothingIsWithdrawn() {
+  void aSilentWatchIsBegunAgainAndNothingIsWithdrawn() throws IOException {
+    shortenTimeouts();
     begin();
     int before = server.requests(SERVICES + "?watch").size();
 
@@ -215,7 +226,8 @@ class KubeSourceIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aFrozenServerIsNoticedAndWhatIsKnownStays() {
+  void aFrozenServerIsNoticedAndWhatIsKnownStays() throws IOException {
+    shortenTimeouts();
     begin();
     server.answer(SERVICES, server.silence());
     await().until(() -> source.status().kinds().getFirst().state() == KindStatus.State.LOST);
@@ -298,7 +310,8 @@ class KubeSourceIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aListThatDripsIsGivenUpAndAskedForAgain() {
+  void aListThatDripsIsGivenUpAndAskedForAgain() throws IOException {
+    shortenTimeouts();
     server.answer(
         NODES,
         exchange -> {

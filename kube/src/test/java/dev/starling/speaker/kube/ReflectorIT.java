@@ -33,7 +33,7 @@ class ReflectorIT {
   private void make(long silence, long retryFirst) throws IOException {
     KubeTimes times =
         new KubeTimes(
-            2_000, 2_000, 20_000, silence, 300_000, retryFirst, retryMax, 60_000, 100, DOUBT, 20);
+            5_000, 30_000, 120_000, silence, 300_000, retryFirst, retryMax, 60_000, 100, DOUBT, 20);
     api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), times);
     reflector =
         new Reflector<>(

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Test;
 class SecretWatchIT {
   private static final String SECRETS = "/api/v1/namespaces/here/secrets";
   private static final String ONE = SECRETS + "/memberlist";
-  private static final KubeTimes TIMES =
-      new KubeTimes(1_000, 1_000, 2_000, 60_000, 300_000, 10, 100, 60_000, 100, 800, 20);
 
   private final List<String> keys = new CopyOnWriteArrayList<>();
   private FakeApi server;
@@ -28,8 +26,8 @@ class SecretWatchIT {
   @BeforeEach
   void start() throws IOException {
     server = new FakeApi();
-    api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), TIMES);
-    watch = new SecretWatch(api, "here", "memberlist", TIMES, keys::add);
+    api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), FakeApi.TIMES);
+    watch = new SecretWatch(api, "here", "memberlist", FakeApi.TIMES, keys::add);
   }
 
   @AfterEach
@@ -121,7 +119,7 @@ class SecretWatchIT {
             api,
             "here",
             "memberlist",
-            TIMES,
+            FakeApi.TIMES,
             key -> {
               taken.add(key);
               throw new IllegalStateException("not today");
