@@ -23,6 +23,9 @@ prepare() { :; }
 # Succeeds if this node is a full member of the whole cluster and could be put to the test.
 ready() { :; }
 
+# Succeeds once a ready node has finished the work that follows its start.
+warm() { :; }
+
 # A product that needs more than its nodes defines beside: what runs on a machine of its own.
 
 # A product that can check the application defines health_check, which its prepare calls if
@@ -51,7 +54,7 @@ no_service_ips() {
 # Does what the first argument says; to be called at the end of a product's file.
 act() {
   case ${1:-} in
-    needs | version | title | prepare | start | ready | pids | beside) "$1" ;;
+    needs | version | title | prepare | start | ready | warm | pids | beside) "$1" ;;
     restart) restart "$2" ;;
     extras)
       traits
@@ -59,7 +62,7 @@ act() {
       ! declare -F health_check >/dev/null || echo checks
       ;;
     *)
-      echo "usage: $0 needs | version | prepare | start | ready | pids | beside | extras | title | restart PID (see bench/README.md)" >&2
+      echo "usage: $0 needs | version | prepare | start | ready | warm | pids | beside | extras | title | restart PID (see bench/README.md)" >&2
       return 2
       ;;
   esac

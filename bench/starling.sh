@@ -91,3 +91,10 @@ ready() {
   read -ra peers <<<"$BENCH_PEERS"
   [[ $count == $((${#peers[@]} + 1)) ]]
 }
+
+warm() {
+  local pid
+  for pid in $(pids); do
+    ! grep -qsx warm-up "/proc/$pid"/task/*/comm || return 1
+  done
+}

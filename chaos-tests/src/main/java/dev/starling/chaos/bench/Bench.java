@@ -417,7 +417,7 @@ public final class Bench implements AutoCloseable {
       // Stopped meanwhile: nobody else knows of this bed.
       checkOpen();
       bed.installation().startAll();
-      Steady.await(bed);
+      Steady.awaitAfterStart(bed);
     } catch (RuntimeException e) {
       remove(bed);
       throw e;

@@ -129,6 +129,11 @@ public final class Installation {
     return sites.values().stream().allMatch(Site::ready);
   }
 
+  /** Whether every node has finished the work that follows its start. */
+  boolean warm() {
+    return sites.values().stream().allMatch(Site::warm);
+  }
+
   /** Starts nothing any more: what runs now is all there will be. */
   public synchronized void retire() {
     retired = true;

@@ -63,8 +63,17 @@ public record Site(
 
   /** Whether the product says that this node is a full member of a whole cluster. */
   public boolean ready() {
+    return succeeds("ready");
+  }
+
+  /** Whether the product has finished the work that follows its start. */
+  boolean warm() {
+    return succeeds("warm");
+  }
+
+  private boolean succeeds(String word) {
     try {
-      Command.run(inside("ready"));
+      Command.run(inside(word));
       return true;
     } catch (LabException e) {
       return false;

@@ -44,6 +44,20 @@ final class Steady {
         () -> describe(bed));
   }
 
+  /** Also waits for the warm-ups, which together occupy the few cores that the nodes share. */
+  static void awaitAfterStart(Bed bed) {
+    await(bed);
+    Patience.await(
+        "every node to warm up",
+        bed.steadyLimit(),
+        () -> {
+          Patience.pause(READY_MILLIS);
+          return bed.installation().warm();
+        },
+        () -> describe(bed));
+    await(bed);
+  }
+
   private static boolean holds(Bed bed, long now) {
     String owner = bed.plan().firstOwner();
     Sightings seen = bed.since(now - HOLD_NANOS);
