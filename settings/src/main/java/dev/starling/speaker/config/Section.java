@@ -10,10 +10,13 @@ import dev.starling.speaker.config.yaml.YamlNode.Entry;
 import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,7 @@ public final class Section {
   private final Faults faults;
   private final Map<String, YamlNode> values = new TreeMap<>();
   private final Map<String, Section> subsections = new TreeMap<>();
+  private final Set<String> misspelt = new HashSet<>();
 
   /**
    * Reads the keys.
@@ -204,8 +208,14 @@ public final class Section {
     faults.add(node, pathOf(setting.name()), problem, remedy);
   }
 
-  /** Notes a fault for each of the settings that is present, since it needs {@code needed}. */
+  /**
+   * Notes a fault for each of the settings that is present, since it needs {@code needed}. If that
+   * text names a misspelt key, the misspelling is the only fault.
+   */
   public void refuseWithout(String needed, Setting... settings) {
+    if (Arrays.stream(needed.split("\\W+", -1)).anyMatch(misspelt::contains)) {
+      return;
+    }
     for (Setting setting : settings) {
       if (has(setting)) {
         fault(setting, "has no effect without " + needed, "remove it");
@@ -276,7 +286,9 @@ public final class Section {
     }
     String shown = Faults.shown(key.text());
     String meant = Nearest.to(key.text(), known);
-    if (meant == null && path.isEmpty() && key.text().contains(".")) {
+    if (meant != null) {
+      misspelt.add(meant);
+    } else if (path.isEmpty() && key.text().contains(".")) {
       meant =
           Nearest.to(
               key.text(),

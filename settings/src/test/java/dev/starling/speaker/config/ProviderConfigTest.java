@@ -44,6 +44,8 @@ class ProviderConfigTest {
           routeCommand: [a]                           | no effect without announce: [provider]
           announce: [l2, provider], routeCommand: [a] | combines provider with another method
           announce: [providr], routeCommand: [a]      | did you mean provider?
+          onClaym: [a], commandTimeout: 2m            | did you mean services[0].onClaim?
+          routeComand: [a], commandTimeout: 2m        | did you mean services[0].routeCommand?
           FULL, balance: true                         | balance: cannot apply
           FULL, connections: {drain: 1m}              | connections: cannot apply
           FULL, connections: {reset: true}            | connections: cannot apply
