@@ -62,7 +62,7 @@ act() {
       ! declare -F health_check >/dev/null || echo checks
       ;;
     *)
-      echo "usage: $0 needs | version | prepare | start | ready | warm | pids | beside | extras | title | restart PID (see bench/README.md)" >&2
+      echo "usage: $0 needs | version | prepare | start | ready | pids | beside | extras | title | warm | restart PID (see bench/README.md)" >&2
       return 2
       ;;
   esac
