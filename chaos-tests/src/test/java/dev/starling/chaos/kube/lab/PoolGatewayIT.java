@@ -92,7 +92,7 @@ class PoolGatewayIT extends SpeakersCase {
                 assertThat(cluster.events("cluster"))
                     .anyMatch(it -> it.contains("is not an IP address")));
     assertThat(nodes)
-        .anyMatch(it -> clients.run(it, "cat /proc/sys/net/ipv4/conf/eth0/rp_filter").equals("1"));
+        .allMatch(it -> clients.run(it, "cat /proc/sys/net/ipv4/conf/eth0/rp_filter").equals("1"));
   }
 
   private void crashWithoutTheApiServer() {

@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -52,7 +53,7 @@ final class GatewayKeeper implements AutoCloseable {
   private final Set<Hop> inUse = new HashSet<>();
   private final Map<Hop, Long> silentSinceNanos = new HashMap<>();
 
-  /** The former {@code rp_filter} of the links that this speaker has changed. */
+  /** The former {@code rp_filter} of the links that this speaker or an earlier one changed. */
   private final Map<Integer, Integer> loosened = new HashMap<>();
 
   private boolean marksRefused;
@@ -82,6 +83,7 @@ final class GatewayKeeper implements AutoCloseable {
     List<RouteTable.Entry> oldRoutes = routes.list(family == Family.IPV6);
     List<RoutingRules.Entry> oldRules = rules.list(family);
     var layout = new GatewayLayout(host.cluster(), oldRoutes, oldRules);
+    layout.recordedFilters.forEach(loosened::putIfAbsent);
     if (plan != null
         && plan.linkPolicy().gateways().keySet().stream().anyMatch(ip -> Family.of(ip) == family)) {
       fill(
@@ -106,13 +108,13 @@ final class GatewayKeeper implements AutoCloseable {
         rules.remove(family, rule);
       }
     }
+    if (family == Family.IPV4) {
+      restoreFilters();
+    }
     for (RouteTable.Entry route : without(oldRoutes, layout.routes)) {
       if (layout.owns(route)) {
         routes.remove(route);
       }
-    }
-    if (family == Family.IPV4) {
-      restoreFilters();
     }
   }
 
@@ -155,6 +157,8 @@ final class GatewayKeeper implements AutoCloseable {
           layout.addBySource(slot, survey.ipsOf(hop), survey.routedSubnets(hop));
         } else if (!hop.gateway().isIpv6()) {
           loosenFilter(card);
+          Optional.ofNullable(loosened.get(hop.link()))
+              .ifPresent(former -> layout.recordFilter(slot, hop.link(), former));
         }
         diagnose(survey, hop, card);
       }

@@ -2,11 +2,13 @@ package dev.starling.speaker.connections.gateway;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.RouteTable;
+import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.netfilter.ReplyMarks;
 import dev.starling.netfilter.RoutingRules;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,12 +40,20 @@ final class GatewayLayout {
   /** Also covers a default route that is written as two halves. */
   private static final int DEFAULT_PREFIX = 1;
 
+  /** The local table precedes all rules, so a route within 127.0.0.0/8 has no effect. */
+  private static final byte RECORD_OCTET = 127;
+
+  private static final int RECORD_BITS = 0xff_ffff;
+
   /** A gateway on the link with this index. */
   record Hop(ServiceIp gateway, int link) {}
 
   final Set<RouteTable.Entry> routes = new LinkedHashSet<>();
   final Set<RoutingRules.Entry> rules = new LinkedHashSet<>();
   final Map<Integer, Set<ServiceIp>> marks = new TreeMap<>();
+
+  /** What {@link #recordFilter} has left in the kernel, by link. */
+  final Map<Integer, Integer> recordedFilters = new HashMap<>();
 
   private final int hash;
   private final int firstTable;
@@ -64,6 +74,11 @@ final class GatewayLayout {
       int slot = (int) route.table() - firstTable;
       if (owns(route) && route.via() != null && !foreign.contains(slot)) {
         slots.put(new Hop(new ServiceIp(route.via()), route.device()), slot);
+      }
+      ByteBuffer to = ByteBuffer.wrap(route.to().getAddress());
+      if (owns(route) && to.capacity() == Integer.BYTES && to.get(0) == RECORD_OCTET) {
+        int bits = to.getInt() & RECORD_BITS;
+        recordedFilters.put(bits >> 1, bits & 1);
       }
     }
   }
@@ -103,12 +118,23 @@ final class GatewayLayout {
   void addRoutes(int slot, Hop hop, Set<InetAddress> nodes) {
     boolean ipv6 = hop.gateway.isIpv6();
     for (InetAddress node : nodes) {
-      if (new ServiceIp(node).isIpv6() == ipv6) {
+      if (new ServiceIp(node).isIpv6() == ipv6 && !node.isLoopbackAddress()) {
         routes.add(route(slot, node, ipv6 ? 128 : 32, null, ipv6 ? HostNetwork.LOOPBACK : 0));
       }
     }
     InetAddress any = ServiceIp.of(ipv6 ? "::" : "0.0.0.0").address();
     routes.add(route(slot, any, 0, hop.gateway.address(), hop.link));
+  }
+
+  /**
+   * Records a link's former {@code rp_filter}, 0 or 1, as a throw route. Unlike a Pod's files, the
+   * route outlasts a rollout, and ends with the boot as the filter does.
+   */
+  void recordFilter(int slot, int link, int former) {
+    if (link <= RECORD_BITS >> 1) {
+      var to = ByteBuffer.allocate(Integer.BYTES).putInt((link << 1) | (former & 1));
+      routes.add(route(slot, IpAddresses.ipv4(to.put(0, RECORD_OCTET).array(), 0), 32, null, 0));
+    }
   }
 
   private RouteTable.Entry route(

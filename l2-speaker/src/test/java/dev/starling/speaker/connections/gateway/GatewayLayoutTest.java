@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.connections.gateway.GatewayLayout.Hop;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,6 +28,18 @@ class GatewayLayoutTest {
               next.addByMark(slot, Set.of(ServiceIp.of("192.0.2.80")), List.of());
             });
     return next;
+  }
+
+  @Test
+  void theNextSpeakerOfTheClusterKnowsTheFormerFilters() {
+    GatewayLayout old = after(EMPTY, "a", IntStream.of(1));
+    old.addRoutes(
+        1, new Hop(ServiceIp.of("10.0.2.1"), 3), Set.of(InetAddress.getLoopbackAddress()));
+    old.recordFilter(0, 2, 1);
+    old.recordFilter(1, 70_000, 0);
+    assertThat(after(old, "a", IntStream.empty()).recordedFilters)
+        .isEqualTo(Map.of(2, 1, 70_000, 0));
+    assertThat(after(old, "b", IntStream.empty()).recordedFilters).isEmpty();
   }
 
   @Test
