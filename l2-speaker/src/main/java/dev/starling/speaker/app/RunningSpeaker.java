@@ -429,7 +429,8 @@ final class RunningSpeaker {
 
   private void warmUp() {
     boolean checks = inForce.services().stream().anyMatch(each -> !each.checks().isEmpty());
-    WarmUps.failover(loop::isCalm, kernel.isUsed() || inForce.keepsConnections(), checks, heap);
+    WarmUps.failover(
+        loop::isCalm, loop::isBehind, kernel.isUsed() || inForce.keepsConnections(), checks, heap);
   }
 
   private boolean isKeySettled(ConfigReloader reloading) {

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class WarmUps {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUps.class);
   private static final long GIVE_WAY_NANOS = 10_000_000_000L;
+  private static final long BACKLOG_NANOS = 60_000_000_000L;
   private static final long LOOK_NANOS = 100_000_000;
 
   private WarmUps() {}
@@ -47,19 +48,29 @@ public final class WarmUps {
    * Starts the failover warm-up on one thread, which yields to real work for the first ten seconds.
    *
    * @param calm whether the speaker is idle
+   * @param behind whether its loop has a backlog, to which the warm-up yields for a minute
    * @param connections whether its failovers keep connections
    * @param checks whether a service has health checks
    * @param heap takes over the thread after the warm-up
    */
   public static void failover(
-      BooleanSupplier calm, boolean connections, boolean checks, HeapKeeper heap) {
+      BooleanSupplier calm,
+      BooleanSupplier behind,
+      boolean connections,
+      boolean checks,
+      HeapKeeper heap) {
     start(
         () -> {
           try {
-            long latestNanos = System.nanoTime() + GIVE_WAY_NANOS;
-            var _ = FailoverWarmUp.run(connections, () -> giveWay(calm, latestNanos));
+            long beganNanos = System.nanoTime();
+            Runnable giveWay =
+                () -> {
+                  giveWay(calm, beganNanos + GIVE_WAY_NANOS);
+                  giveWay(() -> !behind.getAsBoolean(), beganNanos + BACKLOG_NANOS);
+                };
+            var _ = FailoverWarmUp.run(connections, giveWay);
             if (checks) {
-              var _ = FailoverWarmUp.runChecks(() -> giveWay(calm, latestNanos));
+              var _ = FailoverWarmUp.runChecks(giveWay);
             }
             heap.collect();
             LOG.atInfo()

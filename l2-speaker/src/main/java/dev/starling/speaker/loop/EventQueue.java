@@ -1,5 +1,6 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.membership.Stall;
 import dev.starling.speaker.core.Event;
 import java.util.Collections;
 import java.util.Objects;
@@ -63,10 +64,50 @@ public final class EventQueue {
         && configured.getAndAccumulate(next, EventQueue::both) != null) {
       return;
     }
+    if (event instanceof Event.StallChanged(Stall stall) && cancelsLateness(stall)) {
+      return;
+    }
     if (!queue.offer(new Happened(event, clock.getAsLong()))) {
       broken.accept(
           new IllegalStateException("the queue is full and cannot take a " + kind(event)));
     }
+  }
+
+  /*
+   * A starved speaker finds heartbeats late many times a second. If one such episode still waits
+   * in full, a further one that has ended before the loop saw it needs no step.
+   */
+  @SuppressWarnings("ReferenceEquality") // an earlier item may be equal
+  private boolean cancelsLateness(Stall stall) {
+    if (stall.phase() != Stall.Phase.RESUMED || isBacklogged()) {
+      return false;
+    }
+    Stall.Phase previous = null;
+    Waiting repeated = null;
+    for (Waiting item : queue) {
+      if (item instanceof Happened(Event.StallChanged(Stall each), _)
+          && each.member().equals(stall.member())) {
+        repeated =
+            previous == Stall.Phase.RESUMED && each.phase() == Stall.Phase.LATE ? item : null;
+        previous = each.phase();
+      }
+    }
+    Waiting late = repeated;
+    return late != null && queue.removeIf(item -> item == late);
+  }
+
+  /* An outsider repeats itself faster than a starved loop steps, and would delay the merged view. */
+  private boolean isWaiting(Event.OutsiderHeard heard) {
+    boolean found = false;
+    for (Waiting item : queue) {
+      if (item instanceof Happened(Event.OutsiderHeard(var each), _)
+          && each.member().equals(heard.outsider().member())) {
+        found = each.equals(heard.outsider());
+      } else if (item instanceof Happened(Event.ViewInstalled _, _)) {
+        found = false;
+      }
+    }
+    return found;
   }
 
   private static Event.PlanChanged both(
@@ -89,7 +130,8 @@ public final class EventQueue {
 
   /** Adds an event that may be lost; says whether it was taken. */
   public boolean offer(Event event) {
-    return offer(new Happened(event, clock.getAsLong()), kind(event));
+    return (event instanceof Event.OutsiderHeard heard && !isBacklogged() && isWaiting(heard))
+        || offer(new Happened(event, clock.getAsLong()), kind(event));
   }
 
   /** Adds a question; says whether it was taken. */

@@ -114,6 +114,11 @@ public final class Loop {
     return settled && permitHeld && queue.depth() == 0;
   }
 
+  /** Whether events wait, and the last one had waited long. */
+  public boolean isBehind() {
+    return lagNanos > BEHIND_NANOS && queue.depth() > 0;
+  }
+
   /** Returns {@link Speaker#transientState} as of the last step. */
   public @Nullable SpeakerState transientState() {
     return transientState;

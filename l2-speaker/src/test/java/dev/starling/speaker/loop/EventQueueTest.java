@@ -2,6 +2,11 @@ package dev.starling.speaker.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
+import dev.starling.membership.Stall;
+import dev.starling.membership.View;
+import dev.starling.membership.ViewId;
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
@@ -18,6 +23,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class EventQueueTest {
+  private static final MemberId PEER = MemberId.of("n2", 1);
+
   private final List<Throwable> broken = new ArrayList<>();
   private final EventQueue queue = new EventQueue(() -> 42, broken::add);
 
@@ -30,6 +37,41 @@ class EventQueueTest {
     assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(new Event.DrainRequested(), 42));
     assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(new Event.WitnessHeard(), 42));
     assertThat(queue.poll(0)).isNull();
+  }
+
+  @Test
+  void anOutsiderWaitsOnceForEachViewAndEachChange() throws InterruptedException {
+    var id = new ViewId(PEER, 1);
+    var alone = new Event.OutsiderHeard(new Membership.Outsider(PEER, id, 1));
+    var grown = new Event.OutsiderHeard(new Membership.Outsider(PEER, new ViewId(PEER, 2), 2));
+    var view = new Event.ViewInstalled(new View(id, List.of(PEER), List.of()));
+
+    List.of(alone, alone, grown, grown, view, grown, grown).forEach(queue::offer);
+
+    assertThat(drain()).containsExactly(alone, grown, view, grown);
+    assertThat(queue.lost()).isEmpty();
+    queue.offer(grown);
+    assertThat(drain()).containsExactly(grown);
+  }
+
+  @Test
+  void repeatedLatenessCollapsesButAStallAndTheLastPhaseStay() throws InterruptedException {
+    var late = new Event.StallChanged(new Stall(PEER, Stall.Phase.LATE, 1));
+    var stalled = new Event.StallChanged(new Stall(PEER, Stall.Phase.STALLED, 2));
+    var resumed = new Event.StallChanged(new Stall(PEER, Stall.Phase.RESUMED, 3));
+    var other = new Event.StallChanged(new Stall(MemberId.of("n3", 1), Stall.Phase.RESUMED, 3));
+
+    List.of(late, resumed, late, other, resumed, late, stalled, resumed, late).forEach(queue::post);
+
+    assertThat(drain()).containsExactly(late, resumed, other, late, stalled, resumed, late);
+  }
+
+  private List<Event> drain() throws InterruptedException {
+    List<Event> events = new ArrayList<>();
+    while (queue.poll(0) instanceof EventQueue.Happened next) {
+      events.add(next.event());
+    }
+    return events;
   }
 
   @Test
