@@ -61,6 +61,8 @@ final class MixedPlayer {
     cluster.graceNanos = MixedSettings.GRACE_MILLIS * MS;
     cluster.stallNanos = MixedSettings.STALL_MILLIS * MS;
     cluster.kernels.hasSetting = _ -> script.setup().has(Option.HOST_PROBE);
+    var joins = new SplittableRandom(~timing);
+    cluster.groups.joinPauseMillis = _ -> joins.nextInt(4) == 0 ? joins.nextLong(200, 600) : 0;
     cluster.timeline.eventsMax = 2_000_000;
     cluster.addresses.strict = true;
     cluster.probes.onHosts = true;

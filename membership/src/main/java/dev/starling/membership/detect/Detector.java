@@ -78,16 +78,17 @@ public final class Detector {
 
   /** Installs a view. It lists the members oldest first, and must contain this member. */
   public List<Effect> viewInstalled(List<MemberId> view, long nowNanos) {
-    return viewInstalled(view, 0, nowNanos);
+    return viewInstalled(view, 0, /* merge= */ true, nowNanos);
   }
 
   /** Installs a view with its sequence number, which quorum leases need. */
   @Internal
-  public List<Effect> viewInstalled(List<MemberId> view, long sequence, long nowNanos) {
+  public List<Effect> viewInstalled(
+      List<MemberId> view, long sequence, boolean merge, long nowNanos) {
     if (!view.contains(self)) {
       throw new IllegalStateException("a view without " + self + ": " + view);
     }
-    boolean wasAlone = members.size() == 1;
+    List<MemberId> before = members;
     leaseEnd.cap();
     members = List.copyOf(view);
     boolean wasRelayed = quorum.isRelayed();
@@ -103,12 +104,13 @@ public final class Detector {
           }
         });
     subjects.observe(ours, members, nowNanos);
+    subjects.markJoiners(merge ? List.of() : view.subList(view.indexOf(self), view.size()), before);
     hostProbes.viewInstalled(members, nowNanos);
     alerts.retain(members);
     refutedHints.retain(members);
     suspicions.retain(members);
     lease.observedBy(observers.getOrDefault(self, new TreeSet<>()), nowNanos);
-    if (wasAlone) {
+    if (before.size() == 1) {
       nextRoundNanos = nowNanos;
       subjects.outage.start(nowNanos);
     }
@@ -306,6 +308,7 @@ public final class Detector {
     if (lease.awaitFirstPeer(nowNanos)) {
       updateLeaseEnd(nowNanos);
     }
+    subjects.reviewJoiners(leaseEnd.nanos(), nowNanos);
     boolean round = nowNanos - nextRoundNanos >= 0;
     subjects.endTemporaryProbes(nowNanos);
     stalls.probe(nowNanos, effects);

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Distinguishes a stalled speaker from a dead host, by probing the kernel of each observed member
  * whose heartbeat is late (docs/explanation/design-detection.md). This class sends echo requests;
  * the speaker sends ARP or NDP requests. A reply of either kind extends {@link
- * Subjects#timeoutNanos}. A member that has never answered gets no grace, or each view of a
- * partition would start another one.
+ * Subjects#timeoutNanos}.
  */
 final class StallProbes {
   /** The first probe number: high, because {@link HostProbes} shares the socket and starts at 1. */
@@ -167,7 +166,9 @@ final class StallProbes {
 
   private void kernelReplied(MemberId member, KernelWatch watch, int index, long sentNanos) {
     watch.replied(index, sentNanos);
-    if (watch.provesStall()) {
+    Subject subject = subjects.get(member);
+    // A joiner that has never heard this speaker grants it no grace in return.
+    if (watch.provesStall() && subject != null && subject.lastAck > 0) {
       lease.kernelAnswered(member, watch.heardNanos());
     }
   }

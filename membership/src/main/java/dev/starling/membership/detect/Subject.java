@@ -40,6 +40,9 @@ final class Subject {
   /** The echo requests sent to find out whether its kernel replies at all. */
   long echoTests;
 
+  /** Whether the subject has just started and joined, and has a grace for its first reply. */
+  boolean joining;
+
   /** Whether the subject is leaving the group, so that its silence gets no stall grace. */
   boolean leaving;
 
@@ -123,6 +126,7 @@ final class Subject {
     lastAck = number;
     lastAckNanos = nowNanos;
     kernel = null;
+    joining = false;
     pauses = 0;
   }
 

@@ -3,6 +3,7 @@ package dev.starling.membership.detect;
 import dev.starling.membership.MemberId;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -78,6 +79,30 @@ final class Subjects {
         probed.put(member, fresh);
       }
     }
+  }
+
+  /**
+   * Gives the new ones of the {@code younger} members the stall grace for their first reply. A cold
+   * JVM is slow, and the merge after an eviction would cost it far more than the join.
+   */
+  void markJoiners(List<MemberId> younger, List<MemberId> before) {
+    probed.forEach(
+        (member, subject) ->
+            subject.joining |= younger.contains(member) && !before.contains(member));
+  }
+
+  /** Ends the joiners' grace once this member lacks its lease, which they may be withholding. */
+  void reviewJoiners(long leaseEndNanos, long nowNanos) {
+    if (leaseEndNanos == Long.MAX_VALUE || leaseEndNanos - nowNanos > 0) {
+      return;
+    }
+    probed.forEach(
+        (member, subject) -> {
+          if (subject.joining) {
+            subject.joining = false;
+            shortened.add(member);
+          }
+        });
   }
 
   /** Starts or prolongs temporary probes of {@code member}, unless the limit is reached. */
@@ -228,12 +253,12 @@ final class Subjects {
   }
 
   /**
-   * Whether the stall grace applies. A member that has never replied gets none, or each new view
-   * would start a new grace.
+   * Whether the stall grace applies. Before its first reply only a joiner gets it, or each view of
+   * a partition would start a new grace.
    */
   boolean hasGrace(Subject subject) {
     return graceNanos > 0
-        && subject.lastAck > 0
+        && (subject.lastAck > 0 || subject.joining)
         && !subject.temporary
         && !subject.silent
         && !subject.leaving;
@@ -261,7 +286,7 @@ final class Subjects {
    * kernel cannot be probed instead.
    */
   private long plainTimeoutNanos(MemberId member, @Nullable Subject subject) {
-    if (subject != null && subject.echoes && graceNanos > 0) {
+    if (subject != null && subject.echoes && subject.lastAck > 0 && graceNanos > 0) {
       return timeoutNanos;
     }
     if (subject != null && !subject.roundTrips.isPrompt()) {

@@ -28,6 +28,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jgroups.Address;
 import org.jgroups.Event;
+import org.jgroups.MergeView;
 import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
@@ -369,7 +370,8 @@ final class DetectorProtocol extends Protocol {
           members = next;
           suspected.retainAll(next);
           leaving.retainAll(next);
-          return detector.viewInstalled(next, view.getViewId().getId(), now);
+          return detector.viewInstalled(
+              next, view.getViewId().getId(), view instanceof MergeView, now);
         });
     watch();
   }

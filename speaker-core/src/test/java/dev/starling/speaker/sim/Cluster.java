@@ -103,7 +103,7 @@ final class Cluster {
 
   private final int size;
   private final SplittableRandom random;
-  private final Groups groups;
+  final Groups groups;
   final Segment segment;
   private final SortedMap<MemberId, SimNode> byId = new TreeMap<>();
   private final StringBuilder story = new StringBuilder();

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ final class Groups {
   private static final long RELAY_NANOS = 100 * MS;
 
   private static final int RELAY_ROUNDS = 4;
+
+  /** For how many milliseconds a cold JVM is silent after its request to join. */
+  ToLongFunction<SimNode> joinPauseMillis = _ -> 0;
 
   private final Cluster cluster;
 
@@ -107,6 +111,10 @@ final class Groups {
         && !view.members().contains(node.id)) {
       List<MemberId> members = new ArrayList<>(view.members());
       members.add(node.id);
+      long millis = joinPauseMillis.applyAsLong(node);
+      if (millis > 0 && node.isAwake(cluster.nowNanos())) {
+        cluster.pause(node.index, millis);
+      }
       spread(coordinator, members, List.of());
     }
   }
@@ -202,7 +210,8 @@ final class Groups {
     cluster.timeline.in(0, () -> cluster.whenAwake(node, () -> take(node, view)));
     cluster.perform(
         node,
-        node.detector.viewInstalled(view.members(), view.id().sequence(), cluster.nowNanos()));
+        node.detector.viewInstalled(
+            view.members(), view.id().sequence(), view.isMerge(), cluster.nowNanos()));
   }
 
   /* Only an exchange that brings a view is modelled, so the other histories draw no numbers. */

@@ -266,6 +266,45 @@ class StallSimTest {
   }
 
   @Test
+  void aRestartedSpeakerThatIsSlowToReplyStaysInTheView() {
+    simulate(
+        3,
+        run -> {
+          long millis = run.random.nextLong(1_000, 2_500);
+          run.rejoinSlowly(run.victim, millis);
+          var joined = run.cluster.nodes.get(run.peer).view;
+          run.expectServed(millis - 55);
+          // The proxy stops before the owner answers again.
+          run.expectUnmoved(100);
+          run.expectServed(3_000);
+          assertThat(run.cluster.nodes).allMatch(each -> joined.equals(each.view));
+        });
+  }
+
+  @Test
+  void aJoinerThatNeverRepliesIsEvictedAfterTheGrace() {
+    simulate(
+        3,
+        run -> {
+          run.rejoinSlowly(run.victim, 5_000);
+          run.expectUnmoved(GRACE_MILLIS + 300);
+          assertThat(run.cluster.nodes.get(run.peer).view.members()).hasSize(run.placed.size - 1);
+        });
+  }
+
+  @Test
+  void aSlowJoinerDoesNotHoldUpAFailover() {
+    simulate(
+        4,
+        run -> {
+          run.rejoinSlowly(run.peer, 2_900);
+          run.cluster.runMillis(run.random.nextLong(1_000));
+          run.cluster.faults.cut(run.victim);
+          run.expectMovedAfter(700);
+        });
+  }
+
+  @Test
   void theGraceWaitsForAnOlderMember() {
     simulate(
         3,
@@ -364,6 +403,16 @@ class StallSimTest {
 
     StallStatus.Entry lastStallSeenBy(int node) {
       return stallsSeenBy(node).latest().getFirst();
+    }
+
+    /** Restarts a speaker, which falls silent as it joins. */
+    void rejoinSlowly(int node, long millis) {
+      cluster.kernels.filtering.clear();
+      cluster.step(cluster.nodes.get(node), new Event.RestartRequested());
+      expectUnmoved(1_000);
+      cluster.groups.joinPauseMillis = _ -> millis;
+      placed.start(node);
+      expectUnmoved(50);
     }
 
     void expectUnmoved(long millis) {

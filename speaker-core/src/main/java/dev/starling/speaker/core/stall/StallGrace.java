@@ -268,6 +268,10 @@ public final class StallGrace implements ElectionPart, FieldSource {
     var peer =
         new SilentPeer(member, members.nameOf(member), history.at(sinceNanos + timeoutNanos / 3));
     Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
+    if (macs.isEmpty()) {
+      // Before its first description no reply could count, and its links would seem silent.
+      return peer;
+    }
     linkChecks
         .addressesOf(peer.node)
         .forEach(
