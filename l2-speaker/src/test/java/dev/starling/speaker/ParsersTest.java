@@ -163,6 +163,7 @@ class ParsersTest {
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
           Map.entry(SPEAKER + "apps.probe.ProbedHost", "compares twelve bytes with two constants"),
+          Map.entry(SPEAKER + "connections.gateway.GatewayLayout", "masks an IPv4 address"),
           Map.entry(MEMBERSHIP + "ProblemCode", "looks a word up in a map"),
           Map.entry(SCRIPT + "ScriptFile", "hands over to Script"),
           Map.entry(SCRIPT + "Service", "splits the IPs that it has joined"),

@@ -96,7 +96,7 @@ public final class EventQueue {
     return late != null && queue.removeIf(item -> item == late);
   }
 
-  /* An outsider repeats itself faster than a starved loop steps, and would delay the merged view. */
+  /* An outsider repeats itself faster than a starved loop steps, and would delay the merge. */
   private boolean isWaiting(Event.OutsiderHeard heard) {
     boolean found = false;
     for (Waiting item : queue) {

@@ -11,6 +11,7 @@ import dev.starling.speaker.core.stall.StallStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -272,7 +273,7 @@ class StallSimTest {
         run -> {
           long millis = run.random.nextLong(1_000, 2_500);
           run.rejoinSlowly(run.victim, millis);
-          var joined = run.cluster.nodes.get(run.peer).view;
+          var joined = Objects.requireNonNull(run.cluster.nodes.get(run.peer).view);
           run.expectServed(millis - 55);
           // The proxy stops before the owner answers again.
           run.expectUnmoved(100);
@@ -288,7 +289,8 @@ class StallSimTest {
         run -> {
           run.rejoinSlowly(run.victim, 5_000);
           run.expectUnmoved(GRACE_MILLIS + 300);
-          assertThat(run.cluster.nodes.get(run.peer).view.members()).hasSize(run.placed.size - 1);
+          var view = Objects.requireNonNull(run.cluster.nodes.get(run.peer).view);
+          assertThat(view.members()).hasSize(run.placed.size - 1);
         });
   }
 
