@@ -11,7 +11,6 @@ import dev.starling.speaker.core.stall.StallStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
