@@ -168,7 +168,7 @@ class LabIT {
       await()
           .atMost(Duration.ofSeconds(20))
           .until(() -> pages.counts().answers() > answersBefore + 40);
-      assertThat(pages.counts().errors()).isZero();
+      assertThat(pages.causes()).isEmpty();
     }
   }
 

@@ -8,8 +8,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Makes the requests of open status pages, without the processor time of a browser. */
@@ -17,6 +19,7 @@ public final class OpenPages implements AutoCloseable {
   private static final List<String> PATHS = List.of("/api/cluster", "/api/ips?limit=50");
   private static final int PERIOD_MILLIS = 500;
   private static final int LIMIT_MILLIS = 2_000;
+  private static final int CAUSES_MAX = 20;
   private static final String OK = "HTTP/1.1 200";
 
   /** An error is a request that got no answer in 2 s, or another status than 200. */
@@ -25,6 +28,7 @@ public final class OpenPages implements AutoCloseable {
   private final List<Thread> pages = new ArrayList<>();
   private final AtomicLong answers = new AtomicLong();
   private final AtomicLong errors = new AtomicLong();
+  private final List<String> causes = new CopyOnWriteArrayList<>();
   private final AtomicLong slowestMillis = new AtomicLong();
 
   /** Opens {@code count} pages on the speakers of {@code nodes} in turn. */
@@ -38,6 +42,11 @@ public final class OpenPages implements AutoCloseable {
   /** Returns the counts so far. */
   public Counts counts() {
     return new Counts(answers.get(), errors.get(), slowestMillis.get());
+  }
+
+  /** Describes the first errors. */
+  public List<String> causes() {
+    return List.copyOf(causes);
   }
 
   @Override
@@ -60,11 +69,17 @@ public final class OpenPages implements AutoCloseable {
 
   private void count(String path) {
     long began = System.nanoTime();
-    (get(path) ? answers : errors).incrementAndGet();
+    String outcome = get(path);
+    if (outcome.equals(OK)) {
+      answers.incrementAndGet();
+    } else if (errors.incrementAndGet() <= CAUSES_MAX) {
+      causes.add(
+          "%s %s after %d ms: %s".formatted(Instant.now(), path, millisSince(began), outcome));
+    }
     slowestMillis.accumulateAndGet(millisSince(began), Math::max);
   }
 
-  private static boolean get(String path) {
+  private static String get(String path) {
     // Not an HTTP client: it would pool the connections of all nodes under their one address.
     try (Socket socket = new Socket()) {
       socket.setSoTimeout(LIMIT_MILLIS);
@@ -74,9 +89,9 @@ public final class OpenPages implements AutoCloseable {
       InputStream answer = socket.getInputStream();
       String status = new String(answer.readNBytes(OK.length()), StandardCharsets.US_ASCII);
       answer.transferTo(OutputStream.nullOutputStream());
-      return status.equals(OK);
-    } catch (IOException _) {
-      return false;
+      return status;
+    } catch (IOException e) {
+      return e.toString();
     }
   }
 

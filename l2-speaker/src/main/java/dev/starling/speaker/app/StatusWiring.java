@@ -94,8 +94,7 @@ record StatusWiring(
       Runnable checkMove,
       Runnable probeServices) {
     var report = new OwnReport(identity.executed(), settings, bgp::report);
-    var overview =
-        new Overview(membership.self(), () -> loop.snapshot(PATIENCE), this::whole, report, peers);
+    var overview = new Overview(membership.self(), loop::snapshot, this::whole, report, peers);
     var why = new WhyRoute(() -> answerer(services), subject -> peers.ask(WhyRoute.KIND, subject));
     peers.register(WhyRoute.KIND, why::answerPeer);
     var check =

@@ -110,7 +110,7 @@ final class TroubledCluster implements AutoCloseable {
         WhySamples.answerer(
             status(Samples.status(), kubernetes).build(), bgp, kubernetes ? SERVICES : List.of());
     why = new WhyRoute(() -> state, this::answers);
-    var overview = new Overview(N1, () -> election, _ -> status, report, peers);
+    var overview = new Overview(N1, _ -> election, _ -> status, report, peers);
     overview.start(this::mirror);
 
     peers.onNote(new Note.Failover(Samples.FLIGHT));

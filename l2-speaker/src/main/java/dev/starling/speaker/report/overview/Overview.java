@@ -18,6 +18,7 @@ import dev.starling.speaker.status.cluster.PeerReport;
 import dev.starling.speaker.status.cluster.Simulation;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,20 +44,19 @@ public final class Overview {
   private static final int NAMES_MAX = 20;
 
   private final MemberId self;
-  private final Supplier<@Nullable ElectionSnapshot> election;
+  private final Function<Duration, @Nullable ElectionSnapshot> election;
   private final Function<SpeakerStatus, NodeStatus> status;
   private final PeerExchange peers;
   private final OwnReport report;
   private final Object simulating = new Object();
-  private volatile @Nullable Cached cached;
+  private final LoopCache<Cached> cache = new LoopCache<>(System::nanoTime, this::read);
 
-  private record Cached(
-      ClusterAssembler assembler, ClusterState state, Reply cluster, long untilNanos) {}
+  private record Cached(ClusterAssembler assembler, ClusterState state, Reply cluster) {}
 
-  /** {@code election} returns null while the event loop does not answer. */
+  /** {@code election} returns null if the event loop does not answer within the given time. */
   public Overview(
       MemberId self,
-      Supplier<@Nullable ElectionSnapshot> election,
+      Function<Duration, @Nullable ElectionSnapshot> election,
       Function<SpeakerStatus, NodeStatus> status,
       OwnReport report,
       PeerExchange peers) {
@@ -74,7 +73,7 @@ public final class Overview {
         new PeerExchange.Local(
             self,
             send,
-            election,
+            () -> election.apply(LoopCache.SHORT_WAIT),
             snapshot -> report.of(status.apply(snapshot.status()), snapshot),
             this::invalidate));
   }
@@ -89,7 +88,7 @@ public final class Overview {
 
   /** Asks the members, and returns the IPs that none of them announces. */
   public Set<ServiceIp> unannounced() {
-    Cached now = current();
+    Cached now = cache.get();
     return now == null ? Set.of() : now.state().ips().unannounced();
   }
 
@@ -132,23 +131,19 @@ public final class Overview {
 
   /** Has the next request read the state again. */
   public void invalidate() {
-    cached = null;
+    cache.clear();
   }
 
   private Reply answer(Function<Cached, Reply> route) {
-    Cached now = current();
+    Cached now = cache.get();
     return now == null
         ? Reply.unavailable(
             "the speaker's event loop does not answer; its node may be short of CPU time")
         : route.apply(now);
   }
 
-  private synchronized @Nullable Cached current() {
-    Cached last = cached;
-    if (last != null && System.nanoTime() - last.untilNanos() < 0) {
-      return last;
-    }
-    ElectionSnapshot snapshot = election.get();
+  private LoopCache.@Nullable Reading<Cached> read(@Nullable Cached last, Duration wait) {
+    ElectionSnapshot snapshot = election.apply(wait);
     if (snapshot == null) {
       return null;
     }
@@ -174,14 +169,8 @@ public final class Overview {
             peers.failovers(began),
             time);
     Reply cluster = Reply.json(Json.bytes(ClusterStatus.of(state, peers.dropped())));
-    long ended = System.nanoTime();
-    Cached next =
-        new Cached(
-            assembler,
-            state,
-            cluster,
-            ended + Math.clamp((ended - began) * REST_FACTOR, FRESH_NANOS, FRESH_MAX_NANOS));
-    cached = next;
-    return next;
+    long restNanos = (System.nanoTime() - began) * REST_FACTOR;
+    return new LoopCache.Reading<>(
+        new Cached(assembler, state, cluster), Math.clamp(restNanos, FRESH_NANOS, FRESH_MAX_NANOS));
   }
 }
