@@ -45,6 +45,10 @@ final class MixedHost {
 
   String routeCommand = "route";
   boolean hasExtraIp;
+
+  /** More settings for the service of that IP, each after a comma. */
+  String extraSettings = "";
+
   boolean drained;
   boolean sick;
 

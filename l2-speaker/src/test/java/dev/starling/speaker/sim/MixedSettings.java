@@ -169,8 +169,8 @@ record MixedSettings(
     }
     if (host.hasExtraIp) {
       text +=
-          "  - {name: extra, ips: [%s], interfaces: [eth0], address: owner}\n"
-              .formatted(EXTRA.text());
+          "  - {name: extra, ips: [%s], interfaces: [eth0], address: owner%s}\n"
+              .formatted(EXTRA.text(), host.extraSettings);
     }
     text = damping ? text : "failbackDamping: false\n" + text;
     return routed ? text + routes : text;

@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class Cluster {
   private static final long MS = 1_000_000;
 
-  /** The loop of a real speaker looks at its permit at least this often. */
-  private static final long LOOK_NANOS = 25 * MS;
-
   /** How often a message is looked at again whose view is not there yet. */
   private static final int LOOKS_MAX = 20;
 
@@ -98,6 +95,7 @@ final class Cluster {
   final Configuration configuration = new Configuration(this);
   final Handovers handovers = new Handovers(this);
   final Answering answering = new Answering(this);
+  final SimLoops loops = new SimLoops(this);
   final SimApi api = new SimApi(this);
   final SimConnections connections = new SimConnections(this);
 
@@ -174,7 +172,7 @@ final class Cluster {
     step(node, new Event.StallConfigured(stallNanos));
     step(node, configuration.change(node, false));
     links.open(node);
-    look(node);
+    loops.start(node);
   }
 
   /** Starts all processes in one view, which saves a large cluster a view for each member. */
@@ -303,21 +301,15 @@ final class Cluster {
     return byId.get(id);
   }
 
-  /** Hands {@code event} to the speaker, as its loop would: the permit is looked at first. */
+  /** Hands {@code event} to the speaker's event loop. */
   void step(SimNode node, Event event) {
     if (!node.alive || (sabotage == Sabotage.NEVER_YIELD && event instanceof Event.OutsiderHeard)) {
       return;
     }
-    boolean held = node.hasPermit(nowNanos());
-    if (held != node.permitHeld) {
-      node.permitHeld = held;
-      act(node, node.step(new Event.PermitChanged(held), nowNanos()));
-    }
-    act(node, node.step(event, nowNanos()));
-    wakeSpeaker(node);
+    loops.post(node, event);
   }
 
-  private void act(SimNode node, List<Effect> effects) {
+  void act(SimNode node, List<Effect> effects) {
     for (Effect effect : effects) {
       switch (effect) {
         case Effect.Publish(var answers) -> {
@@ -543,38 +535,6 @@ final class Cluster {
       action.run();
     } else {
       timeline.at(node.pausedUntilNanos, () -> whenAwake(node, action));
-    }
-  }
-
-  private void look(SimNode node) {
-    if (node.alive) {
-      timeline.in(LOOK_NANOS, () -> whenAwake(node, () -> lookNow(node)));
-    }
-  }
-
-  private void lookNow(SimNode node) {
-    if (node.hasPermit(nowNanos()) != node.permitHeld) {
-      step(node, new Event.TimePassed());
-    }
-    look(node);
-  }
-
-  private void wakeSpeaker(SimNode node) {
-    long deadline = node.speaker.nextDeadlineNanos();
-    if (deadline != Long.MAX_VALUE && deadline != node.speakerWakeNanos) {
-      node.speakerWakeNanos = deadline;
-      timeline.at(
-          deadline,
-          () -> {
-            if (node.speakerWakeNanos == deadline) {
-              whenAwake(
-                  node,
-                  () -> {
-                    node.speakerWakeNanos = nowNanos() - 1;
-                    step(node, new Event.TimePassed());
-                  });
-            }
-          });
     }
   }
 

@@ -16,14 +16,11 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
-import dev.starling.speaker.core.time.Instants;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /** Decides how this speaker describes itself: whether it has settled, drains, and has links. */
 final class Candidacy implements Part {
-  /** How long after a view a restarted speaker waits for the first report of a link. */
-  private static final long LINKS_NANOS = 3_000_000_000L;
 
   private final LinkTable links;
   private final QuorumTracker quorums;
@@ -37,7 +34,6 @@ final class Candidacy implements Part {
   private final MemberTable members;
   private final Settling settling;
   private boolean knowsLinks;
-  private long linksDueNanos = Instants.NEVER;
 
   Candidacy(
       StepContext step,
@@ -92,9 +88,7 @@ final class Candidacy implements Part {
 
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    boolean awaitsLinks = awaitsLinks(nowNanos);
-    linksDueNanos = awaitsLinks ? step.viewNanos() + LINKS_NANOS : Instants.NEVER;
-    boolean waits = (awaitsLinks && !local.isCandidate()) || isDelayed.getAsBoolean();
+    boolean waits = (awaitsLinks() && !local.isCandidate()) || isDelayed.getAsBoolean();
     QuorumStatus quorum = quorums.at(nowNanos);
     boolean informed = knowsPeers(nowNanos) && step.hasLease() && restarts.knowsPeers();
     boolean connected = local.isolation().witnessAnswers() || quorum.hasQuorum();
@@ -115,12 +109,12 @@ final class Candidacy implements Part {
 
   /**
    * A restarted speaker that became a candidate before its first link is open would lose its IPs.
+   * Its peers answer for them meanwhile, and the end of the grace ends the wait.
    */
-  private boolean awaitsLinks(long nowNanos) {
+  private boolean awaitsLinks() {
     return !knowsLinks
-        && restarts.isResuming()
-        && !Objects.requireNonNull(step.plan()).links().isEmpty()
-        && nowNanos - step.viewNanos() < LINKS_NANOS;
+        && (restarts.isResuming() || !restarts.knowsPeers())
+        && !Objects.requireNonNull(step.plan()).links().isEmpty();
   }
 
   /** Whether all members have described themselves in full, or the wait for that is over. */
@@ -131,6 +125,6 @@ final class Candidacy implements Part {
 
   @Override
   public long deadlineNanos() {
-    return Instants.earlier(settling.deadlineNanos(), linksDueNanos);
+    return settling.deadlineNanos();
   }
 }

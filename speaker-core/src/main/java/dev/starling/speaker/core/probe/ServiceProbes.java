@@ -245,7 +245,9 @@ public final class ServiceProbes implements Part {
 
   /* A restarted speaker awaits the verdicts, well within its grace. */
   private long startEndNanos() {
-    long millis = rounds.proxy.isRunning() ? PROOF_MILLIS : START_MILLIS;
+    // Only the peers' fields tell a speaker that it resumes, and a starved one reads them late.
+    boolean waits = rounds.proxy.isRunning() || !local.members().hasAllFields();
+    long millis = waits ? PROOF_MILLIS : START_MILLIS;
     millis = resuming.getAsBoolean() ? step.restartGraceNanos() / 4_000_000 : millis;
     return start == Start.PROVING ? Instants.after(provingNanos, millis) : Instants.NEVER;
   }

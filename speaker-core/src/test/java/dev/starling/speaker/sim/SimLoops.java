@@ -1,0 +1,136 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.speaker.core.Event;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** The event loops of the simulated speakers. A step takes no time, unless the loop is starved. */
+final class SimLoops {
+  private static final long MS = 1_000_000;
+
+  /** The loop of a real speaker looks at its permit at least this often. */
+  private static final long LOOK_NANOS = 25 * MS;
+
+  private static final long BEHIND_NANOS = 500 * MS;
+
+  private record Waiting(Event event, long sinceNanos) {}
+
+  private record Starvation(long stepNanos, long untilNanos) {}
+
+  private final Cluster cluster;
+  private final Map<SimNode, Starvation> starved = new HashMap<>();
+
+  /** The queue of each loop that is in a slow step. */
+  private final Map<SimNode, Queue<Waiting>> busy = new HashMap<>();
+
+  /** Hears of each speaker that starts. */
+  Consumer<SimNode> onStart = _ -> {};
+
+  SimLoops(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  void start(SimNode node) {
+    onStart.accept(node);
+    look(node);
+  }
+
+  /** For {@code millis}, each step takes {@code stepMillis}. The heartbeats stay on time. */
+  void starve(SimNode node, long stepMillis, long millis) {
+    cluster.say("each step of " + node.name + " takes " + stepMillis + " ms, for " + millis);
+    starved.put(node, new Starvation(stepMillis * MS, cluster.nowNanos() + millis * MS));
+  }
+
+  void endStarvation(SimNode node) {
+    starved.remove(node);
+  }
+
+  void post(SimNode node, Event event) {
+    Queue<Waiting> queue = busy.get(node);
+    if (queue != null) {
+      queue.add(new Waiting(event, cluster.nowNanos()));
+    } else if (stepNanos(node) == 0) {
+      step(node, event);
+    } else {
+      busy.put(node, new ArrayDeque<>(List.of(new Waiting(event, cluster.nowNanos()))));
+      turn(node);
+    }
+  }
+
+  private long stepNanos(SimNode node) {
+    Starvation known = starved.get(node);
+    return known != null && known.untilNanos - cluster.nowNanos() > 0 ? known.stepNanos : 0;
+  }
+
+  private void turn(SimNode node) {
+    Waiting next = busy.get(node).poll();
+    if (next == null) {
+      busy.remove(node);
+      return;
+    }
+    if (cluster.nowNanos() - next.sinceNanos > BEHIND_NANOS) {
+      node.speaker.fellBehind();
+    }
+    step(node, next.event);
+    long nanos = stepNanos(node);
+    Runnable end =
+        () -> {
+          node.speaker.worked(nanos);
+          turn(node);
+        };
+    cluster.timeline.in(nanos, () -> cluster.whenAwake(node, end));
+  }
+
+  /* Any event that waits also tells the time. */
+  private void timePassed(SimNode node) {
+    if (!busy.containsKey(node) || busy.get(node).isEmpty()) {
+      post(node, new Event.TimePassed());
+    }
+  }
+
+  private void step(SimNode node, Event event) {
+    boolean held = node.hasPermit(cluster.nowNanos());
+    if (held != node.permitHeld) {
+      node.permitHeld = held;
+      cluster.act(node, node.step(new Event.PermitChanged(held), cluster.nowNanos()));
+    }
+    cluster.act(node, node.step(event, cluster.nowNanos()));
+    wakeSpeaker(node);
+  }
+
+  private void look(SimNode node) {
+    if (node.alive) {
+      cluster.timeline.in(LOOK_NANOS, () -> cluster.whenAwake(node, () -> lookNow(node)));
+    }
+  }
+
+  private void lookNow(SimNode node) {
+    if (node.hasPermit(cluster.nowNanos()) != node.permitHeld) {
+      timePassed(node);
+    }
+    look(node);
+  }
+
+  private void wakeSpeaker(SimNode node) {
+    long deadline = node.speaker.nextDeadlineNanos();
+    if (deadline != Long.MAX_VALUE && deadline != node.speakerWakeNanos) {
+      node.speakerWakeNanos = deadline;
+      cluster.timeline.at(
+          deadline,
+          () -> {
+            if (node.speakerWakeNanos == deadline) {
+              cluster.whenAwake(
+                  node,
+                  () -> {
+                    node.speakerWakeNanos = cluster.nowNanos() - 1;
+                    timePassed(node);
+                  });
+            }
+          });
+    }
+  }
+}
