@@ -74,7 +74,7 @@ public final class OpenPages implements AutoCloseable {
       answers.incrementAndGet();
     } else if (errors.incrementAndGet() <= CAUSES_MAX) {
       causes.add(
-          "%s %s after %d ms: %s".formatted(Instant.now(), path, millisSince(began), outcome));
+          "%s %s after %s ms: %s".formatted(Instant.now(), path, millisSince(began), outcome));
     }
     slowestMillis.accumulateAndGet(millisSince(began), Math::max);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.history.script.Line;
 import dev.starling.chaos.history.script.Script;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ class StarvedStartSimTest {
 
   /** The database has commands, and so gets no service probes. */
   private static void addProbedService(MixedPlayer player) {
-    String primary = player.judge.primary().name;
+    String primary = Objects.requireNonNull(player.judge.primary()).name;
     for (MixedHost host : player.hosts) {
       host.extraSettings = ", checks: [{tcp: 80}], prefer: [%s]".formatted(primary);
       host.toggleExtraIp();
@@ -31,7 +32,7 @@ class StarvedStartSimTest {
     var random = new SplittableRandom(seed);
     String text =
         """
-        hosts %d
+        hosts %s
         options shared-check %s
         web-failback %s
         simulate one-service

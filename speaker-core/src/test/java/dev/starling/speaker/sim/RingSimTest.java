@@ -15,11 +15,54 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The ring keeps every connection while any or all speakers are away, and while nodes join. */
 class RingSimTest {
   private static final long MS = 1_000_000L;
+
+  @Test
+  void aSlowKernelBreaksNoConnectionOfAnOwnerThatLosesOnlyItsDatagrams() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.tcp.applyNanos = 600 * MS;
+          IntStream.range(0, run.placed.size)
+              .filter(peer -> peer != run.owner)
+              .forEach(peer -> run.cluster.faults.block(peer, run.owner));
+          run.talk(6_000);
+          run.expectDelivered();
+        });
+  }
+
+  @Test
+  void aSlowKernelBreaksNoConnectionOfAFrozenOwner() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.tcp.applyNanos = 600 * MS;
+          run.cluster.pause(run.owner, 6_000);
+          // A frozen speaker's managed address expires soon after this.
+          run.talk(3_900);
+          assertThat(run.tcp.neighbours.get(run.first.ip())).isNotEqualTo(run.owner);
+          run.expectDelivered();
+        });
+  }
+
+  @Test
+  void aSlowKernelHardlyDelaysTheFailoverFromADeadHost() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.cluster.pause(run.owner, 1_000);
+          run.talk(5_000);
+          run.tcp.applyNanos = 60_000 * MS;
+          run.cluster.faults.cut(run.owner);
+          run.cluster.runMillis(run.placed.size > 2 ? 700 : 1_500);
+          assertThat(run.tcp.neighbours.get(run.first.ip())).isNotEqualTo(run.owner);
+        });
+  }
 
   @Test
   void speakersMayStopCrashAndRestartInAnyOrder() {

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 
@@ -67,7 +68,7 @@ final class SimLoops {
   }
 
   private void turn(SimNode node) {
-    Waiting next = busy.get(node).poll();
+    Waiting next = Objects.requireNonNull(busy.get(node)).poll();
     if (next == null) {
       busy.remove(node);
       return;

@@ -3,6 +3,7 @@ package dev.starling.speaker.report.overview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LoopCacheTest {
@@ -58,7 +59,7 @@ class LoopCacheTest {
     assertThat(getAfter(0)).isEqualTo(2);
   }
 
-  private Integer getAfter(long millis) {
+  private @Nullable Integer getAfter(long millis) {
     nowMillis += millis;
     return cache.get();
   }

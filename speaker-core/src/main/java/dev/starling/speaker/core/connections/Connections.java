@@ -149,6 +149,7 @@ public final class Connections implements Part, FieldSource {
     forwarding.handle(event, nowNanos);
     cutOff.handle(event, nowNanos);
     inherited.handle(event);
+    peers.handle(event);
     paths.handle(event, nowNanos);
     input = balancing.handle(event) ? null : input;
     supportNanos = Instants.hasCome(supportNanos, nowNanos) ? Instants.NEVER : supportNanos;
@@ -455,7 +456,7 @@ public final class Connections implements Part, FieldSource {
             facts,
             nowNanos);
     if (!inherited.stays(joining, peers.isAnyUnknown(), nowNanos)) {
-      forwarding.set(rings.rules, joining, peers::isHeld, nowNanos);
+      forwarding.set(rings.rules, joining, ip -> peers.hasLostHost(ip, silence), nowNanos);
     }
     updateNanos = Instants.earlier(updateNanos, builder.deadlineNanos());
     updateNanos = Instants.earlier(updateNanos, inherited.deadlineNanos());

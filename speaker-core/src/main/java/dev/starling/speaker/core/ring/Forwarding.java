@@ -28,8 +28,8 @@ public final class Forwarding {
   private static final int LIFETIME_SECONDS = 5;
 
   /**
-   * How long a claim waits for its rule while the old owner serves the clients. A draining owner
-   * waits 1 s for its successor.
+   * How long a claim waits for its rule while the old owner's host serves the clients. A draining
+   * owner waits 1 s for its successor.
    */
   private static final long HANDOVER_NANOS = 750_000_000L;
 
@@ -92,12 +92,12 @@ public final class Forwarding {
   /**
    * Replaces the rules. The newly {@code claimed} IPs wait for theirs.
    *
-   * @param served whether a live member still serves an IP
+   * @param lost whether the host that served an IP may be dead
    */
   public void set(
       Map<Hop, Set<ServiceIp>> next,
       Set<ServiceIp> claimed,
-      Predicate<ServiceIp> served,
+      Predicate<ServiceIp> lost,
       long nowNanos) {
     if (!next.equals(rules)) {
       rules = next;
@@ -109,7 +109,7 @@ public final class Forwarding {
     }
     gate.retain(forwarded);
     gate.claim(claimed.stream().filter(forwarded::contains).collect(Collectors.toSet()));
-    urgent = !gate.waiting().stream().allMatch(served);
+    urgent = gate.waiting().stream().anyMatch(lost);
   }
 
   public void sendIfDue(long nowNanos, StepEffects out) {

@@ -2,6 +2,8 @@ package dev.starling.speaker.core.ring;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.kernel.HolderReport;
@@ -73,6 +75,9 @@ public final class PeerHolders {
     /** Whether its host has counted as dead, and so may have rebooted without its rules. */
     private boolean wasDead;
 
+    /** Whether its speaker was stalled when it left, so that its host answered then. */
+    private boolean stalled;
+
     private long rulesEndNanos = Instants.NEVER;
     private boolean rulesExpired;
 
@@ -115,6 +120,7 @@ public final class PeerHolders {
       new PeerField<>(FieldCodec.CONNECTIONS, HolderReport::decode, null);
   private final List<Absent> absent = new ArrayList<>();
   private final Map<String, MemberId> speakers = new HashMap<>();
+  private final Set<MemberId> stalled = new HashSet<>();
   private @Nullable Absent predecessor;
   private boolean informed;
 
@@ -122,6 +128,17 @@ public final class PeerHolders {
     this.rulesNanos = rulesNanos;
     this.self = self;
     this.members = members;
+  }
+
+  public void handle(Event event) {
+    if (event instanceof Event.StallChanged(Stall stall)
+        && live().containsKey(members.nameOf(stall.member()))) {
+      switch (stall.phase()) {
+        case STALLED -> stalled.add(stall.member());
+        case LATE, RESUMED, HOST_SILENT -> stalled.remove(stall.member());
+        case EXPIRED, REVOKED -> {}
+      }
+    }
   }
 
   public SortedMap<String, HolderReport> live() {
@@ -149,6 +166,7 @@ public final class PeerHolders {
           if (report.ready() && !isReady(node)) {
             var gone = new Absent(node, report, nowNanos);
             gone.speaker = speakers.get(node);
+            gone.stalled = stalled.contains(gone.speaker);
             // The ring may end at a crashed host, whose rule has no tail that leads to this one.
             boolean stays = !report.stopping() || absent.stream().anyMatch(it -> it.beside != null);
             gone.beside = stays ? own : null;
@@ -169,6 +187,7 @@ public final class PeerHolders {
             addressNanos);
       }
     }
+    stalled.retainAll(members.members());
     speakers.clear();
     members.others().forEach(member -> speakers.put(members.nameOf(member), member));
     for (Absent each : absent) {
@@ -385,6 +404,15 @@ public final class PeerHolders {
 
   public boolean isHeldByAbsent(KeptIp ip) {
     return absent.stream().anyMatch(it -> it.held.containsKey(ip.key()));
+  }
+
+  /** Whether the IP's clients send to a host that has left, and shows no sign of life. */
+  public boolean hasLostHost(ServiceIp ip, HostSilence silence) {
+    int key = HolderReport.key(ip);
+    return !isHeld(ip)
+        && absent.stream()
+            .filter(it -> it.report.holds(key))
+            .anyMatch(it -> it.dead || !(it.stalled || silence.answers(it.node)));
   }
 
   /** Whether a member holds the IP. */
