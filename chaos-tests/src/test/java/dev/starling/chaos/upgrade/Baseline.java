@@ -9,10 +9,11 @@ public enum Baseline {
   FIRST("ff1b15e"),
   SECOND("31c7adf5"),
   THIRD("e5bce61e"),
-  FOURTH("89306565");
+  FOURTH("89306565"),
+  FIFTH("feb4e099");
 
   /** The baseline from which every CI run upgrades; tests of the others are tagged long. */
-  public static final Baseline NEWEST = FOURTH;
+  public static final Baseline NEWEST = FIFTH;
 
   private final String commit;
 
@@ -45,6 +46,7 @@ public enum Baseline {
               "quorum-lease");
       case THIRD -> with(SECOND, "stale-plans", "stall-grace", "check-weights", "even-spread");
       case FOURTH -> with(THIRD, "firewall-grace", "health-challenges", "balance");
+      case FIFTH -> with(FOURTH, "balance-sessions", "service-probes");
     };
   }
 

@@ -74,7 +74,9 @@ class SettingsSurfaceTest {
             "host-e5bce61e",
             "kubernetes-e5bce61e",
             "host-89306565",
-            "kubernetes-89306565")) {
+            "kubernetes-89306565",
+            "host-feb4e099",
+            "kubernetes-feb4e099")) {
       lines.addAll(read(name, Baseline.text("files/" + name + ".yaml")));
     }
     Baseline.assertKept("settings-files.txt", lines);
