@@ -5,7 +5,7 @@
 
   <groupId>dev.starling</groupId>
   <artifactId>starling</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Starling</name>
   <description>Layer-2 failover for service IPs: all versions and all checks, no code.</description>
@@ -44,7 +44,7 @@
     <skipFuzzSeeds>${maven.test.skip}</skipFuzzSeeds>
     <maven.test.skip>false</maven.test.skip>
     <!-- The unit tests that need much CPU time and read no clock. They may run on idle cores. -->
-    <tests.simulations>**/*SimTest.java,**/*PropertyTest.java,**/membership/detect/*Test.java</tests.simulations>
+    <tests.simulations>**/*SimTest.java,**/*PropertyTest.java,**/membership/detect/*Test.java,**/ipam/*Test.java</tests.simulations>
     <!-- A pattern of unit tests that another run covers. -->
     <tests.leftOut>**/None.java</tests.leftOut>
     <tests.excluded>long</tests.excluded>
@@ -52,11 +52,11 @@
     <tests.jit>1</tests.jit>
     <tests.jvm>--enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=${tests.jit}</tests.jvm>
     <!--
-      The system tests: all *ITs of chaos-tests but LabIT, and those that need a real API server.
+      The system tests: all *ITs of chaos-tests but two, and those that need a real API server.
       The profile "basic" excludes this pattern and "system" includes it, so each *IT runs in one.
-      Failsafe refuses "!" in an exclusion, so a possessive group stands for "not LabIT".
+      Failsafe refuses "!" in an exclusion, so a possessive group stands for "not these".
     -->
-    <tests.system>%regex[(dev/starling/chaos/(LabIT)?+.*IT|.*/RealApiIT|.*/KubeWritesIT|.*/AssignerIT|.*/RecoveryIT)\.class]</tests.system>
+    <tests.system>%regex[(dev/starling/chaos/(LabIT|FailoverIT)?+.*IT|.*/RealApiIT|.*/KubeWritesIT|.*/AssignerIT|.*/RecoveryIT)\.class]</tests.system>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jmh.version>1.37</jmh.version>

@@ -6,13 +6,19 @@
   <parent>
     <groupId>dev.starling</groupId>
     <artifactId>starling</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>histories</artifactId>
   <name>Starling: histories for the simulation and the lab</name>
 
   <dependencies>
+    <!-- For @Seeded. The modules that use it have JUnit themselves. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-params</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.starling</groupId>
     <artifactId>starling</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>ipam</artifactId>
@@ -16,6 +16,11 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>election</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>histories</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.starling</groupId>
     <artifactId>starling</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>speaker-core</artifactId>
@@ -50,6 +50,11 @@
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>histories</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
