@@ -13,6 +13,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.cluster.UniqueGuard;
@@ -54,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  * peer's MAC address, and revokes a grace that would leave an IP unserved.
  */
 public final class StallGrace implements ElectionPart, FieldSource {
+  /** How long a drain waits for a stalled successor. The next one needs the rest of its time. */
+  private static final long SUCCESSOR_NANOS = LocalMemberState.DRAIN_NANOS / 2;
+
   /** An announcement of an IP by a member that is not its owner here. */
   private record Takeover(MemberId member, ServiceIp ip, long nanos) {}
 
@@ -63,7 +67,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
       Standings standings,
       SortedMap<String, SortedSet<String>> usableLinks,
       boolean proxiesUnique,
-      boolean leased) {}
+      boolean leased,
+      boolean draining) {}
 
   private final String node;
   private final StepContext step;
@@ -330,7 +335,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
             table.standings(),
             links.resolve(now.usableLinks()),
             proxiesUnique,
-            step.hasLease());
+            step.hasLease(),
+            now.draining());
     if (!next.equals(input)) {
       input = next;
       proxied = new TreeMap<>();
@@ -444,8 +450,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
   }
 
   private void proxyFor(SilentPeer peer, Input now, @Nullable NodeFacts self, long nowNanos) {
-    SortedMap<String, NodeFacts> others = members.facts(Description.UNKNOWN);
-    others.compute(node, (_, _) -> self);
+    SortedMap<String, NodeFacts> all = members.facts(Description.UNKNOWN);
+    all.compute(node, (_, _) -> self);
+    SortedMap<String, NodeFacts> others = new TreeMap<>(all);
     others.remove(peer.node);
     peer.servedLinks.clear();
     // The election gives the peer the IPs of this speaker while that still settles, and those of a
@@ -462,6 +469,10 @@ public final class StallGrace implements ElectionPart, FieldSource {
         boolean orphaned = before != null && !before.equals(owner) && !others.containsKey(before);
         if (orphaned && !now.leased && !ranking.service().unique()) {
           neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
+        } else if (now.draining
+            && node.equals(owner)
+            && blocksHandover(peer, ranking, all, others)) {
+          neededNanos = Instants.earlier(neededNanos, nowNanos + SUCCESSOR_NANOS);
         }
       } else if (uniqueRoutes.contains(ranking.ip())) {
         neededNanos = nowNanos;
@@ -476,6 +487,19 @@ public final class StallGrace implements ElectionPart, FieldSource {
         neededNanos == Instants.NEVER
             ? neededNanos
             : Instants.earlier(peer.neededNanos, neededNanos);
+  }
+
+  /*
+   * A draining speaker stays the owner in its own election. Of three nodes, the third cannot evict
+   * a stalled successor without this speaker's alert.
+   */
+  private boolean blocksHandover(
+      SilentPeer peer,
+      IpRanking ranking,
+      SortedMap<String, NodeFacts> all,
+      SortedMap<String, NodeFacts> others) {
+    return peer.node.equals(ranking.successor(node, all))
+        && ranking.successor(node, others) != null;
   }
 
   /*
