@@ -34,14 +34,28 @@ record PairOutcome(PairScript script, PairJudge judge, Instant zero, Optional<St
                 loss -> Words.of(judge.rule(loss)), TreeMap::new, Collectors.counting()));
   }
 
+  private Map<String, Double> longest() {
+    Map<String, Double> seconds = new TreeMap<>();
+    judge
+        .on()
+        .forEach(
+            loss ->
+                seconds.merge(
+                    Words.of(judge.rule(loss)),
+                    Math.round(loss.seconds() * 100) / 100.0,
+                    Math::max));
+    return seconds;
+  }
+
   String summary() {
-    return "%s %s: %s losses with the options off, %s with them on %s%s"
+    return "%s %s: %s losses with the options off, %s with them on %s, the longest in seconds %s%s"
         .formatted(
             passed() ? "passed" : "FAILED",
             script.name(),
             judge.off().size(),
             judge.on().size(),
             counts(),
+            longest(),
             error.map(text -> "; " + text).orElse(""));
   }
 

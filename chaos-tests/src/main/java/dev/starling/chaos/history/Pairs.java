@@ -107,7 +107,10 @@ final class Pairs implements AutoCloseable {
       error = Optional.of(String.valueOf(e.getMessage()));
     }
     return new PairOutcome(
-        script, new PairJudge(played, off.losses(), on.losses()), clock.zero(), error);
+        script,
+        new PairJudge(played, off.losses(), on.losses(), on.lateness(clock)),
+        clock.zero(),
+        error);
   }
 
   private static CompletableFuture<Void> begin(PairStep step, Plan plan, List<PairStage> both) {

@@ -1,6 +1,6 @@
 package dev.starling.chaos.history;
 
-import dev.starling.chaos.history.judge.Excuse;
+import dev.starling.chaos.history.judge.ExcuseTable;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.judge.Judge;
 import dev.starling.chaos.history.judge.Observations;
@@ -14,13 +14,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The course of one history: wait for calm, play the faults, wait for calm, and judge. */
 final class Performance {
   /** The outcome, and what it rests on. */
-  record Result(Outcome outcome, Observations seen, Map<Excuse, Integer> excuses) {}
+  record Result(Outcome outcome, Observations seen, ExcuseTable excuses) {}
 
   private final History history;
   private final Cluster cluster;
@@ -44,7 +43,7 @@ final class Performance {
     } catch (LabException e) {
       Observations seen = cluster.observe(clock, director.episodes());
       Optional<String> error = Optional.of(String.valueOf(e.getMessage()));
-      return new Result(outcome(clock, seen, List.of(), error), seen, Map.of());
+      return new Result(outcome(clock, seen, List.of(), error), seen, new ExcuseTable());
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.starling.chaos.history;
 
-import dev.starling.chaos.history.judge.Excuse;
+import dev.starling.chaos.history.judge.ExcuseTable;
 import dev.starling.chaos.history.script.History;
 import dev.starling.chaos.history.script.Setup.Option;
 import dev.starling.chaos.history.stage.HostSettings;
@@ -13,9 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,7 +27,7 @@ public final class Series implements AutoCloseable {
   private final Path evidence;
   private final Consumer<String> say;
   private final Remains remains;
-  private final Map<Excuse, Integer> excuses = new ConcurrentHashMap<>();
+  private final ExcuseTable excuses = new ExcuseTable();
 
   /**
    * Prepares a series.
@@ -64,7 +62,7 @@ public final class Series implements AutoCloseable {
               .map(each -> CompletableFuture.supplyAsync(() -> run(each), pool))
               .toList();
       List<Outcome> outcomes = running.stream().map(CompletableFuture::join).toList();
-      say.accept(Excuse.table(excuses));
+      say.accept(excuses.toString());
       return outcomes;
     }
   }
@@ -79,7 +77,7 @@ public final class Series implements AutoCloseable {
     try (Stage stage =
         new Stage(history.setup(), prefix + "-" + folder.getFileName(), folder, launcher)) {
       Performance.Result result = new Performance(history, stage).run();
-      result.excuses().forEach((excuse, count) -> excuses.merge(excuse, count, Integer::sum));
+      excuses.addAll(result.excuses());
       Outcome outcome = result.outcome();
       String report = outcome.summary();
       if (!outcome.passed() || !outcome.findings().isEmpty()) {

@@ -33,7 +33,10 @@ record Soak(Path home, int nodes, long seed, Path evidence, Consumer<String> say
     Stopwatch clock = new Stopwatch();
     while (clock.now() < time.toSeconds()) {
       History round = rounds.next();
-      Performance.Result result = new Performance(round, new SoakRound(lab, round)).run();
+      Performance.Result result;
+      try (SoakRound cluster = new SoakRound(lab, round)) {
+        result = new Performance(round, cluster).run();
+      }
       say.accept(report.add(result, Vitals.of(lab), clock.now()));
       Outcome outcome = result.outcome();
       if (!outcome.passed()) {

@@ -3,14 +3,13 @@ package dev.starling.chaos.history;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.history.judge.Episode;
-import dev.starling.chaos.history.judge.Excuse;
+import dev.starling.chaos.history.judge.ExcuseTable;
 import dev.starling.chaos.history.judge.Observations;
 import dev.starling.chaos.history.judge.Round;
 import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.Step;
 import dev.starling.chaos.measure.Distribution;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,7 +31,7 @@ final class SoakReport {
   private final int nodes;
   private final List<Row> rows = new ArrayList<>();
   private final List<Vitals> vitals;
-  private final Map<Excuse, Integer> excuses = new EnumMap<>(Excuse.class);
+  private final ExcuseTable excuses = new ExcuseTable();
   private double minutes;
   private boolean failed;
 
@@ -58,7 +57,7 @@ final class SoakReport {
             Math.rint((round.steady() - undone) * 1_000));
     rows.add(row);
     vitals.addAll(after);
-    result.excuses().forEach((excuse, count) -> excuses.merge(excuse, count, Integer::sum));
+    excuses.addAll(result.excuses());
     minutes = seconds / 60;
     failed |= !result.outcome().passed();
     String faults =
@@ -97,7 +96,7 @@ final class SoakReport {
     lines.add("Probes lost in calm: " + rows.stream().mapToLong(Row::lostInCalm).sum());
     lines.add("Most bytes of log in a round: " + (long) most(rows, row -> row.round().logBytes()));
     lines.add("Mean wait for a core in the worst round: " + tenths(coreWaits().most()) + " ms");
-    lines.add(Excuse.table(excuses));
+    lines.add(excuses.toString());
     lines.add("The longest life of each node's speaker:");
     lines.add(
         LIFE_ROW.formatted(

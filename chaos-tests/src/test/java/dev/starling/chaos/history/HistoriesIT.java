@@ -13,15 +13,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The histories of {@code bin/soak}, two at a time. The output has the story of a failed one. */
+/** The histories of {@code bin/soak}. The output has the story of a failed one. */
 @Tag("endurance")
 @Tag("alone")
 class HistoriesIT {
-  private static final int JOBS = 2;
+
   private static final int FRESH_HISTORIES = 10;
 
   /** Their result depends on no race between a fault's end and a timeout of the speakers. */
-  private static final List<String> STEADY = List.of("firewall-reload", "shared-check");
+  private static final List<String> STEADY = List.of("single-faults");
 
   @Test
   void theSteadyScriptsPass() {
@@ -59,7 +59,7 @@ class HistoriesIT {
     Path evidence = home.resolve("chaos-tests/target/chaos");
     try (Series series =
         new Series(home, home.resolve("bin/starling"), evidence, HistoriesIT::say)) {
-      List<Outcome> outcomes = series.run(histories, JOBS);
+      List<Outcome> outcomes = series.run(histories, /* jobs= */ 1);
 
       assertThat(outcomes).isNotEmpty().hasSameSizeAs(histories);
       assertThat(outcomes.stream().filter(each -> !each.passed()).map(Outcome::summary))

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 /** The stored scripts of {@code bin/soak --pairs}. The output has the story of a failed one. */
 @Tag("endurance")
 @Tag("alone")
+@Tag("long")
 class PairsIT {
   @Test
-  @Tag("long")
   void balancingIsNeverWorseThanOneOwner() {
     Path home = Needs.lab();
     Path evidence = home.resolve("chaos-tests/target/chaos");

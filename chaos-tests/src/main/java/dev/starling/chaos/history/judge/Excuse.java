@@ -1,9 +1,6 @@
 package dev.starling.chaos.history.judge;
 
 import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Why the judge accepts something that would otherwise be a finding. */
 public enum Excuse {
@@ -13,20 +10,30 @@ public enum Excuse {
   MOVE_FOR_AN_EVEN_SPREAD,
   NO_FAILBACK_WHILE_DAMPED,
   PROMOTION_AFTER_A_FAULT,
-  TWO_PRIMARIES_BRIEFLY,
-  TWO_PRIMARIES_OUT_OF_TOUCH,
-  TWO_ANSWER_BRIEFLY,
-  SHORT_OUTAGE,
-  OUTAGE_WITHOUT_A_FIT_HOST,
-  SHARE_LOST_IN_A_FAILOVER,
-  CONNECTION_BROKEN_WITH_ITS_HOST,
-  LOSS_ON_STARVED_CORES;
+  IN_A_FAILOVER,
+  UNTIL_A_CHECK_FAILS,
+  WHILE_PACKETS_ARE_DROPPED,
+  IN_A_HEAD_START,
+  PROLONGED_BY_A_SECOND_FAULT,
+  WITHOUT_A_FIT_HOST,
+  AS_A_PARTITION_HEALS,
+  ON_A_STALLED_MACHINE,
+  OF_A_REQUEST_ACROSS_A_MOVE,
+  IN_A_HANDOVER,
+  UNTIL_A_PEER_ANSWERS,
+  WITHOUT_A_LEASE,
+  WITH_TOO_FEW_SPEAKERS,
+  WHILE_A_LONE_OWNER_PROBES,
+  IN_A_PLANNED_MOVE,
+  WHILE_FILES_DIFFER,
+  WHILE_DATAGRAMS_ARE_LOST,
+  IN_A_SOAK,
+  WHILE_COMMANDS_START,
+  WITH_ONE_CUT_OFF,
+  WITH_ONE_SPEAKER_AWAY,
+  CONNECTION_BROKEN_WITH_ITS_HOST;
 
-  /** A table of how often each excuse applied. */
-  public static String table(Map<Excuse, Integer> counts) {
-    return Stream.of(values())
-        .map(each -> "%7s  %s".formatted(counts.getOrDefault(each, 0), each.name()))
-        .map(line -> line.toLowerCase(Locale.ROOT).replace('_', ' '))
-        .collect(Collectors.joining("\n", "How often each excuse applied:\n", ""));
+  String words() {
+    return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 }

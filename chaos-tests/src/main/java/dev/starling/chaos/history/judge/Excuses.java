@@ -8,20 +8,12 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** What the faults of a history explain: which host could serve, and which could lose an IP. */
 final class Excuses {
-  /** The time that the speakers may need to act on a fault, also after its end. */
-  static final double REACTION_SECONDS = 5;
-
-  /** The stall grace is 3 s; a speaker on a busy machine needs some time to resume. */
-  private static final double STALL_SECONDS = 2.3;
-
-  /** The restart grace is 30 s. */
-  private static final double RESTART_SECONDS = 25;
-
   /** A connection survives a shorter cut by retransmission. */
   private static final double CUT_SECONDS = 1.2;
 
@@ -44,25 +36,78 @@ final class Excuses {
   private final List<String> hosts;
   private final List<Episode> episodes;
   private final boolean restartGrace;
-  private final Map<Excuse, Integer> counts = new EnumMap<>(Excuse.class);
+  private final Lateness lateness;
+  private final ExcuseTable table = new ExcuseTable();
 
   Excuses(Observations seen) {
     this.setup = seen.setup();
     this.hosts = setup.hosts();
     this.episodes = seen.episodes();
+    this.lateness = seen.lateness();
     this.restartGrace = seen.round().isEmpty();
   }
 
   /** Returns {@code applies}, and counts the excuse if it does. */
   boolean grant(Excuse excuse, boolean applies) {
     if (applies) {
-      counts.merge(excuse, 1, Integer::sum);
+      table.add(excuse.words(), 0, 0);
     }
     return applies;
   }
 
-  Map<Excuse, Integer> counts() {
-    return Map.copyOf(counts);
+  /** Returns a finding unless each sample of the spell has an allowance. */
+  Optional<Finding> judge(Finding.Rule rule, String what, Spell spell, List<Allowance> allowances) {
+    double late = lateness.within(spell.from(), spell.to());
+    Map<Excuse, Double> used = new EnumMap<>(Excuse.class);
+    for (int i = 0; i < spell.samples().size(); i++) {
+      double at = spell.samples().get(i).at();
+      var allowance = allowances.stream().filter(each -> each.covers(at, lateness)).findFirst();
+      if (allowance.isEmpty()) {
+        String text =
+            "%s until %s s; no fault explains that from %s s on (lateness: %s s)"
+                .formatted(what, Seconds.text(spell.to()), Seconds.text(at), Seconds.text(late));
+        return Optional.of(new Finding(rule, spell.from(), text));
+      }
+      used.merge(allowance.get().excuse(), spell.secondsOf(i), Double::sum);
+    }
+    used.forEach(
+        (excuse, seconds) ->
+            table.add(rule.words() + " " + excuse.words(), seconds, Math.min(late, seconds)));
+    return Optional.empty();
+  }
+
+  ExcuseTable table() {
+    return table;
+  }
+
+  /** The earliest end of a fault to which the speakers may still react at that moment. */
+  double recentSince(double at) {
+    return at - Timers.HEAD_START - lateness.within(at - Timers.HEAD_START, at);
+  }
+
+  /** Whether more than half of the speakers were present all that time. */
+  boolean hasQuorum(double from, double to) {
+    return 2 * present(from, to).count() > hosts.size();
+  }
+
+  boolean wasAnyCutOff(double from, double to) {
+    return hosts.stream().anyMatch(host -> had(host, CUT_OFF, from, to));
+  }
+
+  /** A unique IP needs a quorum, and a lone host its router. */
+  boolean lacksQuorumOrWitness(Service service, double from, double to) {
+    return (setup.isUnique(service) && !hasQuorum(from, to))
+        || (present(from, to).count() < 2 && had(Step.ALL, Set.of(Kind.ROUTER), from, to));
+  }
+
+  /** Whether one host was present, healthy and undrained all that time. */
+  boolean hasFitHost(Service service, double from, double to) {
+    return present(from, to)
+        .anyMatch(host -> of(host, from, to).noneMatch(each -> unfits(each.kind(), service)));
+  }
+
+  private Stream<String> present(double from, double to) {
+    return hosts.stream().filter(host -> isPresent(host, from, to));
   }
 
   /** Whether the host's speaker ran and was in touch with the others all that time. */
@@ -73,25 +118,6 @@ final class Excuses {
   /** Whether the host's speaker lived, but was out of touch at some time. */
   boolean wasUnheard(String host, double from, double to) {
     return had(host, UNHEARD, from, to);
-  }
-
-  /** Whether one host was fit all that time, with a majority or a router where it needs one. */
-  boolean couldServe(Service service, double from, double to) {
-    List<String> present = hosts.stream().filter(host -> isPresent(host, from, to)).toList();
-    if (setup.isUnique(service) && 2 * present.size() <= hosts.size()) {
-      return false;
-    }
-    if (present.size() < 2 && had(Step.ALL, Set.of(Kind.ROUTER), from, to)) {
-      return false;
-    }
-    return present.stream()
-        .anyMatch(host -> of(host, from, to).noneMatch(each -> unfits(each.kind(), service)));
-  }
-
-  /** Whether a fault began or ended within the span, and so may have started a failover. */
-  boolean hasChange(double from, double to) {
-    return episodes.stream()
-        .anyMatch(each -> each.touches(from, to) && (each.from() > from || each.to() < to));
   }
 
   /** Whether a fault of the host itself, at some time in the span, may cost it the service. */
@@ -144,13 +170,19 @@ final class Excuses {
       case DRAIN, WEB, DB -> unfits(episode.kind(), service);
       // In a pair neither side is a majority, and the owner still answers on the segment.
       case DATAGRAMS -> hosts.size() > 2;
-      case STALL -> episode.seconds() >= STALL_SECONDS || allOthersHad(ENDED, episode);
+      case STALL -> outlasts(episode, Timers.STALL_GRACE) || allOthersHad(ENDED, episode);
       case CRASH ->
-          !restartGrace || episode.seconds() >= RESTART_SECONDS || allOthersHad(ENDED, episode);
+          !restartGrace || outlasts(episode, Timers.RESTART_GRACE) || allOthersHad(ENDED, episode);
       // Speakers that restart together store the owners in a file.
-      case RESTART -> episode.seconds() >= RESTART_SECONDS || allOthersHad(FORGOT, episode);
+      case RESTART -> outlasts(episode, Timers.RESTART_GRACE) || allOthersHad(FORGOT, episode);
       case FIREWALL, SWITCH, ROUTER, SHARED, EDIT, KEYS, RELOADS, DUPLICATES -> false;
     };
+  }
+
+  /** The IPs may move in the last timeout of a grace, which began at the last heartbeat. */
+  private boolean outlasts(Episode absence, double grace) {
+    return lateness.deadline(absence.to(), Timers.TIMEOUT + Timers.HEARTBEAT)
+        >= absence.from() + grace;
   }
 
   /** A grace needs another speaker that lives through it; one that starts finds the IP unserved. */
@@ -160,7 +192,7 @@ final class Excuses {
         .allMatch(host -> had(host, kinds, absence.from(), absence.to()));
   }
 
-  private static boolean unfits(Kind kind, Service service) {
+  static boolean unfits(Kind kind, Service service) {
     return kind == Kind.DRAIN
         || (kind == Kind.WEB && service == Service.WEB)
         || (kind == Kind.DB && service == Service.DB);

@@ -7,6 +7,7 @@ public record Finding(Rule rule, double at, String text) {
   /** What must not happen. */
   public enum Rule {
     OUTAGE,
+    NO_ANSWER,
     TWO_ANSWER,
     TWO_PRIMARIES,
     FLAPPING,

@@ -4,14 +4,13 @@ import dev.starling.chaos.history.judge.Finding.Rule;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 
 /** Applies all rules to a history that has ended. */
 public final class Judge {
   private Judge() {}
 
   /** The findings in the order of time, and how often each excuse prevented one. */
-  public record Ruling(List<Finding> findings, Map<Excuse, Integer> excuses) {}
+  public record Ruling(List<Finding> findings, ExcuseTable excuses) {}
 
   /** Judges a history, or a round of a soak. */
   public static Ruling rule(Observations seen) {
@@ -23,6 +22,6 @@ public final class Judge {
         .ifPresent(flaw -> found.add(new Finding(Rule.NOT_HEALED, seen.end(), flaw)));
     seen.crashes().forEach(crash -> found.add(new Finding(Rule.CRASH, seen.end(), crash)));
     found.sort(Comparator.comparingDouble(Finding::at));
-    return new Ruling(found, excuses.counts());
+    return new Ruling(found, excuses.table());
   }
 }

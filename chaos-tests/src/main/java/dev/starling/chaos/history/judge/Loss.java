@@ -31,6 +31,11 @@ public record Loss(
     MOVED
   }
 
+  /** How long the client waited. */
+  public double seconds() {
+    return to - from;
+  }
+
   /** What happened, without the number and the time. */
   public String text() {
     return Words.of(client)

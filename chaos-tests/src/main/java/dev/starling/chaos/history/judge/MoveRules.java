@@ -40,7 +40,7 @@ final class MoveRules {
 
   private boolean hasCause(Move move, List<Move> earlier) {
     Service service = seen.serviceOf(move.ip());
-    double since = move.lastServed() - Excuses.REACTION_SECONDS;
+    double since = excuses.recentSince(move.lastServed());
     double until = move.at() + REQUEST_SECONDS;
     boolean failsBack = seen.setup().failsBack(service);
     boolean uneven = seen.setup().has(Option.EVEN_SPREAD) && excuses.mayBeUneven(move.at());

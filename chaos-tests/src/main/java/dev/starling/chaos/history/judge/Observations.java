@@ -26,6 +26,7 @@ public record Observations(
     List<Break> breaks,
     Map<String, String> verdicts,
     List<String> crashes,
+    Lateness lateness,
     double end,
     Optional<Round> round) {
   /** The service IPs. */

@@ -3,6 +3,8 @@ package dev.starling.chaos.history.judge;
 import dev.starling.chaos.history.judge.Loss.Harm;
 import dev.starling.chaos.history.script.PairStep;
 import dev.starling.chaos.history.script.PairStep.Verb;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -11,11 +13,11 @@ import java.util.List;
  * @param off the losses without the options
  * @param on the losses with them
  */
-public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
+public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on, Lateness lateness) {
   /** By how much the two runs may differ in the time of the same loss. */
   private static final double SKEW_SECONDS = 1.5;
 
-  /** How long the speakers may take to notice a change. */
+  /** How long a client or a starved speaker may take to notice a change. */
   private static final double NOTICE_SECONDS = 3;
 
   /** How long a speaker on busy cores may take to restore its tables. */
@@ -33,7 +35,7 @@ public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
     OWN_SHARE,
     /** A flow or a client left a host that takes no flows any more. */
     HOST_WITHDRAWN,
-    /** Such clients had a loss with the options off too. */
+    /** Such a client had the same harm with the options off, for as long. */
     ALSO_OFF
   }
 
@@ -46,6 +48,32 @@ public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
 
   /** Judges one of the losses with the options on. */
   public Ruling rule(Loss loss) {
+    Ruling ruling = byOperation(loss);
+    return ruling == Ruling.FINDING && isAlsoOff(loss) ? Ruling.ALSO_OFF : ruling;
+  }
+
+  /** Each loss with the options off excuses one with them on: the first that is no worse. */
+  private boolean isAlsoOff(Loss loss) {
+    List<Loss> unused = new ArrayList<>(off);
+    unused.sort(Comparator.comparingDouble(Loss::seconds));
+    for (Loss each : on) {
+      var match = unused.stream().filter(other -> isNoWorse(each, other)).findFirst();
+      if (each.equals(loss)) {
+        return match.isPresent();
+      }
+      match.filter(_ -> byOperation(each) == Ruling.FINDING).ifPresent(unused::remove);
+    }
+    return false;
+  }
+
+  private boolean isNoWorse(Loss loss, Loss other) {
+    return other.client() == loss.client()
+        && other.harm() == loss.harm()
+        && Math.abs(other.from() - loss.from()) <= SKEW_SECONDS
+        && loss.to() <= lateness.deadline(loss.from(), other.seconds() + Timers.TIMEOUT);
+  }
+
+  private Ruling byOperation(Loss loss) {
     if (played.stream().anyMatch(each -> isOwnShare(loss, each))) {
       return Ruling.OWN_SHARE;
     }
@@ -57,26 +85,32 @@ public record PairJudge(List<Played> played, List<Loss> off, List<Loss> on) {
         return Ruling.HOST_WITHDRAWN;
       }
     }
-    // With one owner all clients of a kind have the same fate, so their numbers do not matter.
-    return off.stream()
-            .anyMatch(
-                other ->
-                    other.client() == loss.client()
-                        && Math.abs(other.from() - loss.from()) <= SKEW_SECONDS)
-        ? Ruling.ALSO_OFF
-        : Ruling.FINDING;
+    return Ruling.FINDING;
   }
 
-  private static boolean isOwnShare(Loss loss, Played cause) {
+  private boolean isOwnShare(Loss loss, Played cause) {
     Verb verb = cause.step().verb();
     if (loss.host().isEmpty()) {
       // A client cannot tell which host has failed to accept its connection.
       return (verb == Verb.POWER || verb == Verb.GRACEFUL_STOP)
-          && overlaps(loss, cause.from(), cause.from() + NOTICE_SECONDS);
+          && overlaps(loss, cause.from(), noticed(cause));
     }
     return verb == Verb.POWER
         && cause.step().strikes(loss.host())
         && overlaps(loss, cause.from(), cause.from() + NOTICE_SECONDS);
+  }
+
+  /** When no new connection may go to the failed host any more. A starved speaker reacts late. */
+  private double noticed(Played cause) {
+    double seconds =
+        cause.step().verb() == Verb.POWER ? Timers.FAILOVER : Timers.CHECK_INTERVAL + Timers.KERNEL;
+    double due = lateness.deadline(cause.from(), seconds);
+    boolean starved =
+        played.stream()
+            .anyMatch(
+                it ->
+                    it.step().verb() == Verb.STARVE && it.from() <= due && it.to() >= cause.from());
+    return starved ? Math.max(due, cause.from() + NOTICE_SECONDS) : due;
   }
 
   private static boolean isWithdrawn(Loss loss, Played cause) {

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 
 /** The database's commands promote one host, and another only after a fault of the first. */
 final class PrimaryRules {
-  private static final double TWO_PRIMARIES_SECONDS = 5;
+  private static final double STEP_SECONDS = 0.01;
   private static final int FLAPPING_CLAIMS = 4;
   private static final double FLAPPING_SECONDS = 3;
 
@@ -20,15 +20,15 @@ final class PrimaryRules {
   static List<Finding> check(Observations seen, Excuses excuses) {
     List<Finding> found = new ArrayList<>(needlessPromotions(seen, excuses));
     for (Spell two : Spell.of(promoted(seen), hosts -> hosts.size() > 1)) {
-      boolean inTouch =
-          two.hasPart(
-              TWO_PRIMARIES_SECONDS,
-              (from, to) ->
-                  two.hosts().stream().allMatch(host -> excuses.isPresent(host, from, to)));
-      if (!excuses.grant(Excuse.TWO_PRIMARIES_BRIEFLY, two.seconds() < TWO_PRIMARIES_SECONDS)
-          && !excuses.grant(Excuse.TWO_PRIMARIES_OUT_OF_TOUCH, !inTouch)) {
-        String text = "%s were promoted %s".formatted(new TreeSet<>(two.hosts()), two.span());
-        found.add(new Finding(Rule.TWO_PRIMARIES, two.from(), text));
+      // The speakers start one after the other, before the history begins.
+      if (two.to() > 0) {
+        excuses
+            .judge(
+                Rule.TWO_PRIMARIES,
+                two.hosts() + " were promoted",
+                two,
+                OverlapCauses.ofPrimaries(seen, excuses, two))
+            .ifPresent(found::add);
       }
     }
     seen.setup().hosts().forEach(host -> found.addAll(flapping(seen, host)));
@@ -40,6 +40,7 @@ final class PrimaryRules {
     List<Sample> samples = new ArrayList<>();
     Set<String> hosts = new TreeSet<>();
     for (CommandRun run : seen.commands()) {
+      repeatOverlap(samples, run.at());
       if (run.claim()) {
         hosts.add(run.host());
       } else {
@@ -47,8 +48,18 @@ final class PrimaryRules {
       }
       samples.add(new Sample(run.at(), hosts));
     }
+    repeatOverlap(samples, seen.end());
     samples.add(new Sample(seen.end(), hosts));
     return samples;
+  }
+
+  /** Each moment with two primaries needs an excuse, so it gets a sample. */
+  private static void repeatOverlap(List<Sample> samples, double until) {
+    while (!samples.isEmpty()
+        && samples.getLast().hosts().size() > 1
+        && samples.getLast().at() + STEP_SECONDS < until) {
+      samples.add(new Sample(samples.getLast().at() + STEP_SECONDS, samples.getLast().hosts()));
+    }
   }
 
   private static List<Finding> needlessPromotions(Observations seen, Excuses excuses) {
@@ -65,7 +76,11 @@ final class PrimaryRules {
           && run.at() >= 0
           && !excuses.grant(
               Excuse.PROMOTION_AFTER_A_FAULT,
-              excuses.mayLose(primary, Service.DB, fitSince(seen, primary, run.at()), run.at()))) {
+              excuses.mayLose(
+                  primary,
+                  Service.DB,
+                  excuses.recentSince(lastServed(seen, primary, run.at())),
+                  run.at()))) {
         String text = "%s was promoted, although %s was fit".formatted(run.host(), primary);
         found.add(new Finding(Rule.NEEDLESS_PROMOTION, run.at(), text));
       }
@@ -75,7 +90,7 @@ final class PrimaryRules {
   }
 
   /** A fault that ended well before the primary last served explains nothing. */
-  private static double fitSince(Observations seen, String primary, double until) {
+  private static double lastServed(Observations seen, String primary, double until) {
     double served =
         seen.requestsTo(Service.DB.ips().getFirst()).stream()
             .filter(request -> request.at() <= until && request.hosts().contains(primary))
@@ -88,7 +103,7 @@ final class PrimaryRules {
             .mapToDouble(CommandRun::at)
             .max()
             .orElse(0);
-    return Math.max(served, claimed) - Excuses.REACTION_SECONDS;
+    return Math.max(served, claimed);
   }
 
   private static List<Finding> flapping(Observations seen, String host) {

@@ -29,7 +29,7 @@ public record Round(
     };
   }
 
-  /** Whether the machine was overloaded. That excuses lost probes, but never two owners. */
+  /** Whether the machine was overloaded. */
   public boolean starved() {
     return coreWaitMillis > STARVED_MILLIS;
   }

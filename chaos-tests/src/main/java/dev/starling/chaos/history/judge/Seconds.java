@@ -6,8 +6,8 @@ import java.util.Locale;
 public final class Seconds {
   private Seconds() {}
 
-  /** With one decimal place. */
+  /** With two decimal places. */
   public static String text(double seconds) {
-    return String.format(Locale.ROOT, "%.1f", seconds);
+    return String.format(Locale.ROOT, "%.2f", seconds);
   }
 }

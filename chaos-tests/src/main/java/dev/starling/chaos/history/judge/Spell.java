@@ -3,67 +3,49 @@ package dev.starling.chaos.history.judge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * A time during which samples met a condition.
+ * Consecutive samples that meet a condition.
  *
- * @param hosts those of its first sample
+ * @param before the sample before them, or else their first
+ * @param after the sample after them, or else their last
  */
-record Spell(double from, double to, Set<String> hosts) {
-  private static final double STEP_SECONDS = 0.25;
-
-  /** Each spell lasts until the first sample that fails the condition, or the last sample. */
-  static List<Spell> of(List<Sample> samples, Predicate<Set<String>> condition) {
+record Spell(Sample before, List<Sample> samples, Sample after) {
+  static List<Spell> of(List<Sample> all, Predicate<Set<String>> condition) {
     List<Spell> spells = new ArrayList<>();
-    Sample first = null;
-    for (Sample sample : samples) {
-      boolean holds = condition.test(sample.hosts());
-      if (holds && first == null) {
-        first = sample;
-      } else if (!holds && first != null) {
-        spells.add(new Spell(first.at(), sample.at(), first.hosts()));
-        first = null;
-      }
-    }
-    if (first != null) {
-      spells.add(new Spell(first.at(), samples.getLast().at(), first.hosts()));
-    }
-    return spells;
-  }
-
-  /** Each spell lasts while the condition holds again within {@code gapSeconds}. */
-  static List<Spell> recurring(
-      List<Sample> samples, Predicate<Set<String>> condition, double gapSeconds) {
-    List<Spell> spells = new ArrayList<>();
-    for (Sample sample : samples) {
-      if (condition.test(sample.hosts())) {
-        boolean continues = !spells.isEmpty() && sample.at() - spells.getLast().to <= gapSeconds;
-        Spell start =
-            continues ? spells.removeLast() : new Spell(sample.at(), sample.at(), sample.hosts());
-        spells.add(new Spell(start.from, sample.at(), start.hosts));
+    int first = 0;
+    for (int i = 0; i <= all.size(); i++) {
+      if (i == all.size() || !condition.test(all.get(i).hosts())) {
+        if (first < i) {
+          Sample after = all.get(Math.min(i, all.size() - 1));
+          spells.add(new Spell(all.get(Math.max(0, first - 1)), all.subList(first, i), after));
+        }
+        first = i + 1;
       }
     }
     return spells;
   }
 
-  /** Whether {@code test} accepts the start and end of some part that lasts {@code seconds}. */
-  boolean hasPart(double seconds, BiPredicate<Double, Double> test) {
-    for (double begin = from; begin + seconds <= to; begin += STEP_SECONDS) {
-      if (test.test(begin, begin + seconds)) {
-        return true;
-      }
-    }
-    return false;
+  double from() {
+    return samples.getFirst().at();
   }
 
-  double seconds() {
-    return to - from;
+  double to() {
+    return after.at();
   }
 
-  /** When it was, for a sentence. */
-  String span() {
-    return "from " + Seconds.text(from) + " to " + Seconds.text(to) + " s";
+  /** The hosts of all its samples. */
+  Set<String> hosts() {
+    Set<String> hosts = new TreeSet<>();
+    samples.forEach(each -> hosts.addAll(each.hosts()));
+    return hosts;
+  }
+
+  /** The time from one of its samples to the next. */
+  double secondsOf(int index) {
+    return (index + 1 < samples.size() ? samples.get(index + 1) : after).at()
+        - samples.get(index).at();
   }
 }

@@ -41,7 +41,7 @@ final class Faults {
       case SHARED -> stopServer(stage.shared(), time);
       case EDIT -> edit(time);
       case KEYS -> common.inject(kind, stage.setup().hosts(), time);
-      default -> common.inject(kind, List.of(host), time);
+      default -> nanos = common.inject(kind, List.of(host), time);
     }
     return nanos;
   }

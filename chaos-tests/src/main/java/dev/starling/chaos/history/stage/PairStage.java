@@ -1,5 +1,6 @@
 package dev.starling.chaos.history.stage;
 
+import dev.starling.chaos.history.judge.Lateness;
 import dev.starling.chaos.history.judge.Loss;
 import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.PairScript.Option;
@@ -62,6 +63,7 @@ public final class PairStage implements AutoCloseable {
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final SpeakerFiles files;
   private final Network network;
+  private final LatenessMeter meter;
   private @Nullable PairClients clients;
 
   /** Starts the hosts. The last parameters are those of a {@link Stage}. */
@@ -80,6 +82,9 @@ public final class PairStage implements AutoCloseable {
                   IntStream.range(0, PairClients.COUNT).mapToObj(PairClients::address),
                   Network.CARD));
       plan.nodes().forEach(name -> startHost(name, launcher));
+      meter =
+          new LatenessMeter(network.client(), hosts.values().stream().map(Host::speaker).toList());
+      closers.push(meter::close);
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -156,6 +161,10 @@ public final class PairStage implements AutoCloseable {
   }
 
   /** What the clients have lost so far. */
+  public Lateness lateness(Stopwatch clock) {
+    return meter.read(clock);
+  }
+
   public List<Loss> losses() {
     return clients == null ? List.of() : clients.losses();
   }

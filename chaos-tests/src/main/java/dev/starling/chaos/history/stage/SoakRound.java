@@ -9,23 +9,18 @@ import dev.starling.chaos.history.judge.Sample;
 import dev.starling.chaos.history.script.History;
 import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.netns.Patience;
-import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.nodes.SpeakerLog;
-import dev.starling.chaos.observe.Contests;
-import dev.starling.chaos.observe.Question;
 import dev.starling.chaos.observe.WireFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** One round of a soak on a steady {@link Lab}, whose observers resolve milliseconds. */
-public final class SoakRound implements Cluster {
+public final class SoakRound implements Cluster, AutoCloseable {
   private static final int LATE_REPLY_MILLIS = 100;
 
   /** A speaker writes some forty lines of 300 bytes in a round. */
@@ -37,6 +32,7 @@ public final class SoakRound implements Cluster {
   private final Lab lab;
   private final History history;
   private final CoreWait coreWait;
+  private final LatenessMeter lateness;
   private final Map<String, Long> logBytesBefore = new TreeMap<>();
 
   /** The pause after the history's last step is the calm time, in which no probe may be lost. */
@@ -44,6 +40,9 @@ public final class SoakRound implements Cluster {
     this.lab = lab;
     this.history = history;
     this.coreWait = new CoreWait(lab);
+    this.lateness =
+        new LatenessMeter(
+            lab.network().client(), lab.plan().nodes().stream().map(lab::speaker).toList());
     lab.plan().nodes().forEach(node -> logBytesBefore.put(node, lab.speaker(node).log().bytes()));
   }
 
@@ -75,6 +74,11 @@ public final class SoakRound implements Cluster {
   }
 
   @Override
+  public void close() {
+    lateness.close();
+  }
+
+  @Override
   public SpeakerFiles files() {
     return lab.files();
   }
@@ -97,7 +101,11 @@ public final class SoakRound implements Cluster {
               .map(probe -> Clients.sample(clock.at(probe.sentNanos()), probe.answer()))
               .filter(sample -> sample.at() < end)
               .toList());
-      replies.put(ip, replies(clock, ip));
+      replies.put(
+          ip,
+          Replies.of(lab.asker().since(clock.zeroNanos()), ip, lab.plan().nodes(), clock).stream()
+              .filter(sample -> sample.at() < end)
+              .toList());
     }
     List<String> errors = new ArrayList<>();
     long logBytes = 0;
@@ -119,23 +127,9 @@ public final class SoakRound implements Cluster {
         List.of(),
         verdicts,
         errors,
+        lateness.read(clock),
         end,
         Optional.of(round));
-  }
-
-  /** A question that crosses a handover counts for the old owner alone. */
-  private List<Sample> replies(Stopwatch clock, String ip) {
-    List<Question> all = lab.asker().since(clock.zeroNanos());
-    Set<Question> contested = Set.copyOf(Contests.of(ip, all));
-    List<Sample> samples = new ArrayList<>();
-    for (Question each : all) {
-      if (each.ip().equals(ip)) {
-        var macs = each.macs().stream().limit(contested.contains(each) ? Long.MAX_VALUE : 1);
-        Set<String> nodes = macs.map(this::nodeOf).collect(Collectors.toSet());
-        samples.add(new Sample(clock.at(each.nanos()), nodes));
-      }
-    }
-    return samples;
   }
 
   private List<Double> takeovers(Stopwatch clock, List<Episode> episodes) {
@@ -163,9 +157,6 @@ public final class SoakRound implements Cluster {
   }
 
   private String nodeOf(String mac) {
-    return lab.plan().nodes().stream()
-        .filter(it -> Plan.macOf(it).equals(mac))
-        .findAny()
-        .orElse(mac);
+    return Replies.hostOf(mac, lab.plan().nodes());
   }
 }

@@ -24,16 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** A switch, a router, hosts with speakers, a client and an observer of ARP and NDP. */
 public final class Stage implements Cluster, AutoCloseable {
   static final String ROUTER = "router";
 
   private static final int ROUTER_NUMBER = 254;
-  private static final Duration QUESTION_PAUSE = Duration.ofMillis(200);
+  private static final Duration QUESTION_PAUSE = Duration.ofMillis(50);
 
   /** A speaker that resumes answers old questions, which no client waits for. */
   private static final long REPLY_LIMIT_NANOS = 200_000_000L;
@@ -53,8 +51,8 @@ public final class Stage implements Cluster, AutoCloseable {
   private final TcpServer shared;
   private final Asker asker;
   private final Clients clients;
+  private final LatenessMeter lateness;
   private final Map<String, Host> hosts = new TreeMap<>();
-  private final Map<String, String> hostOfMac = new TreeMap<>();
   private final Deque<Runnable> closers = new ArrayDeque<>();
 
   /**
@@ -88,6 +86,9 @@ public final class Stage implements Cluster, AutoCloseable {
       plan.nodes().forEach(name -> startHost(name, launcher));
       this.clients = new Clients(network.client());
       closers.push(clients::close);
+      this.lateness =
+          new LatenessMeter(network.client(), hosts.values().stream().map(Host::speaker).toList());
+      closers.push(lateness::close);
     } catch (RuntimeException e) {
       closers.forEach(Runnable::run);
       throw e;
@@ -167,15 +168,14 @@ public final class Stage implements Cluster, AutoCloseable {
   private Observations observe(
       Stopwatch clock, List<Episode> episodes, Map<String, String> verdicts) {
     long complete = System.nanoTime() - REPLY_LIMIT_NANOS;
-    Map<String, List<Sample>> replies =
+    List<Question> questions =
         asker.since(clock.zeroNanos()).stream()
             .filter(question -> question.nanos() - complete < 0)
-            .collect(
-                Collectors.groupingBy(
-                    Question::ip,
-                    Collectors.mapping(
-                        question -> new Sample(clock.at(question.nanos()), repliers(question)),
-                        Collectors.toList())));
+            .map(Stage::withoutLateAnswers)
+            .toList();
+    Map<String, List<Sample>> replies = new TreeMap<>();
+    Service.allIps()
+        .forEach(ip -> replies.put(ip, Replies.of(questions, ip, setup.hosts(), clock)));
     return new Observations(
         setup,
         episodes,
@@ -185,6 +185,7 @@ public final class Stage implements Cluster, AutoCloseable {
         clients.breaks(clock),
         verdicts,
         hosts.values().stream().flatMap(host -> host.crash().stream()).toList(),
+        lateness.read(clock),
         clock.now(),
         Optional.empty());
   }
@@ -231,14 +232,15 @@ public final class Stage implements Cluster, AutoCloseable {
                 + "\n");
     Host host = new Host(name, network.node(name), launcher, files);
     hosts.put(name, host);
-    hostOfMac.put(Plan.macOf(name), name);
     closers.push(host::close);
   }
 
-  private Set<String> repliers(Question question) {
-    return question.answers().stream()
-        .filter(answer -> answer.nanos() - question.nanos() < REPLY_LIMIT_NANOS)
-        .map(answer -> hostOfMac.getOrDefault(answer.mac(), answer.mac()))
-        .collect(Collectors.toSet());
+  private static Question withoutLateAnswers(Question question) {
+    return new Question(
+        question.nanos(),
+        question.ip(),
+        question.answers().stream()
+            .filter(answer -> answer.nanos() - question.nanos() < REPLY_LIMIT_NANOS)
+            .toList());
   }
 }

@@ -18,7 +18,8 @@ class BalancedRulesTest {
   @Test
   void onlyAnotherAnsweringHostIsAMove() {
     assertThat(three.broken()).isEmpty();
-    assertThat(three.twoAnswer(Service.WEB, 10, 12).broken()).isEmpty();
+    assertThat(three.twoAnswer(Service.WEB, 10, 12).broken()).containsExactly(Rule.TWO_ANSWER);
+    three.answer(Service.WEB, 0, "n1");
     assertThat(three.answer(Service.WEB, 20, "n2").broken()).containsExactly(Rule.NEEDLESS_MOVE);
     assertThat(three.fault(Kind.CABLE, "n1", 19.8, 23).broken()).isEmpty();
   }
@@ -33,20 +34,21 @@ class BalancedRulesTest {
   @Test
   void aDeadHostKeepsItsShareOnlyForAFailover() {
     three.fault(Kind.POWER, "n3", 10, 17);
-    assertThat(three.share(10, 12, WITHOUT_N3).broken()).isEmpty();
-    assertThat(three.share(10, 14, WITHOUT_N3).broken()).containsExactly(Rule.LOST_SHARE);
+    assertThat(three.share(10, 10.3, WITHOUT_N3).broken()).isEmpty();
+    assertThat(three.share(10, 10.6, WITHOUT_N3).broken()).containsExactly(Rule.LOST_SHARE);
   }
 
   @Test
   void aSecondFaultStartsASecondFailover() {
-    three.fault(Kind.POWER, "n3", 10, 17).fault(Kind.CABLE, "n2", 12, 17);
-    assertThat(three.share(10, 14, WITHOUT_N3).broken()).isEmpty();
+    three.fault(Kind.POWER, "n3", 10, 17).fault(Kind.CABLE, "n2", 10.3, 17);
+    assertThat(three.share(10, 10.6, WITHOUT_N3).broken()).isEmpty();
   }
 
   @Test
   void everyHostServesAtTheEndAndNoRequestFails() {
     assertThat(three.share(50, 60, List.of("n1", "n2")).broken()).containsExactly(Rule.NOT_HEALED);
     assertThat(three.share(50, 60, List.of("n1", "n2", "n3")).broken()).isEmpty();
-    assertThat(three.share(58, 59, WITHOUT_N3).broken()).containsExactly(Rule.NOT_HEALED);
+    assertThat(three.share(58, 59, WITHOUT_N3).broken())
+        .containsExactly(Rule.NOT_HEALED, Rule.LOST_SHARE);
   }
 }

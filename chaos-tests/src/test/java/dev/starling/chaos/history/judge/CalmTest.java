@@ -21,7 +21,8 @@ class CalmTest {
 
   @Test
   void oneHostAnswersAtTheEnd() {
-    assertThat(pair.twoAnswer(Service.DNS, 59, 60).broken()).containsExactly(Rule.NOT_HEALED);
+    assertThat(pair.twoAnswer(Service.DNS, 59, 60).broken())
+        .containsExactly(Rule.TWO_ANSWER, Rule.NOT_HEALED);
   }
 
   @Test

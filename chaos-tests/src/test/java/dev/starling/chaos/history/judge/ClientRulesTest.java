@@ -10,14 +10,98 @@ import dev.starling.chaos.history.script.Setup;
 import dev.starling.chaos.history.script.Setup.Option;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ClientRulesTest {
   private final MadeUp three = new MadeUp(Setup.of(3, Option.DB_UNIQUE, Option.WEB_DRAINS));
 
   @Test
-  void onlyALongOutageCounts() {
-    assertThat(three.dead(Service.WEB, 10, 15).broken()).isEmpty();
-    assertThat(three.dead(Service.WEB, 10, 17).broken()).containsExactly(Rule.OUTAGE);
+  void oneFailedRequestInACalmTimeIsAFinding() {
+    assertThat(three.dead(Service.WEB, 10, 10.05).broken()).containsExactly(Rule.OUTAGE);
+  }
+
+  @Test
+  void oneUnansweredQuestionInACalmTimeIsAFinding() {
+    assertThat(three.silent(Service.WEB, 10, 10.05).broken()).containsExactly(Rule.NO_ANSWER);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void noLatenessExcusesTwoAnswersInACalmTime(Service service) {
+    assertThat(three.late(9, 12).twoAnswer(service, 10, 10.05).broken())
+        .containsExactly(Rule.TWO_ANSWER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "POWER, 10.35",
+    "CABLE, 10.35",
+    "PORT, 10.35",
+    "WEB, 10.55",
+    "FIREWALL, 14.05",
+    "STOP, 10",
+    "DRAIN, 10",
+    "STALL, 10",
+    "RESTART, 10",
+    "CRASH, 10",
+    "DB, 10"
+  })
+  void aFaultOfTheOwnerExcusesOnlyItsOwnTime(Kind kind, double until) {
+    three.fault(kind, "n1", 10, 14);
+
+    assertThat(three.dead(Service.WEB, 10, until).broken()).isEmpty();
+    assertThat(three.dead(Service.WEB, 10, until + 0.1).broken()).containsExactly(Rule.OUTAGE);
+  }
+
+  @Test
+  void aFaultOfAnotherHostStartsNoOutage() {
+    assertThat(three.fault(Kind.POWER, "n2", 10, 14).dead(Service.WEB, 10, 10.05).broken())
+        .containsExactly(Rule.OUTAGE);
+  }
+
+  @Test
+  void onlyLatenessDuringAFailoverProlongsIt() {
+    three.fault(Kind.POWER, "n1", 10, 14).dead(Service.DNS, 10, 10.75);
+
+    assertThat(three.late(5, 8).broken()).containsExactly(Rule.OUTAGE);
+    assertThat(three.late(10.1, 10.6).broken()).isEmpty();
+    assertThat(three.excuses()).containsIgnoringWhitespaces("3 0.80 s 0.50 s outage in a failover");
+  }
+
+  @Test
+  void aStopBesideAStallExcusesNoSecondsBesideAFitHost() {
+    three.fault(Kind.STALL, "n2", 10, 14.4).fault(Kind.STOP, "n1", 10.1, 16);
+
+    assertThat(three.dead(Service.DNS, 11.7, 14.8).broken()).containsExactly(Rule.OUTAGE);
+  }
+
+  @Test
+  void aLoneSuccessorNeedsItsRouterAndItsApplication() {
+    for (Kind kind : List.of(Kind.ROUTER, Kind.WEB)) {
+      MadeUp pair =
+          new MadeUp(Setup.of(2)).fault(Kind.POWER, "n1", 10, 20).dead(Service.WEB, 10, 20);
+
+      assertThat(pair.broken()).containsExactly(Rule.OUTAGE);
+      assertThat(pair.fault(kind, kind == Kind.WEB ? "n2" : ALL, 10, 20).broken()).isEmpty();
+    }
+  }
+
+  @Test
+  void aPartitionThatHealsExcusesTwoAnswersUnlessTheIpIsUnique() {
+    three.fault(Kind.PORT, "n1", 10, 14);
+
+    assertThat(three.twoAnswer(Service.WEB, 14, 14.05).broken()).isEmpty();
+    assertThat(three.twoAnswer(Service.DB, 14, 14.05).broken()).containsExactly(Rule.TWO_ANSWER);
+  }
+
+  @Test
+  void aDrainExcusesTwoAnswersOnlyForAMoment() {
+    three.fault(Kind.DRAIN, "n1", 10, 14);
+
+    assertThat(three.twoAnswer(Service.DB, 10, 10.05).broken()).isEmpty();
+    assertThat(three.twoAnswer(Service.DB, 10, 10.15).broken()).containsExactly(Rule.TWO_ANSWER);
   }
 
   @Test
@@ -26,29 +110,6 @@ class ClientRulesTest {
 
     assertThat(three.dead(Service.DB, 10, 21).broken()).isEmpty();
     assertThat(three.dead(Service.DNS, 10, 21).broken()).containsExactly(Rule.OUTAGE);
-  }
-
-  @Test
-  void aLoneHostNeedsItsRouterAndItsApplication() {
-    for (Kind kind : List.of(Kind.ROUTER, Kind.WEB)) {
-      MadeUp pair =
-          new MadeUp(Setup.of(2)).fault(Kind.POWER, "n2", 10, 20).dead(Service.WEB, 10, 20);
-
-      assertThat(pair.broken()).containsExactly(Rule.OUTAGE);
-      assertThat(pair.fault(kind, kind == Kind.WEB ? "n1" : ALL, 10, 20).broken()).isEmpty();
-    }
-  }
-
-  @Test
-  void twoAnswerForAUniqueIpOnlyForAMoment() {
-    assertThat(three.twoAnswer(Service.DB, 10, 10.5).twoAnswer(Service.WEB, 10, 12).broken())
-        .isEmpty();
-    assertThat(three.twoAnswer(Service.DB, 10, 12).broken()).containsExactly(Rule.TWO_ANSWER);
-  }
-
-  @Test
-  void twoMustNotKeepAnsweringForAnyIp() {
-    assertThat(three.twoAnswer(Service.WEB, 10, 17).broken()).containsExactly(Rule.TWO_ANSWER);
   }
 
   @Test

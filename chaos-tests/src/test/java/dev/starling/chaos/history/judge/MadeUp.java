@@ -25,6 +25,7 @@ final class MadeUp {
   private final List<Break> breaks = new ArrayList<>();
   private final Map<String, String> verdicts = new TreeMap<>();
   private final List<String> crashes = new ArrayList<>();
+  private final List<Lateness.Delay> delays = new ArrayList<>();
   private Optional<Round> round = Optional.empty();
 
   MadeUp(Setup setup) {
@@ -119,14 +120,34 @@ final class MadeUp {
     return this;
   }
 
-  Map<Excuse, Integer> excuses() {
-    return Judge.rule(seen()).excuses();
+  MadeUp late(double from, double to) {
+    delays.add(new Lateness.Delay(from, to, to - from));
+    return this;
+  }
+
+  MadeUp silent(Service service, double from, double to) {
+    change(replies, service, from, to);
+    return this;
+  }
+
+  String excuses() {
+    return Judge.rule(seen()).excuses().toString();
   }
 
   Observations seen() {
     commands.sort(Comparator.comparingDouble(CommandRun::at));
     return new Observations(
-        setup, episodes, requests, replies, commands, breaks, verdicts, crashes, SECONDS, round);
+        setup,
+        episodes,
+        requests,
+        replies,
+        commands,
+        breaks,
+        verdicts,
+        crashes,
+        new Lateness(delays),
+        SECONDS,
+        round);
   }
 
   /** The rules that the judge finds broken, each once. */

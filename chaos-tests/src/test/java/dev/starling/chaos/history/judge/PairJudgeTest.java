@@ -22,8 +22,8 @@ class PairJudgeTest {
     "POWER, BROKEN, n2, 21, FINDING",
     "POWER, UNSERVED, n3, 10, FINDING",
     "GRACEFUL_STOP, BROKEN, n2, 11, FINDING",
-    "GRACEFUL_STOP, UNSERVED, '', 11, OWN_SHARE",
-    "GRACEFUL_STOP, UNSERVED, '', 14, FINDING",
+    "GRACEFUL_STOP, UNSERVED, '', 10.5, OWN_SHARE",
+    "GRACEFUL_STOP, UNSERVED, '', 10.7, FINDING",
     "GRACEFUL_STOP, MOVED, n2, 11, HOST_WITHDRAWN",
     "GRACEFUL_STOP, MOVED, n3, 20, FINDING",
     "DRAIN, MOVED, n2, 21, FINDING",
@@ -67,6 +67,16 @@ class PairJudgeTest {
         .containsExactly(expected, expected);
   }
 
+  @Test
+  void oneLossWithTheOptionsOffExcusesOneOfTheSameHarmAndLength() {
+    List<Loss> off = List.of(move("n1", "n2", 11));
+    Loss unserved = new Loss(Client.UDP_FLOW, 0, Harm.UNSERVED, "n1", "timeout", 11, 11);
+    Loss slow = new Loss(Client.UDP_FLOW, 0, Harm.MOVED, "n1", "n2", 11, 11.9);
+
+    assertThat(rule(Verb.STARVE, off, unserved, slow, move("n1", "n2", 11), move("n2", "n3", 11.1)))
+        .containsExactly(Ruling.FINDING, Ruling.FINDING, Ruling.ALSO_OFF, Ruling.FINDING);
+  }
+
   private static Loss move(String from, String to, double at) {
     return new Loss(Client.UDP_FLOW, 0, Harm.MOVED, from, to, at, at);
   }
@@ -74,6 +84,8 @@ class PairJudgeTest {
   /** The operation strikes n2 from 10 s to 20 s. */
   private static List<Ruling> rule(Verb verb, List<Loss> off, Loss... on) {
     var played = new PairJudge.Played(new PairStep(verb, "n2", 0), 10, 20);
-    return Stream.of(on).map(new PairJudge(List.of(played), off, List.of(on))::rule).toList();
+    return Stream.of(on)
+        .map(new PairJudge(List.of(played), off, List.of(on), new Lateness(List.of()))::rule)
+        .toList();
   }
 }

@@ -88,7 +88,7 @@ class PrimaryRulesTest {
   void aPromotionThatNoClientNoticesCounts() {
     three.fault(Kind.FIREWALL, "n2", 10, 10.5).claim(10.3, "n2").release(10.7, "n2");
 
-    assertThat(three.broken()).containsExactly(Rule.NEEDLESS_PROMOTION);
+    assertThat(three.broken()).containsExactly(Rule.TWO_PRIMARIES, Rule.NEEDLESS_PROMOTION);
   }
 
   @Test
@@ -108,7 +108,7 @@ class PrimaryRulesTest {
     MadeUp late = new MadeUp(Setup.of(3));
     late.fault(Kind.STALL, "n1", 10, 20).claim(13, "n2").move(Service.DB, 13, "n2");
 
-    assertThat(three.release(21, "n1").broken()).isEmpty();
-    assertThat(late.release(27, "n1").broken()).containsExactly(Rule.TWO_PRIMARIES);
+    assertThat(three.release(20.2, "n1").broken()).isEmpty();
+    assertThat(late.release(20.5, "n1").broken()).containsExactly(Rule.TWO_PRIMARIES);
   }
 }

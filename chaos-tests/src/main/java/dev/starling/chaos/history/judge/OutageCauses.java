@@ -1,0 +1,214 @@
+package dev.starling.chaos.history.judge;
+
+import static dev.starling.chaos.history.judge.Allowance.after;
+import static dev.starling.chaos.history.judge.Allowance.during;
+
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.history.script.Setup;
+import dev.starling.chaos.history.script.Setup.Option;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Which faults explain that an IP's requests failed, or that no host answered ARP or NDP for it.
+ */
+final class OutageCauses {
+  private final Observations seen;
+  private final Excuses excuses;
+  private final Setup setup;
+  private final Service service;
+  private final Spell spell;
+  private final List<Allowance> allowed = new ArrayList<>();
+
+  /** The hosts to which clients were sent. A fault of another host starts no outage. */
+  private final Set<String> servers = new HashSet<>();
+
+  private OutageCauses(Observations seen, Excuses excuses, String ip, Spell spell) {
+    this.seen = seen;
+    this.excuses = excuses;
+    this.setup = seen.setup();
+    this.service = seen.serviceOf(ip);
+    this.spell = spell;
+    servers.addAll(spell.before().hosts());
+    seen.repliesFor(ip).stream()
+        .filter(each -> each.at() >= spell.before().at() && each.at() < spell.to())
+        .forEach(each -> servers.addAll(each.hosts()));
+  }
+
+  /** The causes of failed requests. These clients know a MAC address, and need no speaker. */
+  static List<Allowance> ofRequests(Observations seen, Excuses excuses, String ip, Spell dead) {
+    var causes = new OutageCauses(seen, excuses, ip, dead);
+    boolean balanced = causes.setup.isBalanced(causes.service);
+    if (balanced) {
+      causes.servers.addAll(causes.setup.hosts());
+    }
+    causes.addFaults();
+    boolean drains =
+        balanced || (causes.service == Service.WEB && causes.setup.has(Option.WEB_DRAINS));
+    if (causes.moves() && !drains && seen.round().isEmpty()) {
+      causes.allowed.add(after(Excuse.OF_A_REQUEST_ACROSS_A_MOVE, dead.from(), 0));
+    }
+    causes.addStalledMachine(Timers.TIMEOUT);
+    return causes.allowed;
+  }
+
+  /** The causes of unanswered questions, which only new clients notice. */
+  static List<Allowance> ofQuestions(Observations seen, Excuses excuses, String ip, Spell silent) {
+    var causes = new OutageCauses(seen, excuses, ip, silent);
+    if (causes.moves()) {
+      causes.allowed.add(after(Excuse.IN_A_HANDOVER, silent.from(), Timers.KERNEL));
+    }
+    seen.episodes().forEach(causes::addSilence);
+    causes.addFaults();
+    if (!excuses.hasQuorum(excuses.recentSince(silent.from()), silent.from())) {
+      causes.allowed.add(after(Excuse.WHILE_A_LONE_OWNER_PROBES, silent.from(), Timers.FAILOVER));
+    }
+    silent.samples().forEach(each -> causes.addAbsentSpeakers(each.at()));
+    // A lease may have only half of the timeout left when a delay begins.
+    causes.addStalledMachine(Timers.TIMEOUT / 2);
+    return causes.allowed;
+  }
+
+  /** {@link MoveRules} judges whether the move has a cause. */
+  private boolean moves() {
+    return !spell.after().hosts().isEmpty()
+        && !spell.before().hosts().isEmpty()
+        && !spell.after().hosts().equals(spell.before().hosts());
+  }
+
+  private boolean strikesAServer(Episode fault) {
+    return !fault.kind().strikesOneHost()
+        || fault.kind() == Kind.SPLIT
+        || servers.stream().anyMatch(fault::strikes);
+  }
+
+  private void addFaults() {
+    List<Episode> others = new ArrayList<>(seen.episodes());
+    for (Episode fault : seen.episodes()) {
+      if (strikesAServer(fault)) {
+        boolean explained = isStartExplained();
+        addFault(fault);
+        if (explained != isStartExplained() || servers.stream().allMatch(fault::strikes)) {
+          others.remove(fault);
+        }
+      }
+    }
+    double since = excuses.recentSince(spell.from());
+    boolean mustMove =
+        servers.stream().anyMatch(host -> excuses.mayLose(host, service, since, spell.to()));
+    if (mustMove && isStartExplained()) {
+      others.forEach(this::addSecondFault);
+    }
+    for (Sample sample : spell.samples()) {
+      double from = excuses.recentSince(sample.at());
+      if (excuses.lacksQuorumOrWitness(service, from, sample.at())
+          || (mustMove && !excuses.hasFitHost(service, from, sample.at()))) {
+        allowed.add(after(Excuse.WITHOUT_A_FIT_HOST, sample.at(), 0));
+      }
+    }
+  }
+
+  private boolean isStartExplained() {
+    return allowed.stream().anyMatch(each -> each.covers(spell.from(), seen.lateness()));
+  }
+
+  private void addFault(Episode fault) {
+    switch (fault.kind()) {
+      case POWER -> allowed.add(after(Excuse.IN_A_FAILOVER, fault.from(), failover(fault)));
+      case CABLE, PORT, LINK, MUTE, DEAF, SPLIT -> {
+        allowed.add(after(Excuse.IN_A_FAILOVER, fault.from(), failover(fault)));
+        allowed.add(after(Excuse.AS_A_PARTITION_HEALS, fault.to(), Timers.HEALING));
+      }
+      case WEB, DB -> {
+        if (Excuses.unfits(fault.kind(), service)) {
+          allowed.add(
+              after(
+                  Excuse.UNTIL_A_CHECK_FAILS, fault.from(), Timers.CHECK_INTERVAL + Timers.KERNEL));
+        }
+      }
+      case FIREWALL, LOSS, SWITCH -> {
+        allowed.add(during(Excuse.WHILE_PACKETS_ARE_DROPPED, fault, 0));
+        if (fault.kind() == Kind.SWITCH
+            && (fault.seconds() > Timers.SWITCH_PAUSE
+                || excuses.wasAnyCutOff(fault.from(), fault.to()))) {
+          allowed.add(after(Excuse.IN_A_HEAD_START, fault.to(), Timers.HEAD_START));
+        }
+      }
+      // The host serves on until another has the IP.
+      case STOP, CRASH, RESTART, STALL, DRAIN, DATAGRAMS, PART -> {}
+      case ROUTER, SHARED, EDIT, KEYS, RELOADS, DUPLICATES -> {}
+    }
+  }
+
+  /** A side without a quorum waits a second timeout, and so does the successor of a unique IP. */
+  private double failover(Episode fault) {
+    boolean minority =
+        fault.kind() == Kind.SPLIT
+            || (setup.hostCount() > 2 && !excuses.hasQuorum(fault.from(), fault.from()));
+    return Timers.FAILOVER + (minority || setup.isUnique(service) ? Timers.TIMEOUT : 0);
+  }
+
+  /** Another host may be the successor, or the move may wait for its acknowledgement. */
+  private void addSecondFault(Episode fault) {
+    if (!fault.touches(spell.from(), spell.to())) {
+      return;
+    }
+    double from = Math.max(fault.from(), spell.from());
+    Excuse excuse = Excuse.PROLONGED_BY_A_SECOND_FAULT;
+    switch (fault.kind()) {
+      case CABLE, PORT, LINK, MUTE, DEAF, SPLIT ->
+          allowed.add(after(excuse, fault.from(), Timers.TIMEOUT + failover(fault)));
+      case POWER, STOP, STALL, CRASH, RESTART, DATAGRAMS, FIREWALL, SWITCH ->
+          allowed.add(after(excuse, from, Timers.HANDOVER + failover(fault)));
+      case PART -> allowed.add(after(excuse, from, Timers.RELAY + failover(fault)));
+      default -> {}
+    }
+  }
+
+  private void addSilence(Episode fault) {
+    boolean ofOwner = strikesAServer(fault);
+    switch (fault.kind()) {
+      case STALL, CRASH, RESTART -> {
+        if (ofOwner) {
+          allowed.add(after(Excuse.UNTIL_A_PEER_ANSWERS, fault.from(), failover(fault)));
+        }
+        if (ofOwner
+            && fault.kind() == Kind.STALL
+            && excuses.wasAnyCutOff(fault.from(), spell.from())) {
+          double until = Math.min(fault.to(), spell.from() + Timers.STALL_GRACE);
+          allowed.add(new Allowance(Excuse.IN_A_HEAD_START, fault.from(), until, failover(fault)));
+        }
+      }
+      case SWITCH, LOSS -> allowed.add(during(Excuse.WITHOUT_A_LEASE, fault, Timers.TIMEOUT));
+      case FIREWALL, DATAGRAMS -> {
+        if (ofOwner) {
+          double until = Math.min(fault.to(), fault.from() + Timers.STALL_GRACE);
+          // Unless a service is unique, the replies of the peers' kernels renew the lease.
+          double from = setup.has(Option.DB_UNIQUE) ? fault.from() : until - Timers.TIMEOUT;
+          allowed.add(new Allowance(Excuse.WITHOUT_A_LEASE, from, until, failover(fault)));
+        }
+      }
+      default -> {}
+    }
+  }
+
+  /** New clients wait while no speaker runs, and beside a unique service while most are stalled. */
+  private void addAbsentSpeakers(double at) {
+    double from = at - Timers.FAILOVER - seen.lateness().within(at - Timers.FAILOVER, at);
+    if (setup.hosts().stream().noneMatch(host -> excuses.isPresent(host, from, at))
+        || (setup.has(Option.DB_UNIQUE) && !excuses.hasQuorum(from, at))) {
+      allowed.add(after(Excuse.WITH_TOO_FEW_SPEAKERS, at, 0));
+    }
+  }
+
+  /** A delay of that length is a fault of its own, although no script has asked for it. */
+  private void addStalledMachine(double seconds) {
+    double from = spell.from();
+    if (seen.lateness().within(from - Timers.TIMEOUT, from + Timers.TIMEOUT) >= seconds) {
+      allowed.add(after(Excuse.ON_A_STALLED_MACHINE, from, Timers.TIMEOUT));
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.starling.chaos.history.judge;
+
+import static dev.starling.chaos.history.judge.Allowance.after;
+import static dev.starling.chaos.history.judge.Allowance.during;
+
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.history.script.Setup.Option;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Which faults explain that two hosts answered for an IP, or were promoted. */
+final class OverlapCauses {
+  /** Two hosts start their shells at the same moment, and either may write its line first. */
+  private static final double COMMAND_SECONDS = 0.1;
+
+  private OverlapCauses() {}
+
+  /** The cases of "When two nodes answer" in failures.md. */
+  static List<Allowance> ofAnswers(Observations seen, String ip, Spell two) {
+    if (seen.round().isPresent()) {
+      return inRound(seen, ip, seen.round().get());
+    }
+    boolean unique = seen.setup().isUnique(seen.serviceOf(ip));
+    List<Allowance> allowed = new ArrayList<>();
+    for (Episode fault : faultsOf(seen, two)) {
+      boolean lasts = fault.touches(two.from(), two.to());
+      switch (fault.kind()) {
+        case DRAIN, STOP -> {
+          if (lasts) {
+            allowed.add(after(Excuse.IN_A_PLANNED_MOVE, two.from(), Timers.HEARTBEAT));
+          }
+        }
+        case EDIT -> {
+          if (seen.setup().has(Option.EVEN_SPREAD) && !unique) {
+            allowed.add(during(Excuse.WHILE_FILES_DIFFER, fault, Timers.PLANNED_MOVE));
+          }
+        }
+        case CABLE, PORT, SWITCH -> {
+          if (!unique) {
+            allowed.add(after(Excuse.AS_A_PARTITION_HEALS, fault.to(), Timers.HEALING));
+          }
+        }
+        case DATAGRAMS -> {
+          if (lasts && !unique) {
+            allowed.add(after(Excuse.WHILE_DATAGRAMS_ARE_LOST, two.from(), Timers.TIMEOUT));
+          }
+        }
+        default -> {}
+      }
+    }
+    return allowed;
+  }
+
+  /**
+   * Commands are not fencing: the old primary runs {@code onRelease} when it learns of its loss.
+   */
+  static List<Allowance> ofPrimaries(Observations seen, Excuses excuses, Spell two) {
+    List<Allowance> allowed = new ArrayList<>();
+    for (Episode fault : faultsOf(seen, two)) {
+      if (fault.kind().strikesOneHost()
+          && two.before().hosts().stream().noneMatch(fault::strikes)) {
+        continue;
+      }
+      switch (fault.kind()) {
+        case POWER, CABLE, PORT, SWITCH ->
+            allowed.add(
+                after(
+                    Excuse.WITH_ONE_CUT_OFF,
+                    fault.from(),
+                    Timers.CUT_OFF_RELEASE + COMMAND_SECONDS));
+        case DATAGRAMS, FIREWALL ->
+            allowed.add(
+                after(
+                    Excuse.WITH_ONE_CUT_OFF,
+                    fault.from(),
+                    Timers.TIMEOUT + Timers.LEASE_RELEASE + COMMAND_SECONDS));
+        case STALL, CRASH, RESTART ->
+            allowed.add(
+                during(Excuse.WITH_ONE_SPEAKER_AWAY, fault, Timers.TIMEOUT + COMMAND_SECONDS));
+        default -> {}
+      }
+    }
+    if (two.before().hosts().stream()
+        .anyMatch(
+            host ->
+                excuses.mayLose(host, Service.DB, excuses.recentSince(two.from()), two.from()))) {
+      allowed.add(after(Excuse.WHILE_COMMANDS_START, two.from(), COMMAND_SECONDS));
+    }
+    return allowed;
+  }
+
+  /** In a soak, the faults of a round limit the sum of its overlaps. */
+  private static List<Allowance> inRound(Observations seen, String ip, Round round) {
+    int millis = seen.episodes().stream().mapToInt(it -> Round.overlapMillis(it.kind())).sum();
+    return seen.contested(ip).size() * Round.QUESTION_MILLIS <= millis
+        ? List.of(new Allowance(Excuse.IN_A_SOAK, 0, round.steady(), 0))
+        : List.of();
+  }
+
+  private static List<Episode> faultsOf(Observations seen, Spell two) {
+    return seen.episodes().stream()
+        .filter(it -> !it.kind().strikesOneHost() || two.hosts().stream().anyMatch(it::strikes))
+        .toList();
+  }
+}

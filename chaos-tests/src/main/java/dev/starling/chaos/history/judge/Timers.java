@@ -1,0 +1,40 @@
+package dev.starling.chaos.history.judge;
+
+/**
+ * The times that the manual states for the default settings, in seconds. They come from
+ * docs/reference/timers.md unless a comment names another page. Change the manual first.
+ */
+final class Timers {
+  static final double HEARTBEAT = 0.05;
+  static final double TIMEOUT = 0.2;
+  static final double STALL_GRACE = 3;
+  static final double RESTART_GRACE = 30;
+  static final double ASKING = 0.03;
+  static final double KERNEL = 0.07;
+  static final double HANDOVER = 1.25;
+  static final double PLANNED_MOVE = 3;
+  static final double CHECK_INTERVAL = 0.5;
+
+  /** The longest usual wait for the last owner. */
+  static final double HEAD_START = 2;
+
+  /** From a host's silence to its successor's announcement. */
+  static final double FAILOVER = TIMEOUT + ASKING + KERNEL;
+
+  /** stalls.md: a pause of the switch that changes no view. */
+  static final double SWITCH_PAUSE = 0.6;
+
+  /** failures.md: a third member relays the messages. */
+  static final double RELAY = 0.25;
+
+  /** failures.md: two nodes answer when a partition heals, with up to two nodes without power. */
+  static final double HEALING = 0.1;
+
+  /** failover.md: an owner that is cut off runs {@code onRelease}. */
+  static final double CUT_OFF_RELEASE = 1.7;
+
+  /** commands.md: an owner without a lease runs {@code onRelease}. */
+  static final double LEASE_RELEASE = STALL_GRACE + 0.4;
+
+  private Timers() {}
+}
