@@ -7,6 +7,7 @@ import static dev.starling.ipam.model.Origin.CILIUM;
 import static dev.starling.ipam.model.Origin.KUBE_VIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Finding;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * remove leftovers, recreate Services and add others. {@code -Dseed=N} replays one history.
  */
 class AdoptionSimTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 30);
+  private static final int SEEDS = Seeds.of(30).length;
 
   /** An allocator takes one of a pair for kube-vip's, and the other has lost its mark. */
   private static final long HALF_MARKED_PAIR = 100;
@@ -42,7 +43,7 @@ class AdoptionSimTest {
   void noServiceChangesItsIpAndNoneOfARunningLoadBalancerIsWritten() {
     Long only = Long.getLong("seed");
     int recreated = 0;
-    LongStream all = LongStream.concat(LongStream.of(HALF_MARKED_PAIR), LongStream.range(0, SEEDS));
+    LongStream all = LongStream.concat(LongStream.of(HALF_MARKED_PAIR), Seeds.first(SEEDS));
     for (long seed : only != null ? new long[] {only} : all.toArray()) {
       try {
         recreated += new Migration(seed).run();

@@ -2,6 +2,7 @@ package dev.starling.ipam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Service;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code -Dseed=N} replays one history, and {@code -Dseeds=N} runs more. */
 class AllocatorSimTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 500);
+  private static final int SEEDS = Seeds.of(500).length;
   private static final int SEEDS_TO_FIND_A_BREACH = 20_000;
 
   private static long[] seeds() {
@@ -24,7 +25,7 @@ class AllocatorSimTest {
     LongStream ofShortcuts = Stream.of(Shortcut.values()).mapToLong(each -> each.seed);
     return seed != null
         ? new long[] {seed}
-        : LongStream.concat(LongStream.range(0, SEEDS), ofShortcuts).distinct().toArray();
+        : LongStream.concat(Seeds.first(SEEDS), ofShortcuts).distinct().toArray();
   }
 
   @ParameterizedTest(name = "calm: {0}")

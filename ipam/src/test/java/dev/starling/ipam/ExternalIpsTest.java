@@ -5,6 +5,7 @@ import static dev.starling.ipam.Draft.service;
 import static dev.starling.ipam.TestPools.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Notice;
@@ -148,7 +149,7 @@ class ExternalIpsTest {
   @ValueSource(booleans = {false, true})
   void noHistoryGivesAnOlderServicesExternalIpAway(boolean allowed) {
     int announced = 0;
-    for (int seed = 0; seed < Integer.getInteger("seeds", 200); seed++) {
+    for (long seed : Seeds.of(200)) {
       var simulation = new Simulation(seed, Shortcut.NONE, true);
       ApiServerModel api = simulation.server;
       api.externalIps = allowed;
@@ -172,7 +173,11 @@ class ExternalIpsTest {
         announced += Collections.disjoint(service.ips(), service.spec().externalIps()) ? 0 : 1;
       }
     }
-    assertThat(announced > 50).isEqualTo(allowed);
+    if (allowed) {
+      assertThat(announced).isGreaterThanOrEqualTo(Seeds.of(200).length / 4);
+    } else {
+      assertThat(announced).isZero();
+    }
   }
 
   private static boolean loses(Service other, Service service, List<ServiceIp> ips) {

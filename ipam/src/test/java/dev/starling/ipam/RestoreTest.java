@@ -6,6 +6,7 @@ import static dev.starling.ipam.TestPools.pool;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Request;
@@ -160,7 +161,7 @@ class RestoreTest {
   /** Three allocators race, pause and crash during the restore. */
   @Test
   void noHistorySwapsTheIpsOfARestore() {
-    for (int seed = 0; seed < Integer.getInteger("seeds", 200); seed++) {
+    for (long seed : Seeds.of(200)) {
       var simulation = new Simulation(seed, Shortcut.NONE, true);
       ApiServerModel api = simulation.server;
       api.delete(service("s0").key());

@@ -2,6 +2,7 @@ package dev.starling.frr.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeded;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.model.BfdProfile;
@@ -27,10 +28,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random histories of desired states against {@link FrrModel}. {@code -Dseeds=N} runs more. */
 class BgpDifferPropertyTest {
@@ -44,12 +42,7 @@ class BgpDifferPropertyTest {
   private final Map<String, Neighbor> neighbors = new TreeMap<>();
   private SplittableRandom random = new SplittableRandom(0);
 
-  static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("seeds", 60));
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeded(60)
   void eachChangeIsMinimalAndEndsLikeAFreshStart(long seed) {
     random = new SplittableRandom(seed);
     Routing before = Routing.NONE;

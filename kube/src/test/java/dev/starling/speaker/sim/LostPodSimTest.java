@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeded;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.kube.model.KubeEndpoints;
@@ -22,8 +23,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 
 /** A speaker lives, and is in the view, while the cluster has no Pod of it any more. */
 class LostPodSimTest {
@@ -36,9 +35,8 @@ class LostPodSimTest {
           "policy",
           List.of(new OwnPool("pool", List.of("192.0.2.0/24"), List.of(SimNode.LINK), false)));
 
-  @RepeatedTest(60)
-  void eachIpHasOneOwnerWithinASecond(RepetitionInfo repetition) {
-    long seed = Long.getLong("seed", repetition.getCurrentRepetition());
+  @Seeded(60)
+  void eachIpHasOneOwnerWithinASecond(long seed) {
     var random = new SplittableRandom(seed);
     Cluster cluster = new Cluster(2, random.nextLong(), () -> {});
     cluster.start(0);

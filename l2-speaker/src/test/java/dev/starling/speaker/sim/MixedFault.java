@@ -64,6 +64,11 @@ final class MixedFault {
     };
   }
 
+  /** Whether the host drops all IP packets for the 2 s after which its peers stop forwarding. */
+  boolean hidesTheHost() {
+    return kind == Kind.FIREWALL && millis >= 2_000;
+  }
+
   /** Whether the host loses its peers, but not the clients. */
   boolean isolates() {
     return kind == Kind.DATAGRAMS || kind == SimulatedKind.PARTITION || kind == SimulatedKind.ROUTE;

@@ -244,6 +244,9 @@ final class MixedHistory {
   private void disturb() {
     MixedHost primary = player.judge.primary();
     if (primary != null) {
+      if (settings.connections()) {
+        player.play(Mark.CONNECT);
+      }
       new MixedDisturbance(player, primary, random).run();
       player.play(Mark.REST);
     }

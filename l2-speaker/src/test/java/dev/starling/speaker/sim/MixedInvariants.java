@@ -74,9 +74,6 @@ final class MixedInvariants {
     }
     boolean twice = most > 1;
     boolean drains = twice && hosts.stream().anyMatch(it -> it.drained || it.node().draining);
-    if (drains && !brokenSinceNanos.containsKey(UNIQUE)) {
-      excuses.count(UNIQUE, "the handover of a drain");
-    }
     tolerate(UNIQUE, twice, drains ? HANDOVER_MILLIS : -1);
   }
 
@@ -381,7 +378,10 @@ final class MixedInvariants {
   private void tolerate(String fault, boolean broken, long millis) {
     long now = cluster.nowNanos();
     if (!broken) {
-      brokenSinceNanos.remove(fault);
+      Long since = brokenSinceNanos.remove(fault);
+      if (since != null) {
+        excuses.count("brief", fault, (now - since) / 1_000_000);
+      }
     } else if (now - brokenSinceNanos.computeIfAbsent(fault, _ -> now) > millis * 1_000_000) {
       throw new AssertionError(fault + " for more than " + millis + " ms");
     }

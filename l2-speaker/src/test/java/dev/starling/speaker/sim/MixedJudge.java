@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class MixedJudge {
   private static final int VERDICT_TICKS = 20;
 
+  /** An owner that is cut off for this long runs {@code onRelease}. */
+  private static final long CUT_OFF_MILLIS = 1_700;
+
   final MixedInvariants invariants;
   final MixedClients clients;
 
@@ -21,6 +24,7 @@ final class MixedJudge {
   private final List<MixedHost> hosts;
   private final MixedFaults faults;
   private final MixedExcuses excuses;
+  private final MixedOutages outages;
 
   /** Present under {@link Mark#OVERLAPPING}. */
   private @Nullable MixedMoves moves;
@@ -41,6 +45,7 @@ final class MixedJudge {
     this.faults = faults;
     this.excuses = excuses;
     invariants = new MixedInvariants(cluster, settings, hosts, excuses);
+    outages = new MixedOutages(cluster, settings, hosts, faults, excuses);
     clients = new MixedClients(cluster, settings, hosts, excuses);
   }
 
@@ -65,6 +70,10 @@ final class MixedJudge {
 
   void allow(Limit limit) {
     excuses.count("waiver", "allow " + Words.of(limit));
+    if (limit == Limit.EMPTY_RING) {
+      clients.excuseRouted("allow empty-ring");
+      return;
+    }
     invariants.release("allow " + Words.of(limit));
     if (moves != null) {
       moves.allow(limit);
@@ -86,9 +95,12 @@ final class MixedJudge {
       // A lone host without the IP cannot rule out another primary, and so ends its drain.
       hosts.forEach(each -> clients.excuseDatabase(each, "a lone host ends its drain"));
     }
+    if (fault.kind == Kind.SWITCH && fault.millis >= CUT_OFF_MILLIS) {
+      hosts.forEach(each -> clients.excuse(each, "an outage of the switch"));
+    }
     if (fault.kind == Kind.STOP || fault.kind == SimulatedKind.OWNER_CHECK) {
       clients.excuseDatabase(host, "its application ends");
-    } else if (fault.isOutage() || fault.isolates()) {
+    } else if (fault.isOutage() || fault.isolates() || fault.hidesTheHost()) {
       clients.excuse(host, "an outage of its host");
     }
     if (worsens(fault) && host == invariants.primary) {
@@ -134,6 +146,7 @@ final class MixedJudge {
       invariants.checkExclusion();
     }
     invariants.checkRecovery();
+    outages.check();
     clients.check();
     if (strict && ++ticks % VERDICT_TICKS == 0) {
       invariants.checkVerdicts();

@@ -139,10 +139,7 @@ final class MixedPlayer {
       case Mark.CONNECT -> judge.clients.connect(judge.primary());
       case Mark.DISCONNECT -> disconnect();
       case Mark.STRICT -> judge.expectOperations();
-      case Mark.OVERLAPPING -> {
-        hosts.forEach(host -> judge.clients.excuse(host, "overlapping faults"));
-        judge.expectOverlaps();
-      }
+      case Mark.OVERLAPPING -> judge.expectOverlaps();
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.history.script.ScriptFile;
+import dev.starling.chaos.seeds.Seeds;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -27,8 +28,7 @@ class MixedSimTest {
   @Test
   void thereIsOnePrimaryWhateverTheOperatorDoes() {
     assertThat(
-            Histories.firstFailure(
-                Math.max(4, Histories.COUNT / 10), seed -> new MixedHistory(seed, EXCUSES).run()))
+            Histories.firstFailure(Seeds.share(10), seed -> new MixedHistory(seed, EXCUSES).run()))
         .isEmpty();
   }
 
@@ -36,8 +36,7 @@ class MixedSimTest {
   void aFitPrimaryStaysThroughOverlappingFaults() {
     assertThat(
             Histories.firstFailure(
-                Math.max(4, Histories.COUNT / 20),
-                seed -> new MixedHistory(seed, EXCUSES).runDisturbances()))
+                Seeds.share(20), seed -> new MixedHistory(seed, EXCUSES).runDisturbances()))
         .isEmpty();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.history.script.Line;
 import dev.starling.chaos.history.script.Script;
+import dev.starling.chaos.seeds.Seeds;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -13,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class StarvedStartSimTest {
   @Test
   void thePrimaryKeepsItsIps() {
-    assertThat(Histories.firstFailure(Math.max(4, Histories.COUNT / 25), StarvedStartSimTest::run))
-        .isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(25), StarvedStartSimTest::run)).isEmpty();
   }
 
   /** The database has commands, and so gets no service probes. */

@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.membership.MemberId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class CongestionTest {
   @ParameterizedTest
   @CsvSource({"5, 50, 0", "9, 50, 0", "20, 50, 0", "5, 50, 1000", "9, 100, 1000", "20, 100, 1000"})
   void queuesStayShortAndNobodyIsSuspected(int size, int readEachSecond, int afterMillis) {
-    for (long seed = 0; seed < 10; seed++) {
+    for (long seed : Seeds.of(10)) {
       var all = new DetectorNet(size, seed);
       all.runForMillis(afterMillis);
       all.members.forEach(member -> all.readingNanos.put(member, 1_000 * MS / readEachSecond));

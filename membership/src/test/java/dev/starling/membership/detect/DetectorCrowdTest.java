@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.membership.MemberId;
 import java.util.Locale;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What a member pays and gets does not depend on how many there are: on virtual time, so that no
  * processor has a say in it.
  */
+@Tag("exhaustive")
 class DetectorCrowdTest {
   private static final int FEW = 5;
   private static final int MANY = 100;

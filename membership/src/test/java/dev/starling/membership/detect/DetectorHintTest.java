@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ObserverRings;
 import java.time.Duration;
@@ -60,7 +61,7 @@ class DetectorHintTest {
   @CsvSource({"0, 13", "0, 40", "0, 700", "5, 24", "5, 700", "9, 20", "9, 40", "9, 700"})
   void aStallOfOursConvictsNobodyAndPutsNoDetectionOff(int afterMillis, int stallMillis) {
     for (boolean viewBetween : new boolean[] {false, true}) {
-      for (long seed = 0; seed < 50; seed++) {
+      for (long seed : Seeds.of(50)) {
         var lone = new LoneDetector(STANDARD, members(seed));
         MemberId stranger = unobserved(lone);
         lone.runForNanos(500 * MS);

@@ -6,6 +6,7 @@ import dev.starling.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,6 +16,7 @@ class DetectorInLineTest {
 
   @ParameterizedTest
   @CsvSource({"5", "8", "20", "100", "300", "1000"})
+  @Tag("exhaustive")
   void theLastOfManyThatDieAtOnceIsNotWaitingForTheDead(int size) {
     LoneDetector last = lastOf(size);
     last.runForNanos(RoundTrips.PROMPT_ANSWERS * STANDARD.intervalNanos());

@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeded;
 import dev.starling.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +10,6 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 class DetectorTest {
@@ -28,9 +27,8 @@ class DetectorTest {
     assertThat(net.suspicions).isEmpty();
   }
 
-  @RepeatedTest(50)
-  void aCutOffMemberIsSuspectedByTheOthersAfterItsOwnPermitEnded(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(50)
+  void aCutOffMemberIsSuspectedByTheOthersAfterItsOwnPermitEnded(long seed) {
     var net = new DetectorNet(3 + (int) (seed % 7), seed);
     net.runForMillis(500 + seed);
     MemberId victim = net.member((int) (seed % net.members.size()));
@@ -86,9 +84,8 @@ class DetectorTest {
     assertThat(net.permitHeld(mute)).isFalse();
   }
 
-  @RepeatedTest(40)
-  void eachSideOfASplitSuspectsTheOtherWhole(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(40)
+  void eachSideOfASplitSuspectsTheOtherWhole(long seed) {
     int size = 4 + (int) (seed % 12);
     int cut = 1 + (int) (seed / 3 % (size - 1));
     var net = new DetectorNet(size, seed);
@@ -124,10 +121,10 @@ class DetectorTest {
     assertThat(net.knocks).isEmpty();
   }
 
-  @RepeatedTest(20)
-  void whoeverDoesNotAnswerIsKnockedForByItsObserversOnceAnInterval(RepetitionInfo repetition) {
-    var net = new DetectorNet(5, seed(repetition));
-    net.runForMillis(500 + 3 * seed(repetition));
+  @Seeded(20)
+  void whoeverDoesNotAnswerIsKnockedForByItsObserversOnceAnInterval(long seed) {
+    var net = new DetectorNet(5, seed);
+    net.runForMillis(500 + 3 * seed);
     MemberId dead = net.member(2);
     net.passes = (from, to) -> !to.equals(dead) && !from.equals(dead);
     net.runForMillis(56);
@@ -294,9 +291,8 @@ class DetectorTest {
   }
 
   /** Loss, delay, pauses and one-way cuts: nobody who can reach a member evicts it too soon. */
-  @RepeatedTest(300)
-  void nobodyWithAPermitIsSuspectedByOneWhoReachesIt(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(300)
+  void nobodyWithAPermitIsSuspectedByOneWhoReachesIt(long seed) {
     var random = new SplittableRandom(seed);
     var net = new DetectorNet(3 + random.nextInt(7), random.nextLong());
     net.loss = random.nextInt(4) == 0 ? 0.2 : 0.02;
@@ -336,10 +332,5 @@ class DetectorTest {
       // Whoever accuses has not been heard for so long that no lease rests on it any more.
       assertThat(net.permitsCutShort).as("seed %d", seed).isZero();
     }
-  }
-
-  private static long seed(RepetitionInfo repetition) {
-    String given = System.getProperty("seed", "");
-    return given.isEmpty() ? repetition.getCurrentRepetition() : Long.parseLong(given);
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.membership.HostProbeStatus.Kernel;
 import dev.starling.membership.HostProbeStatus.State;
 import dev.starling.membership.MemberId;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +24,7 @@ class HostProbeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5, 12})
+  @Tag("exhaustive")
   void aDeadHostIsSuspectedLongBeforeItsLeaseEnds(int size) {
     long[] millis =
         LongStream.range(0, 100)
@@ -276,7 +279,7 @@ class HostProbeTest {
   }
 
   private static void forSeeds(Consumer<DetectorNet> test) {
-    LongStream.range(0, SEEDS).forEach(seed -> test.accept(steady(5, seed)));
+    LongStream.of(Seeds.of(SEEDS)).forEach(seed -> test.accept(steady(5, seed)));
   }
 
   /** All members have the setting, and their rounds are out of step, as real ones are. */

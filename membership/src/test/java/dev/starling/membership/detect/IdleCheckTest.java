@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ class IdleCheckTest {
   }
 
   private static void assertSameHistories(Consumer<DetectorNet> fault) {
-    for (long seed = 0; seed < 10; seed++) {
+    for (long seed : Seeds.of(10)) {
       assertThat(history(seed, true, fault))
           .as("seed %s", seed)
           .isEqualTo(history(seed, false, fault));

@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
@@ -141,7 +142,7 @@ class OutageTest {
 
   /** The members have the host probe, and their rounds are out of step. */
   private static void forSeeds(int size, StallPolicy policy, Consumer<DetectorNet> test) {
-    LongStream.range(0, 20)
+    LongStream.of(Seeds.of(20))
         .forEach(
             seed -> {
               var net = new DetectorNet(size, seed, _ -> policy.graceNanos() > 0);

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The quorum lease among real detectors, on virtual time. */
@@ -20,6 +21,7 @@ class QuorumLeaseTest {
   private static final long LEASE_MILLIS = QuorumDemand.TIMEOUTS * 200;
 
   @Test
+  @Tag("exhaustive")
   void fiveHundredHoldTheLeaseWithTheDatagramsOfFive() {
     double few = datagramsPerSecond(DetectorNet.relaying(5, 1));
     var net = DetectorNet.relaying(500, 1);

@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import java.util.List;
@@ -13,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class AddressConflictSimTest {
   @Test
   void eachOwnerReportsItUntilItIsGoneAndNothingMoves() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 100, AddressConflictSimTest::run))
-        .isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(100), AddressConflictSimTest::run)).isEmpty();
   }
 
   private static void run(long seed) {

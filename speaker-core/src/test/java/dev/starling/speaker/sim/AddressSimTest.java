@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.placement.PlacementRules;
@@ -162,8 +163,7 @@ class AddressSimTest {
           history.accept(placed);
         };
     assertThat(
-            Histories.firstFailure(
-                Histories.COUNT / 50, seed -> PlacedCluster.run(seed, 2, prepared)))
+            Histories.firstFailure(Seeds.share(50), seed -> PlacedCluster.run(seed, 2, prepared)))
         .isEmpty();
   }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All fit nodes serve a balanced IP, and only a node's own failure breaks its connections. */
@@ -367,6 +368,7 @@ class BalanceSimTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void sixteenOfTwentyNodesServeThroughDrainsAndRollingRestarts() {
     simulate(
         2_000,

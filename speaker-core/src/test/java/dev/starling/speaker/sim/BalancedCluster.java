@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.address.AddressMode;
@@ -57,7 +58,7 @@ final class BalancedCluster {
   static void simulate(int divisor, int sizeMin, int sizeMax, Consumer<BalancedCluster> history) {
     assertThat(
             Histories.firstFailure(
-                Math.max(1, Histories.COUNT / divisor),
+                Seeds.share(divisor),
                 seed ->
                     PlacedCluster.run(
                         seed, sizeMin, sizeMax, it -> history.accept(new BalancedCluster(it)))))

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeded;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.time.Duration;
@@ -11,22 +12,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** A minor check fails on every node, and other checks fail on some. */
 class CheckWeightSimTest {
   private static final int[] WEIGHTS = {15, 15, 75, ServiceHealth.FULL_WEIGHT};
   private static final long CHECK_WEIGHTS_BIT = 1L << 13;
 
-  static LongStream seeds() {
-    return LongStream.range(0, 10);
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeded(10)
   void oneOfTheNodesWhoseFailuresWeighLeastIsTheOnlyOwner(long seed) {
     PlacedCluster.run(
         seed,

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -80,8 +81,7 @@ final class CheckedCluster {
 
   /** Runs a share of the histories, and adds the story to a failure. */
   static void simulate(int divisor, Consumer<CheckedCluster> history) {
-    assertThat(Histories.firstFailure(Math.max(4, Histories.COUNT / divisor), s -> run(s, history)))
-        .isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(divisor), s -> run(s, history))).isEmpty();
   }
 
   static void run(long seed, Consumer<CheckedCluster> history) {

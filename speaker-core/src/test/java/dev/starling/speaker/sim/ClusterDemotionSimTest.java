@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.ServicePlan;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Kubernetes nodes that rank last: cordoned, without a ready Pod, or in another subnet. */
 class ClusterDemotionSimTest {
   private static final List<ClusterDemotion> LEVELS = List.of(ClusterDemotion.values());
-  private static final int HISTORIES = Math.max(10, Histories.COUNT / 25);
+  private static final int HISTORIES = Math.max(10, Seeds.share(25));
 
   @Test
   void theLeastDemotedNodeOwnsAndSomeNodeAlwaysAnswers() {

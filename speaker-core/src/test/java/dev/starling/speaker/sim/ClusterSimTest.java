@@ -3,8 +3,10 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import dev.starling.chaos.seeds.Seeds;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,7 +18,7 @@ class ClusterSimTest {
 
   @Test
   void theGuaranteesHoldInEveryHistory() {
-    assertThat(Histories.firstFailure(Histories.COUNT, seed -> Scenarios.run(seed, cluster -> {})))
+    assertThat(Histories.firstFailure(Seeds.COUNT, seed -> Scenarios.run(seed, cluster -> {})))
         .isEmpty();
   }
 
@@ -24,7 +26,7 @@ class ClusterSimTest {
   void theGuaranteesHoldWithAStallGrace() {
     assertThat(
             Histories.firstFailure(
-                Histories.COUNT / 4,
+                Seeds.share(4),
                 seed -> Scenarios.run(seed, cluster -> withStallGrace(cluster, seed))))
         .isEmpty();
   }
@@ -61,6 +63,7 @@ class ClusterSimTest {
       value = Sabotage.class,
       names = {"NONE", "NO_QUORUM_LEASE"},
       mode = EnumSource.Mode.EXCLUDE)
+  @Tag("exhaustive")
   void brokenCodeIsNoticed(Sabotage sabotage) {
     boolean noticed =
         (sabotage == Sabotage.NO_SUCCESSION && breaks(NO_SUCCESSION_SEED, sabotage))

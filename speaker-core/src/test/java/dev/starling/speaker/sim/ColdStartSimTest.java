@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
@@ -21,7 +22,7 @@ class ColdStartSimTest {
 
   @Test
   void nobodyEverAnswersButTheRightOwner() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 10, ColdStartSimTest::start)).isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(10), ColdStartSimTest::start)).isEmpty();
   }
 
   private static void start(long seed) {

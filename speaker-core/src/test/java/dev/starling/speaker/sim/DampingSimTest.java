@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.damping.FailbackDelay;
@@ -211,7 +212,7 @@ class DampingSimTest {
   }
 
   private static void simulate(Consumer<DampedCluster> history) {
-    int count = Math.max(3, Histories.COUNT / 250);
+    int count = Seeds.share(250);
     assertThat(Histories.firstFailure(count, seed -> DampedCluster.run(seed, history))).isEmpty();
   }
 

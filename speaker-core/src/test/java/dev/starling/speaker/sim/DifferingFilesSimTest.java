@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class DifferingFilesSimTest {
   @Test
   void everyIpThatAFileNamesHasOneOwnerThatKnowsIt() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 40, DifferingFilesSimTest::run)).isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(40), DifferingFilesSimTest::run)).isEmpty();
   }
 
   private static void run(long seed) {

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -21,7 +22,7 @@ class DrainOverlapSimTest {
 
   /** The first node owns all IPs, and drains while {@code fault} hinders another. */
   private static void drainAll(BiConsumer<Cluster, Integer> fault) {
-    int count = Math.max(4, Histories.COUNT / 100);
+    int count = Seeds.share(100);
     assertThat(
             Histories.firstFailure(
                 count, seed -> PlacedCluster.run(seed, 3, placed -> drain(placed, fault))))

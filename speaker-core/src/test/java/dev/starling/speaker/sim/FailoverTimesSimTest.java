@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import java.util.List;
@@ -53,7 +54,7 @@ class FailoverTimesSimTest {
     "STOP, 5, 1, 3"
   })
   void anotherNodeAnswersInTime(Fault fault, int size, long least, long most) {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Seeds.of(SEEDS)) {
       Run run = new Run(size, seed);
       run.strike(fault);
 
@@ -64,7 +65,7 @@ class FailoverTimesSimTest {
   @ParameterizedTest(name = "among {0} nodes: at most {1} ms")
   @CsvSource({"2, 70", "5, 470"})
   void anOwnerWhoseCableReturnsAnswersInTime(int size, long most) {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Seeds.of(SEEDS)) {
       Run run = new Run(size, seed);
       run.strike(Fault.CABLE);
       run.cluster.runMillis(2_000);

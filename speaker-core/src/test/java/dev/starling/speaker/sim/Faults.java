@@ -68,6 +68,10 @@ final class Faults {
     firewalled[node] = true;
   }
 
+  boolean isFirewalled(int node) {
+    return firewalled[node];
+  }
+
   /** Nothing passes between two nodes; others may reach both. */
   void breakPath(int one, int other) {
     anyBroken = true;

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -11,13 +12,13 @@ import org.junit.jupiter.api.Test;
 /** Whole speakers with {@code detection.hostProbe}. */
 class HostProbeSimTest {
   private static final long MS = 1_000_000;
-  private static final int SEEDS = Histories.COUNT / 100;
+  private static final int SEEDS = Seeds.share(100);
 
   @Test
   void theGuaranteesHoldInEveryHistory() {
     assertThat(
             Histories.firstFailure(
-                Histories.COUNT / 10, seed -> Scenarios.run(seed, cluster -> vary(cluster, seed))))
+                Seeds.share(10), seed -> Scenarios.run(seed, cluster -> vary(cluster, seed))))
         .isEmpty();
   }
 

@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Silence;
 import java.util.Locale;
@@ -13,8 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a unique IP gets, and what a member sends, in clusters with Kubernetes' defaults. */
+@Tag("exhaustive")
 class LargeClusterSimTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 1);
+  private static final int SEEDS = Seeds.scaled(1);
   private static final long GRACE_NANOS = 10_000_000_000L;
 
   @Test

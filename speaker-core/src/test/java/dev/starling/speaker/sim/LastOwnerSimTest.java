@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Stall;
 import dev.starling.speaker.core.placement.Preference;
@@ -177,8 +178,7 @@ class LastOwnerSimTest {
   private static void simulate(int sizeMin, int sizeMax, Consumer<PlacedCluster> history) {
     assertThat(
             Histories.firstFailure(
-                Math.max(4, Histories.COUNT / 25),
-                seed -> PlacedCluster.run(seed, sizeMin, sizeMax, history)))
+                Seeds.share(25), seed -> PlacedCluster.run(seed, sizeMin, sizeMax, history)))
         .isEmpty();
   }
 }

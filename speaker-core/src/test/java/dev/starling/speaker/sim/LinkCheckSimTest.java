@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.sim.ServiceNetwork.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links that keep their carrier and fail, judged by whether a client is served. */
 class LinkCheckSimTest {
-  private static final int COUNT = Math.max(20, Histories.COUNT / 100);
+  private static final int COUNT = Math.max(20, Seeds.share(100));
 
   /** The seed of a pair whose speakers lose each other, and claim, in the same millisecond. */
   private static final long SIMULTANEOUS_CLAIMS = 655643723;

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.View;
@@ -211,7 +212,7 @@ class OutageSimTest {
   }
 
   private static void simulate(int sizeMin, Consumer<Cluster> setUp, Consumer<Run> history) {
-    int count = Math.max(4, Histories.COUNT / 60);
+    int count = Seeds.share(60);
     assertThat(Histories.firstFailure(count, seed -> run(seed, sizeMin, setUp, history))).isEmpty();
   }
 

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** When the speakers test their forwarding paths, and what they conclude. */
 class PathSimTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 12);
+  private static final int SEEDS = 12;
   private static final ConnectionRule DRAIN =
       new ConnectionRule("web", Duration.ofMinutes(5), true, true);
 
@@ -182,8 +183,9 @@ class PathSimTest {
   }
 
   private static void simulate(Consumer<Run> history) {
-    for (int seed = 0; seed < SEEDS; seed++) {
-      PlacedCluster.run(seed, 2 + seed % 3, placed -> history.accept(new Run(placed)));
+    for (long seed : Seeds.of(SEEDS)) {
+      PlacedCluster.run(
+          seed, 2 + Math.floorMod(seed, 3), placed -> history.accept(new Run(placed)));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
@@ -79,7 +80,7 @@ class PlacementSimTest {
   private static void simulate(int share, int sizeMin, Consumer<PlacedCluster> history) {
     assertThat(
             Histories.firstFailure(
-                Histories.COUNT / share, seed -> PlacedCluster.run(seed, sizeMin, history)))
+                Seeds.share(share), seed -> PlacedCluster.run(seed, sizeMin, history)))
         .isEmpty();
   }
 

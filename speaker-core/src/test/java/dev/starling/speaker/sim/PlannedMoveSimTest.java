@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ class PlannedMoveSimTest {
 
   @Test
   void somebodyAnswersAllTheTimeAndNobodyIsTakenForAStranger() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 10, PlannedMoveSimTest::move)).isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(10), PlannedMoveSimTest::move)).isEmpty();
   }
 
   private static void move(long seed) {

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Silence;
@@ -17,7 +18,7 @@ class ReservedAddressSimTest {
 
   @Test
   void noNodeServesOrReportsAReservedIpAndItComesBackWhenItIsFree() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 40, ReservedAddressSimTest::run)).isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(40), ReservedAddressSimTest::run)).isEmpty();
   }
 
   private static void run(long seed) {

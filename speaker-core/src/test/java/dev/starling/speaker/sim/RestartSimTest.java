@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FlightRecord;
@@ -327,8 +328,7 @@ class RestartSimTest {
     Consumer<PlacedCluster> prepared = placed -> history.accept(new Run(placed));
     assertThat(
             Histories.firstFailure(
-                Math.max(2, Histories.COUNT / 125),
-                seed -> PlacedCluster.run(seed, sizeMin, prepared)))
+                Seeds.share(125), seed -> PlacedCluster.run(seed, sizeMin, prepared)))
         .isEmpty();
   }
 

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.wire.Capability;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class RollingUpgradeSimTest {
   @Test
   void aCapabilityIsActiveExactlyWhileEveryMemberHasIt() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 40, RollingUpgradeSimTest::run)).isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(40), RollingUpgradeSimTest::run)).isEmpty();
   }
 
   private static void run(long seed) {

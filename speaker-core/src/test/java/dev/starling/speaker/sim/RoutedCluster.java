@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.speaker.core.Event;
@@ -89,7 +90,7 @@ final class RoutedCluster {
   static void simulate(int share, int sizeMin, int sizeMax, Consumer<RoutedCluster> history) {
     assertThat(
             Histories.firstFailure(
-                Histories.COUNT / share,
+                Seeds.share(share),
                 seed -> {
                   var routed = new RoutedCluster(seed, sizeMin, sizeMax);
                   try {

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
@@ -35,7 +36,7 @@ class ServiceProbeSimTest {
   private static void simulate(Consumer<PlacedCluster> history) {
     assertThat(
             Histories.firstFailure(
-                Math.max(4, Histories.COUNT / DIVISOR),
+                Seeds.share(DIVISOR),
                 seed ->
                     PlacedCluster.run(
                         seed,

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.placement.PlacementRules;
@@ -18,7 +19,7 @@ class SharedBalanceSimTest {
   void aNodeOutsideTheElectionServesButNeverOwns() {
     assertThat(
             Histories.firstFailure(
-                Math.max(2, Histories.COUNT / 200),
+                Seeds.share(200),
                 seed -> PlacedCluster.run(seed, 3, 3, SharedBalanceSimTest::share)))
         .isEmpty();
   }

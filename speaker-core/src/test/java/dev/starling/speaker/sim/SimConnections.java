@@ -276,18 +276,23 @@ final class SimConnections {
     while (arrives && host != connection.host) {
       Hop hop = hopOf(host, connection.ip);
       if (hop == null) {
-        return Fate.RESET;
+        return refuse(host);
       }
       ttl = ttl > hop.ttlMax() ? Hop.TTL_BASE + hop.size() : ttl;
       ServiceIp to =
           ttl > Hop.TTL_BASE ? hop.next() : ttl == Hop.TTL_BASE ? hop.tail() : hop.onward();
       if (to == null || --ttl == 0) {
-        return Fate.RESET;
+        return refuse(host);
       }
       arrives = passes(host, hostOf(to));
       host = hostOf(to);
     }
     return arrives ? Fate.DELIVERED : Fate.DROPPED;
+  }
+
+  /** A packet that the firewall drops reaches no socket, and so causes no reset. */
+  private Fate refuse(int host) {
+    return cluster.faults.isFirewalled(host) ? Fate.DROPPED : Fate.RESET;
   }
 
   private @Nullable Hop hopOf(int host, ServiceIp ip) {

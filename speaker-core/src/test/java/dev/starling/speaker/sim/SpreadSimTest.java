@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import static dev.starling.speaker.sim.SpreadCluster.CALM_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
@@ -30,8 +31,7 @@ class SpreadSimTest {
   private static void simulate(int sizeMin, Consumer<SpreadCluster> history) {
     assertThat(
             Histories.firstFailure(
-                Math.max(4, Histories.COUNT / 100),
-                seed -> SpreadCluster.run(seed, sizeMin, history)))
+                Seeds.share(100), seed -> SpreadCluster.run(seed, sizeMin, history)))
         .isEmpty();
   }
 

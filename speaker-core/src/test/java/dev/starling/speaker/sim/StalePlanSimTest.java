@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
@@ -145,7 +146,7 @@ class StalePlanSimTest {
   private static void simulate(Consumer<Run> history) {
     assertThat(
             Histories.firstFailure(
-                Math.max(1, Histories.COUNT / 250),
+                Seeds.share(250),
                 seed -> {
                   var run = new Run(seed);
                   try {

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.Event;
@@ -357,7 +358,7 @@ class StallSimTest {
   }
 
   private static void simulate(int sizeMin, long restartGraceNanos, Consumer<Run> history) {
-    int count = Math.max(2, Histories.COUNT / 60);
+    int count = Seeds.share(60);
     Consumer<PlacedCluster> started = it -> history.accept(new Run(it, restartGraceNanos));
     assertThat(Histories.firstFailure(count, seed -> PlacedCluster.run(seed, sizeMin, started)))
         .isEmpty();

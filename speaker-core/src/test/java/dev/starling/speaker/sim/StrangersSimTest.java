@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import java.util.List;
@@ -15,17 +16,17 @@ import org.junit.jupiter.api.Test;
 class StrangersSimTest {
   @Test
   void anIpHasOneOwnerThoughOneOfThemComesBackUnheardByTheOther() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 20, StrangersSimTest::comeBack)).isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(20), StrangersSimTest::comeBack)).isEmpty();
   }
 
   @Test
   void whatOneOfThemGivesUpTheOtherTakesAndGivesBack() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 20, StrangersSimTest::giveUp)).isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(20), StrangersSimTest::giveUp)).isEmpty();
   }
 
   @Test
   void aMemberThatTheCoordinatorDoesNotReachTakesOverFromADeadOne() {
-    assertThat(Histories.firstFailure(Histories.COUNT / 20, StrangersSimTest::missView)).isEmpty();
+    assertThat(Histories.firstFailure(Seeds.share(20), StrangersSimTest::missView)).isEmpty();
   }
 
   private static void missView(long seed) {

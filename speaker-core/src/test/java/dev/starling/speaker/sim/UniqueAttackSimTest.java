@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random histories that aim at the owner of a unique IP where few members observe it. */
 class UniqueAttackSimTest {
-  private static final int HISTORIES = Integer.getInteger("seeds", 3);
+  private static final int HISTORIES = Seeds.scaled(3);
 
   @Test
   void neverDoTwoAnswer() {

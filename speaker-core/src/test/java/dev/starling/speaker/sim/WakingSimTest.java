@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.address.AddressMode;
@@ -137,7 +138,7 @@ class WakingSimTest {
   private static void simulate(Duration drain, long graceNanos, Consumer<Run> history) {
     assertThat(
             Histories.firstFailure(
-                Math.max(2, Histories.COUNT / 100),
+                Seeds.share(100),
                 seed ->
                     PlacedCluster.run(
                         seed, 2, it -> history.accept(new Run(it, drain, graceNanos)))))

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.explain.WhatIf;
@@ -19,8 +20,7 @@ class WhatIfSimTest {
   void thePredictedOwnersAreThoseAfterTheFailureOrTheDrain() {
     assertThat(
             Histories.firstFailure(
-                Histories.COUNT / 20,
-                seed -> PlacedCluster.run(seed, 2, WhatIfSimTest::predictAndDo)))
+                Seeds.share(20), seed -> PlacedCluster.run(seed, 2, WhatIfSimTest::predictAndDo)))
         .isEmpty();
   }
 

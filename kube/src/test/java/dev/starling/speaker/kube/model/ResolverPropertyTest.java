@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeded;
 import dev.starling.speaker.kube.model.Verdict.Announced;
 import dev.starling.speaker.kube.model.Verdict.Withheld;
 import java.util.ArrayList;
@@ -13,8 +14,6 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 /** What holds of any cluster. */
@@ -23,9 +22,8 @@ class ResolverPropertyTest {
   private static final List<WithheldReason> OURS =
       List.of(WithheldReason.UNUSABLE_IP, WithheldReason.IP_OF_NODE, WithheldReason.IP_TAKEN);
 
-  @RepeatedTest(300)
-  void exactlyOneMetalLbSpeakerWouldAnnounceAndItIsTheOwner(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(300)
+  void exactlyOneMetalLbSpeakerWouldAnnounceAndItIsTheOwner(long seed) {
     World world = new RandomWorld(seed).make();
     MetalLbReference reference = new MetalLbReference(world.snapshot(), world.rules);
     SortedSet<String> members = members(world, new Random(seed));
@@ -51,9 +49,8 @@ class ResolverPropertyTest {
     }
   }
 
-  @RepeatedTest(300)
-  void theInterfacesOfACandidateAreThoseOfMetalLb(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(300)
+  void theInterfacesOfACandidateAreThoseOfMetalLb(long seed) {
     World world = new RandomWorld(seed).make();
     MetalLbReference reference = new MetalLbReference(world.snapshot(), world.rules);
     Resolution resolution = world.resolve();
@@ -73,9 +70,8 @@ class ResolverPropertyTest {
     }
   }
 
-  @RepeatedTest(200)
-  void theOrderOfTheObjectsIsOfNoAccount(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(200)
+  void theOrderOfTheObjectsIsOfNoAccount(long seed) {
     World world = new RandomWorld(seed).make();
     Resolution before = world.resolve();
     Random random = new Random(seed);
@@ -98,9 +94,8 @@ class ResolverPropertyTest {
     assertThat(world.resolve()).as("seed %d", seed).isEqualTo(before);
   }
 
-  @RepeatedTest(200)
-  void eachNodeIsEitherACandidateOrExcluded(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(200)
+  void eachNodeIsEitherACandidateOrExcluded(long seed) {
     World world = new RandomWorld(seed).make();
     TreeSet<String> known = new TreeSet<>(List.of("ghost"));
     world.nodes.forEach(node -> known.add(node.name()));
@@ -126,9 +121,8 @@ class ResolverPropertyTest {
             });
   }
 
-  @RepeatedTest(200)
-  void aNodeThatGoesChangesOnlyWhatItWasACandidateFor(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(200)
+  void aNodeThatGoesChangesOnlyWhatItWasACandidateFor(long seed) {
     World world = new RandomWorld(seed).make();
     Resolution before = world.resolve();
     String gone = world.nodes.get(new Random(seed).nextInt(world.nodes.size())).name();
@@ -150,9 +144,8 @@ class ResolverPropertyTest {
     assertThat(after.peers()).isEqualTo(before.peers());
   }
 
-  @RepeatedTest(100)
-  void whatIsForNoServiceChangesNone(RepetitionInfo repetition) {
-    long seed = seed(repetition);
+  @Seeded(100)
+  void whatIsForNoServiceChangesNone(long seed) {
     World world = new RandomWorld(seed).make();
     Resolution before = world.resolve();
     world.ad(
@@ -233,9 +226,5 @@ class ResolverPropertyTest {
     List<T> copy = new ArrayList<>(list);
     Collections.shuffle(copy, random);
     return copy;
-  }
-
-  private static long seed(RepetitionInfo repetition) {
-    return Long.getLong("seed", repetition.getCurrentRepetition());
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeded;
 import dev.starling.speaker.kube.model.ObjectName;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,6 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 
 /** Several nodes announce each Service by BGP, while nodes die and the server is in trouble. */
 class BgpRegistrarSimTest {
@@ -31,9 +30,8 @@ class BgpRegistrarSimTest {
   private long nowNanos;
   private int announcements;
 
-  @RepeatedTest(60)
-  void eachAnnouncingNodeHasOneObjectOnceAllIsQuiet(RepetitionInfo repetition) {
-    long seed = Long.getLong("seed", repetition.getCurrentRepetition());
+  @Seeded(60)
+  void eachAnnouncingNodeHasOneObjectOnceAllIsQuiet(long seed) {
     chance = new SplittableRandom(seed);
     server = new ServerModel(chance.split(), story);
     for (int i = 0; i < NODES; i++) {

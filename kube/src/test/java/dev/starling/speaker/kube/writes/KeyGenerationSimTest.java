@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -23,7 +24,7 @@ class KeyGenerationSimTest {
   @Test
   void noValueIsOverwrittenAndAllSpeakersEndWithTheKeyOfTheSecret() {
     int generated = 0;
-    for (long seed : seeds().toArray()) {
+    for (long seed : Seeds.of(500)) {
       Run run = new Run(seed, true);
       assertThat(run.overwritten).as("seed %d", seed).isZero();
       assertThat(run.secret()).as("seed %d", seed).startsWith("key");
@@ -36,11 +37,6 @@ class KeyGenerationSimTest {
   @Test
   void withoutTheConditionOnTheVersionAValueIsOverwritten() {
     assertThat(LongStream.range(0, 20)).anyMatch(seed -> new Run(seed, false).overwritten > 0);
-  }
-
-  private static LongStream seeds() {
-    String seed = System.getProperty("seed", "");
-    return seed.isEmpty() ? LongStream.range(0, 500) : LongStream.of(Long.parseLong(seed));
   }
 
   private static final class Speaker {

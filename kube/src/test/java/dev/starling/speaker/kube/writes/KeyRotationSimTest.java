@@ -2,13 +2,12 @@ package dev.starling.speaker.kube.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeded;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 
 /** Some speakers, now and then two of them leaders, one Secret, and ten days. */
 class KeyRotationSimTest {
@@ -27,9 +26,8 @@ class KeyRotationSimTest {
   private long version = 1;
   private long settledAtStep;
 
-  @RepeatedTest(10)
-  void aKeyIsRotatedOnceADayAndNeverBeforeTheLastOneIsEverywhere(RepetitionInfo repetition) {
-    long seed = Long.getLong("seed", repetition.getCurrentRepetition());
+  @Seeded(10)
+  void aKeyIsRotatedOnceADayAndNeverBeforeTheLastOneIsEverywhere(long seed) {
     chance = new SplittableRandom(seed);
     for (int i = 0; i < SPEAKERS; i++) {
       WriterRules rules = new WriterRules("n" + i, false, false, DAY);

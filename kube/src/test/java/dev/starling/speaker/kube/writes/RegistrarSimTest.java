@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeded;
 import dev.starling.speaker.kube.model.ObjectName;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,6 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 
 /** Some speakers, a server in trouble, nodes that die, owners that change, and who wrote what. */
 class RegistrarSimTest {
@@ -29,9 +28,8 @@ class RegistrarSimTest {
   private long nowNanos;
   private String leader = "";
 
-  @RepeatedTest(150)
-  void theRecordIsRightOnceAllIsQuiet(RepetitionInfo repetition) {
-    long seed = Long.getLong("seed", repetition.getCurrentRepetition());
+  @Seeded(150)
+  void theRecordIsRightOnceAllIsQuiet(long seed) {
     live(seed);
     server.trouble(ServerModel.Trouble.NONE);
     pass(QUIET_MILLIS);
@@ -49,9 +47,8 @@ class RegistrarSimTest {
                     .isLessThanOrEqualTo(changes.getOrDefault(service, 0)));
   }
 
-  @RepeatedTest(50)
-  void whoEndsLeavesNothingBehind(RepetitionInfo repetition) {
-    long seed = Long.getLong("seed", repetition.getCurrentRepetition());
+  @Seeded(50)
+  void whoEndsLeavesNothingBehind(long seed) {
     live(seed);
     server.trouble(ServerModel.Trouble.NONE);
     pass(QUIET_MILLIS);
@@ -60,9 +57,8 @@ class RegistrarSimTest {
     assertThat(server.objects()).as(told(seed)).isEmpty();
   }
 
-  @RepeatedTest(20)
-  void halvesOfASplitThatBothReachTheServerDoNotFight(RepetitionInfo repetition) {
-    long seed = Long.getLong("seed", repetition.getCurrentRepetition());
+  @Seeded(20)
+  void halvesOfASplitThatBothReachTheServerDoNotFight(long seed) {
     begin(seed);
     long version = server.version();
     for (SimSpeaker speaker : speakers.values()) {
@@ -78,9 +74,8 @@ class RegistrarSimTest {
     assertThat(server.record()).as(told(seed)).isEqualTo(owners());
   }
 
-  @RepeatedTest(100)
-  void whatNobodyCanAnnounceIsToldWhoeverDies(RepetitionInfo repetition) {
-    long seed = Long.getLong("seed", repetition.getCurrentRepetition());
+  @Seeded(100)
+  void whatNobodyCanAnnounceIsToldWhoeverDies(long seed) {
     begin(seed);
     pass(20_000);
     for (int i = 0; i < SERVICES; i++) {
@@ -100,9 +95,8 @@ class RegistrarSimTest {
         .containsAll(services.keySet());
   }
 
-  @RepeatedTest(50)
-  void theDeadLeaveNothingBehindThoughTheLeaderHasNoServer(RepetitionInfo repetition) {
-    long seed = Long.getLong("seed", repetition.getCurrentRepetition());
+  @Seeded(50)
+  void theDeadLeaveNothingBehindThoughTheLeaderHasNoServer(long seed) {
     begin(seed);
     pass(20_000);
     server.cutOff("n0");

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.reset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.reset.ReplicaNet.Node;
@@ -27,9 +28,7 @@ class ReplicationSimTest {
 
   @Test
   void afterAnyFaultsEachReplicaHasExactlyTheListOfFiveSecondsAgo() {
-    long first = Long.getLong("seed", 0);
-    int count = Long.getLong("seed") == null ? Integer.getInteger("seeds", 100) : 1;
-    for (long seed = first; seed < first + count; seed++) {
+    for (long seed : Seeds.of(100)) {
       var history = new ReplicaNet(seed, 4);
       Map<MemberId, Set<ServiceIp>> replicas = new TreeMap<>();
       history.faulty = true;

@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.deadnode.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.speaker.kube.deadnode.rules.SimNode.Fault;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -9,25 +10,26 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random histories. {@code -Dseeds=N} runs more, and {@code -Dseed=N} one. */
 class MarkerSimTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 150);
+  private static final int SEEDS = Seeds.of(150).length;
   private static final int SEARCH_MAX = 300;
 
   @Test
   void noMarkBreaksAGuard() {
-    Long one = Long.getLong("seed");
+
     int marks = 0;
-    for (long seed : one == null ? LongStream.range(0, SEEDS).toArray() : new long[] {one}) {
+    for (long seed : Seeds.first(SEEDS).toArray()) {
       Simulation history = history(seed, EnumSet.allOf(Guard.class));
       assertThat(history.violations).as("seed %s", seed).isEmpty();
       marks += history.sent.size();
     }
-    assertThat(marks).isGreaterThanOrEqualTo(one == null ? SEEDS / 3 : 0);
+    assertThat(marks).isGreaterThanOrEqualTo(SEEDS / 3);
   }
 
   @ParameterizedTest
@@ -35,6 +37,7 @@ class MarkerSimTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"SPEAKER_LEFT", "PORT_CLOSED"})
+  @Tag("exhaustive")
   void theSimulationFailsWithoutAnyOneGuard(Guard removed) {
     Set<Guard> rest = EnumSet.complementOf(EnumSet.of(removed));
 
@@ -50,7 +53,7 @@ class MarkerSimTest {
    */
   @Test
   void aPauseOfUpToASecondMarksNoPod() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Seeds.first(SEEDS).toArray()) {
       var random = new SplittableRandom(~seed);
       var simulation = new Simulation(seed, random.nextInt(3, 8), EnumSet.allOf(Guard.class));
       simulation.start();

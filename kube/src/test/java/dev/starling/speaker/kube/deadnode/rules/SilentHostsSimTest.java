@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.deadnode.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.kube.deadnode.rules.ProbeResult.Way;
 import dev.starling.speaker.kube.deadnode.rules.SilentHosts.Stage;
@@ -145,7 +146,7 @@ class SilentHostsSimTest {
 
   @Test
   void theStagesFollowTheHostsThroughRandomFaults() {
-    for (int seed = 0; seed < 100; seed++) {
+    for (long seed : Seeds.of(100)) {
       var random = new SplittableRandom(seed);
       var cluster = new World(random.nextInt(1, 7));
       for (int step = 0; step < 40; step++) {

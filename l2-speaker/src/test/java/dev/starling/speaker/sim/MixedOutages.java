@@ -1,0 +1,101 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+
+/** A client that follows the announcements is served, unless a fault explains the wait. */
+final class MixedOutages {
+  /** Two timeouts, the probes of the segment and the kernel: see docs/reference/timers.md. */
+  private static final long FAILOVER_MILLIS = 500;
+
+  /** A move waits this long for a peer that does not acknowledge it. */
+  private static final long HANDOVER_MILLIS = 1_250;
+
+  /** A host that returns gives the last owner this head start. */
+  private static final long RETURN_MILLIS = 2_000;
+
+  private final Cluster cluster;
+  private final MixedSettings settings;
+  private final List<MixedHost> hosts;
+  private final MixedFaults faults;
+  private final MixedExcuses excuses;
+  private long sinceMillis;
+  private int causes;
+
+  MixedOutages(
+      Cluster cluster,
+      MixedSettings settings,
+      List<MixedHost> hosts,
+      MixedFaults faults,
+      MixedExcuses excuses) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.hosts = hosts;
+    this.faults = faults;
+    this.excuses = excuses;
+  }
+
+  /** Checks one moment. */
+  void check() {
+    long now = faults.nowMillis();
+    ServiceIp ip = cluster.ips.getFirst();
+    if (isServed(ip) || !couldBeServed(ip)) {
+      if (causes > 0) {
+        excuses.count(
+            "outage",
+            causes == 1 ? "one fault" : "overlapping faults",
+            now - sinceMillis - MixedPlayer.TICK_MILLIS);
+      }
+      sinceMillis = now;
+      causes = 0;
+      return;
+    }
+    causes = Math.max(causes, recentFaults().size());
+    long limit =
+        recentFaults().stream().allMatch(MixedOutages::sparesClients)
+            ? 0
+            : FAILOVER_MILLIS + (causes > 1 ? HANDOVER_MILLIS : 0);
+    if (now - sinceMillis > limit) {
+      throw new AssertionError(
+          "outage: %s is dead for more than %s ms beside a fit host".formatted(ip, limit));
+    }
+  }
+
+  private boolean isServed(ServiceIp ip) {
+    Integer host = cluster.connections.neighbours.get(ip);
+    if (host == null) {
+      return true;
+    }
+    MixedHost server = hosts.get(host);
+    // A real speaker removes its addresses when it stops.
+    boolean stopped =
+        !server.node().alive && faults.any(it -> it.strikes(server) && it.kind == Kind.STOP);
+    return server.isConnected() && !stopped && cluster.addresses.has(host, ip);
+  }
+
+  /** The host serves on until another has the IP. */
+  private static boolean sparesClients(MixedFault fault) {
+    return fault.kind == Kind.STOP || fault.kind == Kind.DRAIN || fault.kind == Kind.STALL;
+  }
+
+  private boolean couldBeServed(ServiceIp ip) {
+    List<MixedFault> recent = recentFaults();
+    List<MixedHost> spared =
+        hosts.stream()
+            .filter(
+                host -> recent.stream().noneMatch(it -> it.strikes(host) || it.kind == Kind.SWITCH))
+            .toList();
+    boolean quorum = 2 * spared.size() > hosts.size();
+    return (quorum
+            || (!settings.unique() && recent.stream().noneMatch(it -> it.kind == Kind.ROUTER)))
+        && spared.stream().anyMatch(host -> host.isInService() && !host.isBackingOff())
+        && hosts.stream().allMatch(host -> host.ips.contains(ip));
+  }
+
+  private List<MixedFault> recentFaults() {
+    return faults.all.stream()
+        .filter(it -> it.overMillis > faults.nowMillis() - RETURN_MILLIS)
+        .toList();
+  }
+}
