@@ -1,9 +1,13 @@
 package dev.starling.chaos;
 
+import static org.assertj.core.api.Assertions.contentOf;
+
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.Speaker;
+import dev.starling.chaos.nodes.SpeakerSettings;
+import java.io.File;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +33,7 @@ public abstract class ChaosCase {
   protected static final Duration EXIT_LIMIT = Duration.ofSeconds(8);
 
   private static final long RELOAD_MILLIS = 100;
+  private static final Duration RELOAD_LIMIT = Duration.ofSeconds(20);
 
   /** Labs between two classes of a {@link SharedLab}. The last one ends with the JVM. */
   private static final Map<String, Lab> SHARED = new HashMap<>();
@@ -63,11 +68,34 @@ public abstract class ChaosCase {
     if (!lab.hasSpeaker(lab.plan().firstOwner())) {
       lab.startSpeakersInWaves(lab.plan().nodes());
       lab.awaitJoined();
+    } else {
+      reconfigure();
     }
     nodes = lab.plan().nodes();
     owner = lab.plan().firstOwner();
     heir = lab.plan().nextOwner();
     Steadiness.await(lab);
+  }
+
+  /** Gives the speakers of a shared lab the settings of this class. */
+  private void reconfigure() {
+    SpeakerSettings wanted = setup().settings().apply(SpeakerSettings.standard(lab.plan()));
+    for (String node : lab.plan().nodes()) {
+      File file = lab.files().configuration(node).toFile();
+      String before = contentOf(file);
+      long since = System.nanoTime();
+      lab.files().configure(node, wanted);
+      if (!contentOf(file).equals(before)) {
+        speaker(node).signal(Posix.SIGHUP);
+        Patience.await(
+            "a reload on " + node,
+            RELOAD_LIMIT,
+            () ->
+                speaker(node).log().eventsSince(since).stream()
+                    .anyMatch(it -> it.name().equals("configuration-applied")),
+            () -> speaker(node).log().lastLines());
+      }
+    }
   }
 
   @AfterEach

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Small clusters, clusters that shrink to one, and cold starts: each test with a lab of its own.
  */
 @Tag("hosts")
+@Tag("long")
 class ClusterSizeChaosIT {
   /** So many JVMs that start on two processors hear one another late. */
   private static final int CROWD = 9;
@@ -75,7 +76,6 @@ class ClusterSizeChaosIT {
   }
 
   @Test
-  @Tag("long")
   void theSurvivorOfTwoIsSilentWithoutItsWitness() {
     try (Lab lab = joined(withWitness(2, "10.77.0.77"))) {
       String owner = lab.plan().firstOwner();
@@ -93,7 +93,6 @@ class ClusterSizeChaosIT {
   }
 
   @Test
-  @Tag("long")
   void aSplitOfTwoAndTwoIsServedOnBothSides() {
     try (Lab lab = joined(LabSetup.of(4, Needs.lab()).withObserver())) {
       String owner = lab.plan().firstOwner();
@@ -116,7 +115,6 @@ class ClusterSizeChaosIT {
   /** Neither half is a majority, and while they are apart each gets a key that the other lacks. */
   @ParameterizedTest
   @ValueSource(ints = {2, 4})
-  @Tag("long")
   void twoHalvesFindEachOtherThoughEachGotAnotherKeyMeanwhile(int nodes) {
     try (Lab lab = joined(LabSetup.of(nodes, Needs.lab()).withObserver())) {
       Keys keys = new Keys(lab);
@@ -142,7 +140,6 @@ class ClusterSizeChaosIT {
   }
 
   @Test
-  @Tag("long")
   void fiveMayDieOneByOneAndTheLastOneServes() {
     try (Lab lab = joined(LabSetup.of(5, Needs.lab()).withObserver())) {
       List<String> left = new ArrayList<>(lab.plan().nodes());
@@ -160,7 +157,6 @@ class ClusterSizeChaosIT {
 
   /** The kernel keeps what is sent to them, and charges it to the socket: see Healing. */
   @Test
-  @Tag("long")
   void fifteenOthersWithoutPowerHoldUpNothing() {
     try (Lab lab = new Lab(LabSetup.of(20, Needs.lab()).withObserver())) {
       List<String> live = lab.plan().nodes().subList(0, 5);
@@ -188,7 +184,6 @@ class ClusterSizeChaosIT {
   }
 
   @Test
-  @Tag("long")
   @Tag("alone")
   void aCrowdMayStartAtOnce() {
     try (Lab lab = new Lab(LabSetup.of(CROWD, Needs.lab()).withObserver())) {
@@ -201,21 +196,14 @@ class ClusterSizeChaosIT {
     }
   }
 
-  @Test
-  void theyMayStartInAnyOrder() {
-    startInOrderOf(3, 1);
-  }
-
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7})
-  @Tag("long")
   void theyMayStartInEveryOrder(long seed) {
     startInOrderOf(5, seed);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {2, 8, 9, 10})
-  @Tag("long")
   @Tag("alone")
   void aCrowdMayStartInEveryOrder(long seed) {
     startInOrderOf(CROWD, seed);

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 
 /**
  * Classes with the same name here run in one JVM, where each {@link ChaosCase} takes over the
- * steady lab of the one before. They need the same set-up, and must undo their changes of the
- * settings.
+ * steady lab of the one before. They need the same network. A reload gives the speakers the
+ * settings of the next class.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

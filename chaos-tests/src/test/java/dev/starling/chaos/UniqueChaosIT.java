@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Service IPs of which no two nodes may ever answer, not even in two parts of a segment. */
+@SharedLab("five-hosts")
 @Tag("hosts")
 class UniqueChaosIT extends ChaosCase {
   @Override

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** One round of the bench, with one fault: that it measures, and leaves nothing behind. */
 @Tag("scale")
+@Tag("long")
 class BenchIT {
   private static final String PREFIX = "stl" + ProcessHandle.current().pid() + "-";
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Without BFD, the survivors' lower MED makes the router drop a dead node. */
 @Tag("bgp")
+@Tag("long")
 class FastWithdrawalIT extends BgpCase {
   @Test
   void theMajorityDisplacesADeadNodeAndAMinority() {
@@ -61,7 +62,6 @@ class FastWithdrawalIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void aSecondDeathWithinTheHoldTimeIsDisplacedToo() {
     startLab(5);
     speakers.awaitCalm();
@@ -79,7 +79,6 @@ class FastWithdrawalIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void theHoldTimerAloneTakesSeconds() {
     build(3, Router::bird, BgpLab.IPS);
     lab.router().configure(Detection.HOLD.router(lab));

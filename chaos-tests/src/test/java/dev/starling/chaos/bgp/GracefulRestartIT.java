@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Restarts with {@code restartGrace}, as the router's kernel and a client behind it see them. */
 @Tag("bgp")
+@Tag("long")
 class GracefulRestartIT extends BgpCase {
   private static final String SINGLE = "198.51.100.101";
   private static final List<String> BOTH = List.of("n1", "n2");
@@ -52,7 +53,6 @@ class GracefulRestartIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void frrDoesSoTooAndDropsTheRoutesAtTheEndOfTheGrace() {
     startWith(Router::frr);
     assertARestartChangesOnlyTheOwnersRoute();
@@ -62,7 +62,6 @@ class GracefulRestartIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void aPeerWithoutGracefulRestartLosesTheRoutes() {
     build(2, Router::bird, BgpLab.IPS);
     lab.router().configure(lab.sessions(neighbor -> neighbor));

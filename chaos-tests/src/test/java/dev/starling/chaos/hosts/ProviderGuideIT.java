@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the guide for a provider's IP on two hosts that share no segment. */
 @Tag("packages")
 @Tag("alone")
+@Tag("long")
 class ProviderGuideIT {
   private static final List<String> NODES = List.of("n1", "n2");
   private static final String CURL = "curl -fsS -m 2 http://" + LabProvider.IP + "/";
@@ -88,7 +89,6 @@ class ProviderGuideIT {
   }
 
   @Test
-  @Tag("long")
   void aRestartACrashAndAStallMoveNothingButADeathInTheGraceDoes() {
     assertThat(lab.on("n1").run("starling doctor")).contains("No service IP on layer 2");
     lab.on("n2").run("chmod 600 /etc/starling/route");
@@ -116,7 +116,6 @@ class ProviderGuideIT {
   }
 
   @Test
-  @Tag("long")
   void theRouteEndsAtTheOwnerAfterALateCallAPartitionAndAStop() {
     losesNoRequest(
         () -> {

@@ -7,6 +7,8 @@ import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -135,6 +137,19 @@ class ApplicationIT extends ServedCase {
       nodes.forEach(node -> awaitStatus(node, "\"shared\",\"state\":\"passing\""));
     }
     outages.nothingLost().onlyFrom(owner);
+  }
+
+  /** The check over loopback still passes, so only the service probes can notice. */
+  @Test
+  void theIpsLeaveAnOwnerWhoseFirewallClosesThePort() {
+    Namespace host = lab.network().node(owner);
+    Command.run(host.command(List.of("nft", ServiceProbesIT.closed(Application.PORT))));
+    try {
+      assertThat(awaitProblem(owner, "service_probe_failed")).contains(":" + Application.PORT);
+      awaitServedBy(heir);
+    } finally {
+      Command.run(host.command(List.of("nft", ServiceProbesIT.OPEN)));
+    }
   }
 
   @Test

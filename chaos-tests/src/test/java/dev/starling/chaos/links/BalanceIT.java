@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.SharedLab;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.links.NamedServers.Served;
 import dev.starling.chaos.measure.Millis;
@@ -25,7 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients see of {@code balance} on hosts with real speakers. */
+@SharedLab("three-hosts")
 @Tag("connections")
+@Tag("alone")
 class BalanceIT extends ConnectionsCase {
   /** The lab's own probes use other ports, and so still find the owner. */
   private static final String WEB = "balance: {ports: [80, " + NamedServers.PORT + "]}";

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The source that a real kernel selects beside IPs with {@code address: link}, without speakers.
  */
 @Tag("links")
+@Tag("light")
 class CardSourceIT {
   private static final String SETTINGS =
       """

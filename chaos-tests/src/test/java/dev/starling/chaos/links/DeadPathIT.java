@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** A pair whose speakers talk on a second network, while the service link fails with a carrier. */
 @Tag("links")
+@Tag("long")
 class DeadPathIT extends ServedCase {
   private static final String BRIDGE = "br0";
 
@@ -75,7 +76,6 @@ class DeadPathIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   @Tag("speed")
   void measureFailovers() {
     measure(

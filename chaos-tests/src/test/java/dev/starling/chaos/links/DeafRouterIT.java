@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * The client is also the hosts' router. It drops announcements, and keeps its entries for an hour.
  */
 @Tag("links")
+@Tag("long")
 class DeafRouterIT {
   private static final String FINDING = "router_not_following";
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Clients;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.SharedLab;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.doctor.Diagnosis;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What open TCP connections see of a move, on hosts whose speakers manage the addresses. */
+@SharedLab("three-hosts")
 @Tag("connections")
 @Tag("alone")
 class KeptConnectionsIT extends ConnectionsCase {
@@ -164,6 +166,18 @@ class KeptConnectionsIT extends ConnectionsCase {
                 awaitServedBy(heir);
               });
       Steadiness.await(lab);
+      assertThat(clients.broken()).containsOnly(0);
+    }
+  }
+
+  @Test
+  void aStallBeyondTheGraceMovesTheIpsAndBreaksNothing() {
+    try (Clients clients = clientsOf(owner)) {
+      speaker(owner).signal(Posix.SIGSTOP);
+      awaitMoveTo(heir);
+      speaker(owner).signal(Posix.SIGCONT);
+      Steadiness.await(lab);
+
       assertThat(clients.broken()).containsOnly(0);
     }
   }

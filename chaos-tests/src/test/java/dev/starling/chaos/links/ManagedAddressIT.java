@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three hosts without any preparation, whose speakers manage the addresses. */
 @Tag("links")
+@Tag("long")
 class ManagedAddressIT extends ServedCase {
   private static final int NODES = 3;
   private static final Duration SOON = Duration.ofSeconds(3);
@@ -138,7 +139,6 @@ class ManagedAddressIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void aStopLeavesOnlyAnAddressWithConnectionsUntilTheNextSpeakerOrACleanup() throws IOException {
     String ip = lab.plan().ipv4();
     nodes.forEach(node -> setMode(node, "healthy, connections: {drain: 5m}"));
@@ -313,7 +313,6 @@ class ManagedAddressIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   @Tag("speed")
   void measureFailovers() {
     measure(

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** The setting {@code gateway} on hosts, behind a stateful router. */
 @Tag("links")
 @SuppressWarnings("NullAway.Init")
+@Tag("long")
 class SecondNetworkIT extends ServedCase {
   private static final String GATEWAY = "gateway: [" + RoutedClients.GATEWAYS + "]";
 
@@ -93,7 +94,6 @@ class SecondNetworkIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void theDoctorSuggestsItOnlyWhereRepliesTakeAnotherLink() {
     turnOff();
     Diagnosis without = clients.doctor(owner);
@@ -107,7 +107,6 @@ class SecondNetworkIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void noRequestFailsInARestartACrashOrAChangeAndAStopCleansUp() {
     turnOn();
     clients.assertServedDuring(
@@ -125,7 +124,6 @@ class SecondNetworkIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void theRoutesReturnWithTheirLinkAndServeAContainer() {
     turnOn();
     clients.run(owner, "ip link set eth0 down");
@@ -148,7 +146,6 @@ class SecondNetworkIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void balancedNodesReplyAndADrainOutlastsItsSpeaker() {
     configure(GATEWAY + ", address: none, balance: true");
     clients.awaitServed(ips, nodes);
@@ -167,7 +164,6 @@ class SecondNetworkIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void theStatusNamesAWrongGatewayAndAMissingCapability() {
     configure("gateway: 10.99.0.1");
     assertThat(awaitProblem(heir, "gateway_unreachable")).contains("10.99.0.1", "on no link");

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** The routes of a service in a real kernel. The test plays the core. */
 @Tag("links")
+@Tag("light")
 class ServiceRoutesIT {
   private static final int LONG_SECONDS = 200;
   private static final String ROUTES =

@@ -14,6 +14,7 @@ import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Outcome;
 import dev.starling.chaos.kube.SpeakerImage;
+import dev.starling.chaos.links.Ping;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import java.io.IOException;
@@ -113,6 +114,9 @@ final class HelmInstallIT {
     run(ROLLOUT);
     awaitServed();
     assertThat(run(readme("starling status"))).contains(IP, "default/web", "n1", "n2");
+    try (var ping = new Ping(requireNonNull(cluster).network().client(), IP, "-i0.05")) {
+      ping.awaitMoreReplies();
+    }
     String key = run(KEY);
     assertThat(key).isNotEmpty();
     usePlugin();
@@ -210,10 +214,11 @@ final class HelmInstallIT {
   }
 
   private void remove() throws IOException, InterruptedException {
-    assertThat(tables()).allMatch(tables -> tables.contains("starling-"));
+    assertThat(tables())
+        .allMatch(tables -> tables.contains("starling-") && tables.contains("starling_ping"));
     run(block(KubernetesPages.INSTALL, "helm uninstall"));
     await().atMost(LIMIT).until(() -> run(PODS).isEmpty());
-    assertThat(tables()).noneMatch(tables -> tables.contains("starling-"));
+    assertThat(tables()).noneMatch(tables -> tables.contains("starling"));
 
     String kinds = "all,configmaps,secrets,serviceaccounts,roles,rolebindings,leases";
     assertThat(run(KUBECTL + "get -o name " + kinds).lines())

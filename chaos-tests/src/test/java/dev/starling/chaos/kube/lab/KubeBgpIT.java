@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Real speakers and FRR announce to BIRD what MetalLB's own CRDs say. n3 has a node peer. */
 @Tag("kubernetes")
 @Tag("bgp")
+@Tag("long")
 class KubeBgpIT extends SpeakersCase {
   private static final String NAMESPACE = Installation.NAMESPACE;
   private static final List<String> ALL = List.of("n1", "n2", "n3");

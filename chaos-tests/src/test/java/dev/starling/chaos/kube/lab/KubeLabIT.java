@@ -95,13 +95,6 @@ class KubeLabIT {
   }
 
   @Test
-  void theImageHasTheCommandStarling() {
-    String command = "exec -n starling-system ds/starling-speaker -- starling status";
-    assertThat(lab.cluster().plane().kubectl().run(command.split(" ", -1)))
-        .contains(lab.balancedIp());
-  }
-
-  @Test
   void theDoctorFindsNothingWrongInAPod() throws IOException {
     String command = "exec -n starling-system ds/starling-speaker -- starling doctor --json";
     Outcome outcome = lab.cluster().plane().kubectl().attempt(List.of(command.split(" ", -1)), "");

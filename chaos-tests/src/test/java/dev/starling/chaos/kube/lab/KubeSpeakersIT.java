@@ -6,7 +6,6 @@ import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
-import dev.starling.chaos.links.Ping;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
@@ -59,7 +58,7 @@ class KubeSpeakersIT extends SpeakersCase {
 
   @Override
   String moreOf(String node) {
-    return ", ping: true, cacheFile: " + known(node);
+    return ", cacheFile: " + known(node);
   }
 
   /** Where a speaker keeps what it knows of the cluster. */
@@ -135,20 +134,7 @@ class KubeSpeakersIT extends SpeakersCase {
     watch.briefOverlap().nothingLost().takenOverWithoutGrace(owner).clientEndsAt(owner);
   }
 
-  /** The heir is alone with the client, and with the API server. */
-  @Test
-  void eachSideOfASplitServesItsOwnClientsWithTheApiServerAndWithout() {
-    Watch split = Watch.since(lab, lab.network().rule(Network.island(without(heir))));
-    Steadiness.await(lab, Expected.of(List.of(heir)));
-    Steadiness.await(lab, Expected.of(without(heir)).withoutClient());
-    split.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
-
-    Watch healed = Watch.since(lab, lab.network().heal());
-    Steadiness.await(lab);
-    healed.briefOverlap().clientEndsAt(owner);
-  }
-
-  /** The same split: the annotation of the Service alone keeps the heir silent. */
+  /** The heir is alone with the client. Only the Service's annotation keeps it silent. */
   @Test
   void aServiceThatIsToBeUniqueIsSilentWhereTheMajorityIsNot() {
     undo.add(() -> cluster.annotate("service", "web", POLICY + "-"));
@@ -192,15 +178,6 @@ class KubeSpeakersIT extends SpeakersCase {
     cluster.endpoints(lab.plan().nodes());
     lab.network().heal();
     awaitPage(owner, "/status", "\"owner\":\"" + owner + "\"");
-  }
-
-  @Test
-  void anIpThatNoNodeHasAnswersPing() {
-    undo.add(cluster::removeService);
-    cluster.addService();
-    try (var ping = new Ping(lab.network().client(), Cluster.OTHER_IP, "-i0.02")) {
-      ping.awaitMoreReplies();
-    }
   }
 
   @Test

@@ -134,6 +134,7 @@ class MigrateIT {
   }
 
   @Test
+  @Tag("long")
   void fromMetalLbWithTwoLosses() throws IOException {
     KubeNeeds.assumeMetalLb();
     startRouter();
