@@ -114,10 +114,11 @@ class EarlierResultsTest {
   @ParameterizedTest
   @ValueSource(strings = {"bench", "bench-faults"})
   void mergingNothingReproducesThePublishedFiles(String name) throws IOException {
-    Path json = Path.of("../docs", name + ".json");
+    Path json = Path.of("../docs/explanation/bench", name + ".json");
     ObjectNode merged = EarlierResults.read(json, 5).with(ResultsJson.tree(SampleResults.none()));
     assertThat(json).hasContent(TextFile.json(merged));
-    assertThat(Path.of("../docs", name + ".svg")).hasContent(ResultsSvg.of(merged));
+    assertThat(Path.of("../docs/explanation/bench", name + ".svg"))
+        .hasContent(ResultsSvg.of(merged));
   }
 
   private static Sample sample(BenchFault fault, double millis) {

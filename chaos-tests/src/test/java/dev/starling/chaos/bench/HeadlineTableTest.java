@@ -87,7 +87,8 @@ class HeadlineTableTest {
   @ParameterizedTest
   @ValueSource(strings = {"README.md", "docs/explanation/measurements.md"})
   void thePublishedTableIsThatOfThePublishedRun(String name) throws IOException {
-    JsonNode run = new ObjectMapper().readTree(Path.of("../docs/bench.json").toFile());
+    JsonNode run =
+        new ObjectMapper().readTree(Path.of("../docs/explanation/bench/bench.json").toFile());
     Path page = Path.of("..", name);
 
     assertThat(page).hasContent(HeadlineTable.in(page, run));
