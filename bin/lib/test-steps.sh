@@ -6,7 +6,7 @@ has_option() { printf '%s\n' "${options[@]}" | grep -xE -- "$1" >/dev/null; }
 
 # Any option but a property of the tests may select modules, tests or goals.
 needs_maven() {
-  local plain='seeds?|histories|firstSeed|rounds|packages|update[A-Za-z]*'
+  local plain='seeds?|histories|firstSeed|script|timings|rounds|packages|update[A-Za-z]*'
   printf '%s\n' "${options[@]}" |
     grep -vxE -- "-D(($plain)=.*|skipFuzzSeeds|maven.test.failure.ignore)" >/dev/null
 }
@@ -20,8 +20,10 @@ build() {
 }
 
 run_kinds() { # KIND ...
+  local tags='!long'
+  [[ ! $part =~ ^(basic|quick)$ ]] || tags+=' & !exhaustive'
   bin/lib/test-classes "$@" | awk -v module="${module:-}" 'module == "" || $2 == module' |
-    bin/lib/run-tests '!long' "${options[@]}"
+    bin/lib/run-tests "$tags" "${options[@]}"
 }
 
 system_tests() { bin/lib/test-classes system | bin/lib/system-tests '!long' "${options[@]}"; }
@@ -34,19 +36,22 @@ family_tests() {
 test_step() { step "$@" || tests_failed=yes; }
 
 run_steps() {
-  local kinds=(${simulate:+simulations} unit) title="Running unit tests${simulate:+, simulations}"
+  local steady=(${simulate:+simulations} unit) more=(slow-unit)
+  local title="Running unit tests${simulate:+ and simulations}"
   # A search begins with the seeds.
-  [[ -n $fuzz ]] || has_option -DskipFuzzSeeds || kinds+=(fuzz-seeds)
-  [[ ! $part =~ ^(basic|all|adapters)$ ]] ||
+  [[ -n $fuzz ]] || has_option -DskipFuzzSeeds || more+=(fuzz-seeds)
+  [[ ! $part =~ ^(all|adapters)$ ]] ||
     step 'Training the start-up cache' env TRAIN_AOT_IF_STALE=1 bin/lib/train-aot
   case $part in
-    module) test_step "Running the tests of $module" run_kinds ${simulate:+simulations} unit ;;
-    quick | unit) test_step "${title/,/ and}" run_kinds "${kinds[@]}" ;;
+    basic | quick) test_step "$title" run_kinds "${steady[@]}" ;;
+    module) test_step "Running the tests of $module" run_kinds "${steady[@]}" slow-unit ;;
+    unit) test_step "$title" run_kinds "${steady[@]}" "${more[@]}" ;;
     simulations) test_step 'Running simulations' run_kinds simulations ;;
     adapters) test_step 'Running adapter tests and a lab' run_kinds adapters ;;
     # The adapter tests mostly wait, and have a raised priority. So the others run beside them.
-    basic | all) test_step "$title, adapter tests and a lab" run_kinds adapters "${kinds[@]}" ;;
+    all) test_step "${title/ and/,} and adapter tests" run_kinds adapters "${steady[@]}" "${more[@]}" ;;
   esac
+  [[ ! $part =~ ^(basic|all)$ ]] || test_step 'Cutting the power of a real speaker' run_kinds failover
   [[ -z $fuzz ]] || test_step 'Fuzzing the parsers' bin/fuzz --built --seconds 5
   case $part in
     all | system) test_step 'Running the system tests' system_tests ;;

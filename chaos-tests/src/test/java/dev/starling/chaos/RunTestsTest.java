@@ -16,6 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/lib/run-tests} and {@code bin/lib/test-report} let no failure pass. */
+@Tag("timed")
 class RunTestsTest {
   private static final String SCRIPT =
       """

@@ -30,6 +30,9 @@ class TidyTest {
   private static final int METHOD_LINES_MAX = 60;
   private static final int FILE_LINES_MAX = 600;
   private static final int LINE_LENGTH_MAX = 100;
+  private static final Pattern CLOCK =
+      Pattern.compile(
+          "awaitility|System(\\.|::)nanoTime|@Timeout|assertTimeout|succeedsWithin|ProcessBuilder");
 
   /** What is not written, and what is written instead. */
   private static final Map<String, String> BANNED =
@@ -68,6 +71,23 @@ class TidyTest {
       }
     }
     assertThat(faults).isEmpty();
+  }
+
+  /** {@code bin/test} leaves such tests out, because it must pass on a busy machine. */
+  @Test
+  void aUnitTestThatReadsAClockIsTaggedTimed() throws IOException {
+    List<Path> untagged = new ArrayList<>();
+    for (Path file : sources()) {
+      if (file.toString().matches(".*(?<!Fuzz)Test.java")) {
+        String text = Files.readString(file);
+        if (CLOCK.matcher(text).find()
+            && !text.contains("@Tag(\"timed\")")
+            && !file.endsWith("TidyTest.java")) {
+          untagged.add(file);
+        }
+      }
+    }
+    assertThat(untagged).as("pass time in, or add @Tag(\"timed\")").isEmpty();
   }
 
   @Test

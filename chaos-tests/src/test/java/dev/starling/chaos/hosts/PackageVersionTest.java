@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/lib/version}, in a repository of its own. */
+@Tag("timed")
 class PackageVersionTest {
   private static final String COMMIT =
       "GIT_COMMITTER_DATE=\"$1 +0000\" git commit -q --allow-empty -am change";

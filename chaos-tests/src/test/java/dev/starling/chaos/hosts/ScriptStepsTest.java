@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/lib/steps.sh}, in a folder of its own. */
+@Tag("timed")
 class ScriptStepsTest {
   private final Path folder;
   private final Path log;

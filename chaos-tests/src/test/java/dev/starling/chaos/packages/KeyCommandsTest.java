@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every block of the pages that puts a key into a cluster, in a shell, without a cluster. */
+@Tag("timed")
 final class KeyCommandsTest {
   private static final String OLD = "a-key-of-before\n";
   private static final String NEW = "b-new-key-of-now";

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code starling status} and {@code starling doctor} print, byte for byte. */
+@Tag("timed")
 class StatusOutputTest {
 
   private final Map<String, String> pages = new ConcurrentHashMap<>();

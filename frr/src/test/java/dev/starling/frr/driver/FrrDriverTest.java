@@ -29,10 +29,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The driver against a bgpd that misbehaves. {@code FrrAdapterIT} has the real one. */
+@Tag("timed")
 class FrrDriverTest {
   private static final Set<Export> PLAIN = Set.of(Export.PLAIN);
   private static final Routing ONE = Samples.routing(Map.of(1, PLAIN), 0, A);

@@ -16,10 +16,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each field of a kubeconfig takes effect, or is named. {@link RealApiIT} has the TLS cases. */
+@Tag("timed")
 class KubeconfigTest {
   private static final String SERVER = "server: 'https://127.0.0.1:1'";
 

@@ -9,9 +9,11 @@ import dev.starling.speaker.config.SpeakerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("timed")
 class ApplicationsTest {
   @Test
   void onlyASpeakerThatHasJoinedRunsCommands(@TempDir Path folder) throws InterruptedException {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Replays transcripts: a line with {@code >} is a request, and the lines below it are its output,
  * byte for byte but for the clock. The current output is written to {@code target/compat}.
  */
+@Tag("timed")
 class ClusterOutputTest {
   private static final String CLOCKS =
       "\"(time|sequence|(?:time|age|ago|uptime|clockOffset)Millis)\":[^,}]+";

@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+@Tag("timed")
 class CommandSurfaceTest {
   @Test
   void commandLinesKeepTheirExitCodesAndOutput(@TempDir Path folder) throws IOException {

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A file of each stored format, as the baselines write it. Settings are in {@link
  * SettingsSurfaceTest}.
  */
+@Tag("timed")
 class StoredFilesTest {
   @Test
   void theKeyFileGivesTheSameKeys() {

@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("timed")
 class GuardedExecutorTest {
   private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
   private final Error failure = new StackOverflowError();

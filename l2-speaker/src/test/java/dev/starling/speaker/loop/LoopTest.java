@@ -34,9 +34,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Turns are run on the test's thread and on the test's clock. */
+@Tag("timed")
 class LoopTest {
   private static final long SETTLE_NANOS = 1_000_000_000;
   private static final long MILLI_NANOS = 1_000_000;

@@ -31,10 +31,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code kubernetes.generateKey} the key file may be empty, or lag behind the Secret. */
+@Tag("timed")
 class EmptyKeyFileTest {
   private static final String FIRST = "TqC3l5wJ9sYvVd0mX2kHfQ8uGb7nZrPa-EoLtIy4_c6";
   private static final String SECOND = "nWq0yqk9Xf7m2cVv5tRb8zLs3hPd6gJe1aUo4iYxQwE";

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A busy machine only lengthens gaps, so a short gap is awaited and a long one is asserted. */
+@Tag("timed")
 class HousekeeperTest {
   private static final Duration ROUND = Duration.ofMillis(20);
   private static final long REST_NANOS = Housekeeper.REST_ROUNDS * ROUND.toNanos();

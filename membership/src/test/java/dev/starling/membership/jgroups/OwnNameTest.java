@@ -14,9 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A name server that does not answer holds nobody up who asks for this host's own name. */
+@Tag("timed")
 class OwnNameTest {
   private static final LookupPolicy ANY = LookupPolicy.of(LookupPolicy.IPV4);
   private static final InetAddress ADDRESS = InetAddress.ofLiteral("192.0.2.1");

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -177,6 +178,7 @@ class ConfigFileTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void everyPrefixAndEveryFlippedBitGivesAConfigurationOrFaults() {
     for (String file : List.of(FULL, KubernetesConfigTest.FULL)) {
       byte[] bytes = file.getBytes(UTF_8);
@@ -237,6 +239,7 @@ class ConfigFileTest {
   }
 
   @Test
+  @Tag("timed")
   @ExtendWith(CpuTimeLimit.class)
   @Timeout(300)
   void noFileOfTheLargestSizeTakesLong() {
@@ -248,6 +251,7 @@ class ConfigFileTest {
   }
 
   @Test
+  @Tag("timed")
   @ExtendWith(CpuTimeLimit.class)
   @Timeout(300)
   void noValueOfTheLargestSizeTakesLong() {
@@ -259,6 +263,7 @@ class ConfigFileTest {
   }
 
   @Test
+  @Tag("timed")
   @ExtendWith(CpuTimeLimit.class)
   @Timeout(300)
   void aLongValueCannotBeMultipliedByAliases() {

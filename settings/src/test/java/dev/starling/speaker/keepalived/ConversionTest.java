@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -185,6 +186,7 @@ class ConversionTest {
     "FAULT, -50, DOWN/any INSTANCE i BACKUP 100",
     "STOP, -50, any INSTANCE i STOP 100"
   })
+  @Tag("timed")
   void theCommandsRunWhatKeepalivedRan(String state, int weight, String output)
       throws IOException, InterruptedException {
     String file =

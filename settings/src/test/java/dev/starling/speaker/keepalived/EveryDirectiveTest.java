@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The import drops no directive of keepalived without a word. */
+@Tag("exhaustive")
 class EveryDirectiveTest {
   private static final Path CASES =
       Path.of("src/test/resources/dev/starling/speaker/keepalived/directives.txt");

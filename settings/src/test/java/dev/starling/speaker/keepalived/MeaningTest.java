@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -158,6 +159,7 @@ class MeaningTest {
   }
 
   @Test
+  @Tag("timed")
   void aFailedOwnerWithoutAFaultScriptIsDemoted() throws IOException, InterruptedException {
     Result result =
         ImportCheck.hosts(

@@ -11,6 +11,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A step in which nothing changes takes as long with thousands of IPs as with a few: there are
  * hundreds of those each second, and a loop that is late is taken for dead.
  */
+@Tag("timed")
 class SpeakerCostTest {
   private static final int FEW = 10;
   private static final int MANY = 5_000;

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The doctor without usable settings, beside a stand-in for the speaker. */
+@Tag("timed")
 class ConsultationTest {
   private final Map<String, String> pages = new ConcurrentHashMap<>();
   private HttpServer server;

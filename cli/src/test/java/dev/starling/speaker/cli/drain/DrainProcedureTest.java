@@ -29,9 +29,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The states that real speakers pass too quickly, from a scripted speaker. */
+@Tag("timed")
 class DrainProcedureTest {
   private static final String DRAINED = "starling drain; drained";
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,6 +125,7 @@ class StatusTableTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void everyPrefixAndAFlippedBitOfEveryByteIsShownSafelyOrRefused() throws IOException {
     byte[] json = NodeGolden.read("hosts.json").getBytes(UTF_8);
 

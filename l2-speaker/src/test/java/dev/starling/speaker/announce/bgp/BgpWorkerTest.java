@@ -28,9 +28,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("timed")
 class BgpWorkerTest {
   private static final ServiceIp IP = ServiceIp.of("192.0.2.1");
   private static final Effect.SetRoutes REQUEST =

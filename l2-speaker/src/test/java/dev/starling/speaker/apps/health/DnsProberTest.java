@@ -17,12 +17,14 @@ import java.util.ServiceLoader;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(30)
+@Tag("timed")
 class DnsProberTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final String QUESTION = "07 6578616d706c65 03 636f6d 00 0001 0001";

@@ -18,8 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TransferQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("timed")
 class HealthMonitorTest {
   private static final CheckResult DOWN = CheckResult.down("refused");
   private static final String ONE = "{tcp: 1, interval: 50ms}";

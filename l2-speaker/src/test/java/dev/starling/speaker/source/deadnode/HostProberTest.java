@@ -16,8 +16,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("timed")
 class HostProberTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final List<ServiceIp> HOST = List.of(new ServiceIp(LOOPBACK));

@@ -37,11 +37,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** From the API's objects and a service proxy on loopback to the demotions of a plan. */
+@Tag("timed")
 class ProxyChecksTest {
   private static final ServiceIp IP = ServiceIp.of("192.0.2.130");
   private static final String READY = "{'nodeName':'n1','conditions':{'ready':true}},";

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,7 @@ class AddressDefenceTest {
   /** Claims at random, few and far too many: who is told of the deadline misses nothing. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @Tag("exhaustive")
   void eachIsDefendedOnceInAnIntervalAndOnceMoreAfterTheLastClaim(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     int many = seed % 2 == 0 ? 5 : IPS.size();

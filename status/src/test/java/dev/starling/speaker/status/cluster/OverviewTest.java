@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +39,7 @@ class OverviewTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void aHundredNodesWithTwentyThousandIpsGiveSmallPages() {
     LargeCluster large = new LargeCluster(100, 20_000);
 
