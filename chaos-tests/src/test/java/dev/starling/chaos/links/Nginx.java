@@ -54,6 +54,10 @@ final class Nginx {
     new SplittableRandom(1).nextBytes(content);
     for (String node : lab.plan().nodes()) {
       Path folder = lab.files().scratch(node);
+      if (Files.exists(folder.resolve("nginx.pid"))) {
+        // An earlier class of a shared lab has started it.
+        continue;
+      }
       Files.write(folder.resolve("large"), content);
       Files.writeString(folder.resolve("nginx.conf"), CONFIGURATION);
       Command.run(
