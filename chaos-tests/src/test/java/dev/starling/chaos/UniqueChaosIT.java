@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 @SharedLab("five-hosts")
 @Tag("hosts")
 class UniqueChaosIT extends ChaosCase {
+  private static final Duration TIMEOUT = Duration.ofMillis(200);
+
   @Override
   protected LabSetup setup() {
     return LabSetup.of(5, Needs.lab())
@@ -59,6 +61,21 @@ class UniqueChaosIT extends ChaosCase {
     lab.network().heal();
     Steadiness.await(lab);
     watch.oneOwner().clientEndsAt(owner);
+  }
+
+  /** The observer still reaches the owner. The fencing delay would hide a lease that ends late. */
+  @Test
+  void anOwnerStopsAnsweringWhenItsLeaseEnds() {
+    String paths =
+        String.join("", others(owner).stream().map(it -> Network.part(owner, it)).toList());
+    lab.network().rule(paths);
+    // The lease counts from a heartbeat before this moment, so a busy machine cannot prolong it.
+    long expired = System.nanoTime() + TIMEOUT.toNanos();
+    Steadiness.await(lab, Expected.of(others(owner)));
+
+    assertThat(Watch.since(lab, expired).questions())
+        .isNotEmpty()
+        .noneMatch(each -> each.macs().contains(Plan.macOf(owner)));
   }
 
   /** The client, the observer and the witness are with the smaller side. */
