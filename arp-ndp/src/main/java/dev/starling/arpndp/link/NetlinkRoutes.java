@@ -46,6 +46,12 @@ public final class NetlinkRoutes implements RouteTable {
     require(netlink.exchange(RouteMessages.remove(route)), ESRCH);
   }
 
+  @Override
+  public boolean suppressesDefault() throws IOException {
+    // A kernel without routing rules reports an error.
+    return netlink.exchange(NetlinkRequests.rules(false)).routing.suppressesDefault;
+  }
+
   private static void require(NetlinkReply reply, int harmlessErrno) throws NetlinkException {
     if (reply.errno() == 0 || reply.errno() == harmlessErrno) {
       return;

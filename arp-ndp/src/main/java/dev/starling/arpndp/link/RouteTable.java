@@ -59,4 +59,10 @@ public interface RouteTable {
 
   /** Removes a listed route, if it is still there. */
   void remove(Entry route) throws IOException;
+
+  /**
+   * Whether an IPv4 routing rule skips the main table's default routes and takes all longer ones,
+   * as that of wg-quick does before a tunnel.
+   */
+  boolean suppressesDefault() throws IOException;
 }

@@ -30,12 +30,15 @@ final class RoutingMessages {
   private static final int RT_TABLE_LOCAL = 255;
   private static final int RTN_UNICAST = 1;
   private static final int RTA_GATEWAY = 5;
+  private static final int RT_TABLE_MAIN = 254;
+  private static final int FRA_SUPPRESS_PREFIXLEN = 14;
   private static final int FRA_L3MDEV = 19;
 
   final Map<Integer, HostRouting.Card> cards = new HashMap<>();
   HostRouting.Type type = HostRouting.Type.UNREACHABLE;
   @Nullable InetAddress gateway;
   boolean isolatesVrfs;
+  boolean suppressesDefault;
 
   private final Set<Integer> detecting = new HashSet<>();
   private final Set<Integer> detected = new HashSet<>();
@@ -95,6 +98,7 @@ final class RoutingMessages {
 
   /* The kernel lists the rules in their order. */
   private void rule(Reply in) throws NetlinkException {
+    suppressesDefault |= in.u8(BODY, 4) == RT_TABLE_MAIN && in.hostIntOr(in.findAfter(RTMSG_BYTES, FRA_SUPPRESS_PREFIXLEN), -1) == 0;
     localRuleSeen |= in.u8(BODY, 4) == RT_TABLE_LOCAL;
     isolatesVrfs |= !localRuleSeen && in.length(in.findAfter(RTMSG_BYTES, FRA_L3MDEV)) > 0;
   }

@@ -90,6 +90,25 @@ class ServiceRoutesIT {
   }
 
   @Test
+  void aDefaultRouteNeverPrecedesATunnel() {
+    request(true, LONG_SECONDS);
+    // What wg-quick adds.
+    host.ip(
+        """
+        route add default dev r1 table 51820
+        rule add not fwmark 51820 table 51820
+        rule add table main suppress_prefixlength 0
+        """);
+    soon().untilAsserted(() -> assertThat(ip("route get 203.0.113.1")).contains("dev r1"));
+    request(true, LONG_SECONDS);
+    assertThat(ip("route get 203.0.113.1 mark 51820")).contains("src 10.7.0.80");
+    host.ip("rule del table 51820\nrule del table main suppress_prefixlength 0\n");
+    request(true, LONG_SECONDS);
+    assertThat(routes()).hasSize(5);
+    assertThat(defaults()).doesNotContain("src 10.7.0.80");
+  }
+
+  @Test
   void aRouteReturnsAfterADeletionAndALinkFlap() {
     request(true, LONG_SECONDS);
     host.ip("route flush table all proto 146\nlink set r0 down\n");

@@ -1,5 +1,6 @@
 package dev.starling.speaker.announce.address;
 
+import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostChanges;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
@@ -222,7 +223,7 @@ public final class AddressWorker {
       return;
     }
     if (changes == null) {
-      changes = new HostChanges("address-events", REACTION, this::wake);
+      changes = new HostChanges(AddressEvents.withLinksAndRules(), "address-events", REACTION, this::wake);
     }
     boolean changed = changes.poll();
     if (joined && !joinSeen) {

@@ -1,5 +1,6 @@
 package dev.starling.speaker.announce.address;
 
+import java.util.function.UnaryOperator;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.link.RouteTable.Entry;
@@ -52,7 +53,9 @@ final class RouteKeeper {
   /** The routes that this speaker removes when the core does not want them. */
   private final Set<ServiceRoute.Key> managed = new HashSet<>();
 
+  private RouteWish asked = RouteWish.NONE;
   private RouteWish desired = RouteWish.NONE;
+  private boolean tunnelled;
   private long requestNanos;
   private int lifetimeSeconds;
   private boolean renewalDue;
@@ -72,8 +75,8 @@ final class RouteKeeper {
 
   /** Records a request that the core has made at {@code madeNanos}, for {@link #reconcile}. */
   void request(RouteWish next, int seconds, long madeNanos) {
-    desired = next;
-    planned = next.all();
+    asked = next;
+    shape();
     lifetimeSeconds = seconds;
     requestNanos = madeNanos;
     renewalDue = true;
@@ -93,23 +96,28 @@ final class RouteKeeper {
 
   /** Removes the routes, except those of the {@code kept} services, which the next speaker gets. */
   void close(Set<String> kept) {
-    desired.all().forEach(route -> managed.add(route.key()));
+    asked.all().forEach(this::manage);
     List<ServiceRoute> staying =
         Stream.of(installed(), desired.wanted(), desired.all())
             .flatMap(List::stream)
             .filter(route -> kept.contains(route.service()))
             .toList();
-    desired = new RouteWish(desired.all(), List.of(), staying);
+    asked = new RouteWish(asked.all(), List.of(), staying);
+ shape();
     reconcile();
   }
 
   /** Adds, renews and removes routes. On a standby it makes no netlink request. */
   void reconcile() {
-    desired.wanted().forEach(route -> managed.add(route.key()));
+    asked.wanted().forEach(this::manage);
     Map<ServiceRoute.Key, String> failed = new LinkedHashMap<>();
     Set<ServiceRoute.Key> found = new HashSet<>();
     Map<ServiceRoute.Key, ServiceRoute> held = new HashMap<>();
     try {
+      if (asked.wanted().stream().anyMatch(it -> !it.equals(it.whole()))) {
+        tunnelled = table.suppressesDefault();
+        shape();
+      }
       List<Entry> entries = list();
       removeUnwanted(entries, found, failed);
       if (!desired.wanted().isEmpty()) {
@@ -134,6 +142,18 @@ final class RouteKeeper {
     failures = failed;
   }
 
+  /* An earlier speaker may have left the other form of a default route. */
+  private void manage(ServiceRoute route) {
+    managed.addAll(List.of(route.key(), route.whole().key()));
+  }
+
+  /* The halves of a default route would precede a tunnel, and leak its traffic. */
+  private void shape() {
+    UnaryOperator<List<ServiceRoute>> whole = all -> all.stream().map(ServiceRoute::whole).distinct().toList();
+    desired = tunnelled ? new RouteWish(whole.apply(asked.all()), whole.apply(asked.wanted()), whole.apply(asked.fading())) : asked;
+    planned = desired.all();
+  }
+
   private List<Entry> list() throws IOException {
     List<Entry> entries = new ArrayList<>();
     for (boolean ipv6 : List.of(false, true)) {
@@ -153,7 +173,7 @@ final class RouteKeeper {
       if (!unwanted.contains(key)) {
         continue;
       }
-      if (desired.fading().stream().anyMatch(route -> route.key().equals(key))) {
+      if (desired.fading().stream().anyMatch(it -> it.key().equals(key) || it.whole().key().equals(key))) {
         found.add(key);
         continue;
       }

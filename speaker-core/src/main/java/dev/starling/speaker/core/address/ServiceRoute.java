@@ -60,6 +60,15 @@ public record ServiceRoute(
         .map(half -> new ServiceRoute(service, ip, half, via, link, source, onLink));
   }
 
+  /** Returns the default route of which this is a half, or else this route. */
+  public ServiceRoute whole() {
+    if (key.isIpv6() || key.to.length() != 1 || key.metric != HALVES_METRIC || key.table != MAIN_TABLE) {
+      return this;
+    }
+    var all = new Key(new Subnet(key.to.first(), 0), 0, MAIN_TABLE);
+    return new ServiceRoute(service, ip, all, via, link, source, onLink);
+  }
+
   ServiceRoute withoutSource() {
     return new ServiceRoute(service, ip, key, via, link, null, onLink);
   }
