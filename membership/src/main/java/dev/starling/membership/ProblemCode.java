@@ -217,9 +217,11 @@ public enum ProblemCode {
   CONNECTIONS_DRAIN_DIFFERS(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
   /** Load the module `tcp_diag`. */
   CONNECTIONS_NO_SOCKET_LIST(Topic.CONNECTIONS, Severity.WARNING),
+  /** Restart the hung server. The kernel lacks `CONFIG_INET_DIAG_DESTROY`, as on a Raspberry Pi. */
+  CONNECTIONS_NOT_ABORTED(Topic.CONNECTIONS, Severity.WARNING),
   /** Use OVN-Kubernetes' local gateway mode, or set `connections.drain: 0s`. */
   CONNECTIONS_OVN(Topic.CONNECTIONS, Severity.WARNING),
-  /** Check whether another program changes Starling's nftables table. */
+  /** The kernel is too old, or another program changes Starling's nftables table. */
   CONNECTIONS_RULES_REFUSED(Topic.CONNECTIONS, Severity.WARNING),
   /** An eBPF proxy bypasses netfilter. Use kube-proxy, or turn `connections` off. */
   CONNECTIONS_EBPF(Topic.CONNECTIONS, Severity.WARNING),

@@ -44,6 +44,8 @@ public final class BalanceTable implements AutoCloseable {
     int ttlMax;
   }
 
+  static final HostChange CHANGE = TableListing.tables(PREFIX, HOOK_CHAIN, 1);
+
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Map<Family, Written> written = new EnumMap<>(Family.class);
   private final Map<Family, Sessions> sessions = new EnumMap<>(Family.class);
@@ -245,20 +247,6 @@ public final class BalanceTable implements AutoCloseable {
     } catch (IOException _) {
       // Another program has changed the table.
     }
-  }
-
-  /** Deletes a cluster's table, without loading nf_tables on a host that cannot have one. */
-  public static void removeOf(String cluster) throws IOException {
-    if (ConntrackSettings.isLoaded()) {
-      try (var table = new BalanceTable(cluster, _ -> Duration.ZERO)) {
-        table.write(Map.of(), 0, Duration.ZERO);
-      }
-    }
-  }
-
-  /** Deletes the tables of all clusters, but no other with such a name, and returns their names. */
-  public static Set<String> removeAll() throws IOException {
-    return TableListing.removeAll(PREFIX, HOOK_CHAIN, 1);
   }
 
   /** Leaves the table to the next speaker. */

@@ -95,9 +95,11 @@ final class ForeignFlows {
   void divert(String hook, String detours) {
     // The client uses its port again.
     for (String set : List.of(FOREIGN, UNCLAIMED)) {
-      new Rule(batch, family, hook).tcpWithSyn().flow().in(set).flow().delete(set).proceed();
+      new Rule(batch, family, hook).tcpWithSyn().flow().in(set).flow().forget(set).proceed();
     }
-    foreign(hook).flow().notIn(UNCLAIMED).flow().update(FOREIGN).jump(detours);
+    Rule known = foreign(hook).flow().notIn(UNCLAIMED);
+    // A renewal would undo an expiry that stands for a deletion.
+    (SetDeletion.isSupported() ? known.flow().update(FOREIGN) : known).jump(detours);
     foreign(hook).flow().update(UNCLAIMED).proceed();
     // The kernel refuses a packet from outside whose source is one of its own addresses.
     reply(hook).state(Rule.CT_ESTABLISHED).withoutNat().dupToLoopback().drop();

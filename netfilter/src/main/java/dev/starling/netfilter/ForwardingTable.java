@@ -38,6 +38,8 @@ public final class ForwardingTable implements AutoCloseable {
   /** After conntrack and before DNAT, so a dropped packet leaves no entry. */
   private static final int PRIORITY = -190;
 
+  static final HostChange CHANGE = TableListing.tables(PREFIX, HOOK_CHAIN, HOOK_RULES);
+
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final String name;
   private final TableListing listing;
@@ -135,7 +137,7 @@ public final class ForwardingTable implements AutoCloseable {
   }
 
   /** The set {@code ips} holds all IPs that have a detour, if there are any. */
-  private static void addHooks(Batch batch, Family family, String chain, @Nullable String ips) {
+  static void addHooks(Batch batch, Family family, String chain, @Nullable String ips) {
     batch.emptyHook(family, HOOK_CHAIN, Batch.PREROUTING, PRIORITY);
     if (ips != null) {
       var foreign = new ForeignFlows(batch, family, ips);
@@ -231,11 +233,6 @@ public final class ForwardingTable implements AutoCloseable {
   public void remove(Family family) throws IOException {
     listing.remove(family);
     former.remove(family);
-  }
-
-  /** Deletes the tables of all clusters, but no other with such a name, and returns their names. */
-  public static Set<String> removeAll() throws IOException {
-    return TableListing.removeAll(PREFIX, HOOK_CHAIN, HOOK_RULES);
   }
 
   /** Leaves the table to the next speaker. */

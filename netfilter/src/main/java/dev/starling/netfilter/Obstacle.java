@@ -19,6 +19,10 @@ public enum Obstacle {
       "the kernel's nf_tables has no dup statement",
       "run 'modprobe -a nft_dup_ipv4 nft_dup_ipv6' on the host; where the kernel lacks them, as"
           + " on Talos, set connections.drain: 0s"),
+  RULES_REFUSED(
+      "connections_rules_refused",
+      "the kernel's nf_tables refuses a rule of the forwarding table",
+      "use a newer kernel, or set connections.drain: 0s"),
   NO_SOCKET_LIST(
       "connections_no_socket_list",
       "the kernel does not list its sockets, and conntrack alone may miss some",
@@ -71,7 +75,7 @@ public enum Obstacle {
 
   /** Whether connections can still be listed, which is all that a reset needs. */
   public boolean allowsReset() {
-    return this == NO_DUP || !isCertain();
+    return this == NO_DUP || this == RULES_REFUSED || !isCertain();
   }
 
   /** Whether forwarding is sure to be useless. Older releases of OVN-Kubernetes hide their mode. */

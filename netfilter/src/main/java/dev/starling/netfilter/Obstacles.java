@@ -1,5 +1,6 @@
 package dev.starling.netfilter;
 
+import java.util.function.UnaryOperator;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Finds what keeps this process from keeping connections. It changes no rule. */
 public final class Obstacles {
-  private static final String TABLE = "starling_check";
+  static final String TABLE = "starling_check";
   private static final String CHAIN = "check";
   private static final int INET = 1;
   private static final int CT_GET_STATS = 0x105;
@@ -39,11 +40,13 @@ public final class Obstacles {
       suspect = Obstacle.NO_CONNTRACK;
       netlink.send(new Request().message(CT_GET_STATS, 0, 0));
       try {
-        check(netlink, families, families.stream().map(Obstacles::sample).toList());
+        checkTables(netlink, families);
         return Optional.empty();
       } catch (RefusedException _) {
-        check(netlink, families, List.of());
-        return Optional.of(Obstacle.NO_DUP);
+        checkRule(netlink, families, it -> it.state(Rule.CT_NEW));
+        suspect = Obstacle.NO_DUP;
+        checkRule(netlink, families, Rule::dupToSource);
+        return Optional.of(Obstacle.RULES_REFUSED);
       }
     } catch (IOException e) {
       boolean denied =
@@ -52,12 +55,21 @@ public final class Obstacles {
     }
   }
 
-  private static void check(NetlinkChannel netlink, Set<Family> families, List<Detour> detours)
-      throws IOException {
+  private static void checkTables(NetlinkChannel netlink, Set<Family> families) throws IOException {
+    for (Family family : families) {
+      var batch = new Batch(netlink, TABLE);
+      Optional<String> ips = ForwardingTable.addChain(batch, family, CHAIN, List.of(sample(family)), Duration.ofSeconds(1));
+      ForwardingTable.addHooks(batch, family, CHAIN, ips.orElseThrow());
+      ProbeChain.add(batch, family, 1);
+      batch.check();
+    }
+  }
+
+  private static void checkRule(NetlinkChannel netlink, Set<Family> families, UnaryOperator<Rule> rule) throws IOException {
     var batch = new Batch(netlink, TABLE);
     for (Family family : families) {
-      ForwardingTable.addChain(batch, family, CHAIN, detours, Duration.ofSeconds(1));
-      new Rule(batch, family, CHAIN).state(Rule.CT_NEW).proceed();
+      ForwardingTable.addChain(batch, family, CHAIN, List.of(), Duration.ZERO);
+      rule.apply(new Rule(batch, family, CHAIN)).proceed();
     }
     batch.check();
   }

@@ -44,6 +44,8 @@ public final class PingTable implements AutoCloseable {
 
   private static final int AFTER_DNAT = -90;
 
+  static final HostChange CHANGE = TableListing.tables(PREFIX, RATES, 1);
+
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final TableListing listing;
   private final Family family;
@@ -163,11 +165,6 @@ public final class PingTable implements AutoCloseable {
   /** Deletes the table, if it is there. */
   public void remove() throws IOException {
     listing.remove(family);
-  }
-
-  /** Deletes the tables of all clusters, and returns their names. */
-  public static Set<String> removeAll() throws IOException {
-    return TableListing.removeAll(PREFIX, RATES, 1);
   }
 
   @Override

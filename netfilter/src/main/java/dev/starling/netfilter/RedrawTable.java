@@ -37,6 +37,8 @@ public final class RedrawTable implements AutoCloseable {
   /** A packet that the node's firewall refuses is never copied. */
   private static final int AFTER_FIREWALLS = 1_000;
 
+  static final HostChange CHANGE = TableListing.tables(PREFIX, COPIES, 1);
+
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Netlink host = new Netlink();
   private final TableListing listing;
@@ -103,11 +105,6 @@ public final class RedrawTable implements AutoCloseable {
   /** Deletes the table of a family, if it is there. */
   public void remove(Family family) throws IOException {
     listing.remove(family);
-  }
-
-  /** Deletes the tables of all clusters, and returns their names. */
-  public static Set<String> removeAll() throws IOException {
-    return TableListing.removeAll(PREFIX, COPIES, 1);
   }
 
   @Override

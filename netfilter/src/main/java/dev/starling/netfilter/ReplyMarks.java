@@ -1,5 +1,6 @@
 package dev.starling.netfilter;
 
+import java.util.Objects;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
@@ -30,6 +31,14 @@ public final class ReplyMarks implements AutoCloseable {
    */
   static final int MASK = 0x107c;
 
+  /** Turns a reply's mark into that of a request, which has it only in the firewall's filter. */
+  static final int REQUEST = 0x5300_0000;
+
+  /** The priority at which firewalld drops a packet whose reverse path uses another link. */
+  private static final int FILTER = 10;
+
+  private static final String UNFILTERED = "unfiltered";
+  private static final String FILTERED = "filtered";
   private static final String PREFIX = "starling_replies-";
   private static final String FORWARDED = "forwarded";
   private static final String LOCAL = "local";
@@ -42,7 +51,12 @@ public final class ReplyMarks implements AutoCloseable {
   private static final int TRACKED =
       Rule.CT_INVALID | Rule.CT_NEW | Rule.CT_ESTABLISHED | Rule.CT_RELATED;
 
-  private record Written(Map<Integer, Set<ServiceIp>> ips, Set<String> sets, List<String> chains) {}
+  /** The service IPs of a gateway, and the name of its link. */
+  public record Marked(String link, Set<ServiceIp> ips) {}
+
+  private record Written(Map<Integer, Marked> ips, Set<String> sets, List<String> chains) {}
+
+  static final HostChange CHANGE = TableListing.tables(PREFIX, ROUTED, 1);
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Map<Family, Written> written = new EnumMap<>(Family.class);
@@ -60,7 +74,7 @@ public final class ReplyMarks implements AutoCloseable {
   }
 
   /** Writes the service IPs of each mark, unless the table has them. */
-  public void keep(Family family, Map<Integer, Set<ServiceIp>> ips) throws IOException {
+  public void keep(Family family, Map<Integer, Marked> ips) throws IOException {
     Set<String> former = listing.sets(family);
     if (new Written(ips, former, listing.chainsOfRules(family)).equals(written.get(family))) {
       return;
@@ -70,10 +84,10 @@ public final class ReplyMarks implements AutoCloseable {
     Map<String, Integer> sets = new TreeMap<>();
     for (var each : ips.entrySet()) {
       String set = String.format(Locale.ROOT, "ips-%x-%x", each.getKey(), System.nanoTime());
-      Sets.addIps(batch, family, set, each.getValue(), Duration.ZERO);
+      Sets.addIps(batch, family, set, each.getValue().ips, Duration.ZERO);
       sets.put(set, each.getKey());
     }
-    List<String> chains = addRules(batch, family, sets);
+    List<String> chains = addRules(batch, family, sets, ips);
     batch.commit();
     for (String old : former) {
       batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, old);
@@ -83,11 +97,13 @@ public final class ReplyMarks implements AutoCloseable {
   }
 
   /** Returns the chain of each rule, sorted. */
-  private List<String> addRules(Batch batch, Family family, Map<String, Integer> sets) {
+  private List<String> addRules(Batch batch, Family family, Map<String, Integer> sets, Map<Integer, Marked> ips) {
     batch.emptyHook(family, FORWARDED, Batch.PREROUTING, LAST);
     batch.emptyHook(family, LOCAL, "route", Batch.OUTPUT, LAST);
     batch.emptyHook(family, DELIVERED, Batch.INPUT, FIRST);
     batch.emptyHook(family, ROUTED, Batch.POSTROUTING, FIRST);
+    batch.emptyHook(family, UNFILTERED, Batch.PREROUTING, FILTER - 1);
+    batch.emptyHook(family, FILTERED, Batch.PREROUTING, FILTER + 1);
     List<String> chains = new ArrayList<>();
     Function<String, Rule> in =
         chain -> {
@@ -104,6 +120,10 @@ public final class ReplyMarks implements AutoCloseable {
             // The speaker's resets belong to no flow of this host.
             in.apply(LOCAL).sourceIn(set).state(TRACKED).replaceMark(MASK, 0, mark).accept();
           }
+          // Without a set, because release 0.1.0 could not delete one that these chains use.
+          Marked marked = Objects.requireNonNull(ips.get(mark));
+          in.apply(UNFILTERED).arrivesOn(marked.link).requestsTo(marked.ips).replaceMark(-1, 0, REQUEST | mark).accept();
+          in.apply(FILTERED).replaceMark(-1, REQUEST | mark, 0).accept();
           in.apply(DELIVERED).replaceMark(MASK, mark, 0).accept();
           in.apply(ROUTED).replaceMark(MASK, mark, 0).accept();
         });
@@ -118,11 +138,6 @@ public final class ReplyMarks implements AutoCloseable {
   public void remove(Family family) throws IOException {
     listing.remove(family);
     written.remove(family);
-  }
-
-  /** Deletes the tables of all clusters, and returns their names. */
-  public static Set<String> removeAll() throws IOException {
-    return TableListing.removeAll(PREFIX, ROUTED, 1);
   }
 
   @Override

@@ -1,5 +1,10 @@
 package dev.starling.netfilter;
 
+import dev.starling.arpndp.netlink.Reply;
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.LinkSettings;
+import java.util.ArrayList;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkSocket;
 import dev.starling.arpndp.netlink.Request;
@@ -31,11 +36,14 @@ public final class ResetGuard implements AutoCloseable {
 
   private static final int FILTER_PRIORITY = 946;
   private static final int NEW_QDISC = 36;
+ private static final int DELETE_QDISC = 37;
   private static final int NEW_FILTER = 44;
   private static final int DELETE_FILTER = 45;
+ private static final int GET_FILTER = 46;
   private static final int TCMSG_BYTES = 20;
   private static final int CLSACT_HANDLE = 0xffff_0000;
   private static final int CLSACT_PARENT = 0xffff_fff1;
+  private static final int INGRESS = 0xffff_fff2;
   private static final int EGRESS = 0xffff_fff3;
   private static final int TCA_KIND = 1;
   private static final int TCA_OPTIONS = 2;
@@ -43,7 +51,6 @@ public final class ResetGuard implements AutoCloseable {
   private static final int BPF_PROGRAM = 5;
   private static final int BPF_FLAGS = 8;
   private static final int DIRECT_ACTION = 1;
-  private static final int ALL_HANDLES = 0;
 
   private final NetlinkChannel netlink = NetlinkChannel.large(NetlinkSocket::route);
   private final Map<Integer, Set<ServiceIp>> guarded = new HashMap<>();
@@ -51,11 +58,11 @@ public final class ResetGuard implements AutoCloseable {
   private final int handle;
 
   public ResetGuard(String cluster) {
-    this(cluster.hashCode() << 1 | 1);
+    handle = handleOf(cluster);
   }
 
-  private ResetGuard(int handle) {
-    this.handle = handle;
+  private static int handleOf(String cluster) {
+    return cluster.hashCode() << 1 | 1;
   }
 
   /** Adds the chain that lets the RSTs from the set {@code ips} pass the filter. */
@@ -85,8 +92,11 @@ public final class ResetGuard implements AutoCloseable {
       if (!ips.equals(guarded.put(link, ips))) {
         refused.add(link);
         // A new qdisc pauses the link for an instant, so it does not wait for the first move.
-        netlink.send(
-            message(NEW_QDISC, link, CLSACT_HANDLE, CLSACT_PARENT, 0).text(TCA_KIND, "clsact"));
+        if (netlink.attempt(qdisc(NEW_QDISC, Request.CREATE | Request.EXCLUSIVE, link), _ -> true) == 0) {
+          new LinkSettings(new Netlink()).record(new LinkSettings.Former(link, LinkSettings.QDISC, 0));
+        }
+        // This fails if another kind of qdisc has the place.
+        netlink.send(qdisc(NEW_QDISC, Request.CREATE, link));
         write(link, ips);
         refused.remove(link);
       }
@@ -122,26 +132,72 @@ public final class ResetGuard implements AutoCloseable {
     char protocol =
         Request.struct(2).put(HexFormat.of().parseHex(ipv6 ? "86dd" : "0800")).getChar(0);
     int priority = FILTER_PRIORITY + (ipv6 ? 1 : 0);
-    return message(type, link, handle, EGRESS, priority << 16 | protocol).text(TCA_KIND, "bpf");
+    return message(type, type == DELETE_FILTER ? 0 : Request.CREATE, link, handle, EGRESS, priority << 16 | protocol).text(TCA_KIND, "bpf");
   }
 
-  private static Request message(int type, int link, int handle, int parent, int info) {
+  private static Request qdisc(int type, int flags, int link) {
+    return message(type, flags, link, CLSACT_HANDLE, CLSACT_PARENT, 0).text(TCA_KIND, "clsact");
+  }
+
+  private static Request message(int type, int flags, int link, int handle, int parent, int info) {
     ByteBuffer header = Request.struct(TCMSG_BYTES).putInt(0).putInt(link).putInt(handle);
     return new Request()
         .message(
-            type, type == DELETE_FILTER ? 0 : Request.CREATE, header.putInt(parent).putInt(info));
+            type, flags, header.putInt(parent).putInt(info));
   }
 
-  /**
-   * Removes the filters that a crashed speaker has left.
-   *
-   * @param cluster null for all clusters
-   */
-  public static void removeOf(@Nullable String cluster) throws IOException {
-    try (var guard = cluster == null ? new ResetGuard(ALL_HANDLES) : new ResetGuard(cluster)) {
-      for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
-        guard.write(link.getIndex(), Set.of());
+  static List<HostChange.Found> filters(HostChange.Scope scope) throws IOException {
+    String cluster = scope.cluster();
+    List<HostChange.Found> found = new ArrayList<>();
+    try (var kernel = NetlinkChannel.large(NetlinkSocket::route)) {
+      for (HostNetwork.Device link : scope.host().devices()) {
+        for (Filter each : list(kernel, link.index(), EGRESS)) {
+          if (each.isGuard() && (cluster == null || each.handle == handleOf(cluster))) {
+            Request removal = message(DELETE_FILTER, 0, link.index(), each.handle, EGRESS, each.info);
+            found.add(new HostChange.Found("removed the tc filter of " + link.name(), () -> delete(removal.text(TCA_KIND, "bpf"))));
+          }
+        }
       }
+    }
+    return found;
+  }
+
+  /** A qdisc in which another program has a filter becomes that program's. */
+  static List<HostChange.Found> qdiscs(HostChange.Scope scope) throws IOException {
+    var settings = new LinkSettings(scope.host());
+    List<HostChange.Found> found = new ArrayList<>();
+    try (var kernel = NetlinkChannel.large(NetlinkSocket::route)) {
+      for (LinkSettings.Former each : settings.list()) {
+        if (each.setting() == LinkSettings.QDISC) {
+          boolean empty = list(kernel, each.link(), EGRESS).isEmpty() && list(kernel, each.link(), INGRESS).isEmpty();
+          found.add(new HostChange.Found(empty ? "removed the qdisc clsact" : "left the qdisc clsact to another program", () -> {
+            if (empty) {
+              delete(qdisc(DELETE_QDISC, 0, each.link()));
+            }
+            settings.forget(each);
+          }));
+        }
+      }
+    }
+    return found;
+  }
+
+  private record Filter(int handle, int info) {
+    boolean isGuard() {
+      return handle != 0 && List.of(FILTER_PRIORITY, FILTER_PRIORITY + 1).contains(info >>> 16);
+    }
+  }
+
+  private static List<Filter> list(NetlinkChannel kernel, int link, int parent) throws IOException {
+    List<Filter> all = new ArrayList<>();
+    var _ = kernel.attempt(message(GET_FILTER, Request.DUMP, link, 0, parent, 0), in -> all.add(new Filter(in.hostInt(Reply.BODY, 8), in.hostInt(Reply.BODY, 16))));
+    return all;
+  }
+
+  /* The link may have vanished. */
+  private static void delete(Request request) throws IOException {
+    try (var kernel = NetlinkChannel.small(NetlinkSocket::route)) {
+      var _ = kernel.attempt(request, _ -> true);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.starling.netfilter;
 
+import java.util.Collections;
+import java.util.Set;
 import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
@@ -57,6 +59,7 @@ final class Rule {
   private static final int UNEQUAL = 1;
   private static final int AT_MOST = 3;
   private static final int GREATER = 4;
+  private static final int AT_LEAST = 5;
   private static final int DROP = 0;
   private static final int ACCEPT = 1;
   private static final int JUMP = -3;
@@ -167,8 +170,17 @@ final class Rule {
   /** Matches the replies of flows whose destination, before any DNAT, is in the set. */
   Rule repliesFrom(String set) {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_DIRECTION)).compare(EQUAL, CT_REPLY);
-    return end(expression("ct").u32(1, REGISTER).u32(2, ctSource() + 1).bytes(3, CT_ORIGINAL))
-        .in(set);
+    return originalDestination().in(set);
+  }
+
+  /** Matches the clients' packets for the range that these IPs span, before any DNAT. */
+  Rule requestsTo(Set<ServiceIp> ips) {
+    fromInitiator().originalDestination().compare(AT_LEAST, Collections.min(ips).toBytes());
+    return originalDestination().compare(AT_MOST, Collections.max(ips).toBytes());
+  }
+
+  private Rule originalDestination() {
+    return end(expression("ct").u32(1, REGISTER).u32(2, ctSource() + 1).bytes(3, CT_ORIGINAL));
   }
 
   /** Matches if these bits of the mark have the value {@code from}, and changes only them. */
@@ -361,6 +373,15 @@ final class Rule {
   /** Adds the loaded key, or renews it. The rule ends here if the set is full. */
   Rule update(String set) {
     return end(expression("dynset").text(1, set).u32(3, DYNSET_UPDATE).u32(4, REGISTER));
+  }
+
+  /** Deletes the loaded key, or has it expire in a moment if the kernel cannot. */
+  Rule forget(String set) {
+    if (SetDeletion.isSupported()) {
+      return delete(set);
+    }
+    expression("dynset").text(1, set).u32(3, DYNSET_UPDATE).u32(4, REGISTER);
+    return end(out.bytes(6, ByteBuffer.allocate(Long.BYTES).putLong(SetDeletion.TICK_MILLIS).array()));
   }
 
   Rule delete(String set) {

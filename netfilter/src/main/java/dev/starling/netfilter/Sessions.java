@@ -146,7 +146,7 @@ final class Sessions {
       kind.key(unknown.get()).update(kind.sought).proceed();
       unknown.get().setTtl(LAST_TTL + search.hops()).proceed();
       passing.get().ttlAbove(LAST_TTL).dup(search.next()).drop();
-      kind.key(passing.get()).delete(kind.sought).proceed();
+      kind.key(passing.get()).forget(kind.sought).proceed();
     }
     if (buckets.serves()) {
       kind.key(rule.get()).update(kind.kept).proceed();

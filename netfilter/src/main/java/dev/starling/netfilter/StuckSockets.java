@@ -1,5 +1,6 @@
 package dev.starling.netfilter;
 
+import dev.starling.arpndp.netlink.NetlinkException;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,12 +22,16 @@ public final class StuckSockets implements AutoCloseable {
   private final TcpSockets sockets = TcpSockets.shortLived();
   private Map<TcpSockets.Socket, Progress> seen = Map.of();
 
-  /** Looks at the sockets of these IPs. Call it about once a second. */
-  public void abort(Set<ServiceIp> ips, long nowNanos) throws IOException {
+  /**
+   * Looks at the sockets of these IPs. Call it about once a second.
+   *
+   * @return false if one is stuck, and the kernel cannot abort sockets
+   */
+  public boolean abort(Set<ServiceIp> ips, long nowNanos) throws IOException {
     Map<TcpSockets.Socket, Progress> before = seen;
     seen = new HashMap<>();
     if (ips.isEmpty()) {
-      return;
+      return true;
     }
     List<TcpSockets.Key> stuck = new ArrayList<>();
     sockets.forEachUnread(
@@ -44,9 +49,9 @@ public final class StuckSockets implements AutoCloseable {
           return true;
         });
     for (TcpSockets.Key each : stuck) {
-      // The key has the socket's cookie, so it fits no later one. A failure leaves it to the drain.
-      var _ = sockets.abort(each);
-    }
+      // The key has the socket's cookie, so it fits no later one. 
+ if (sockets.abort(each) == NetlinkException.EOPNOTSUPP) { return false; } }
+ return true;
   }
 
   @Override

@@ -94,22 +94,22 @@ record TableListing(NetlinkChannel netlink, String name) {
     }
   }
 
-  /** Deletes each table with this prefix whose {@code hook} has so many rules or more. */
-  static Set<String> removeAll(String prefix, String hook, int rules) throws IOException {
-    Set<String> removed = new TreeSet<>();
-    try (var netlink = NetlinkChannel.netfilter()) {
-      for (Family family : Family.values()) {
+  /** Without a cluster, a table with the prefix counts if its {@code hook} has so many rules. */
+  static HostChange tables(String prefix, String hook, int rules) {
+    return scope -> {
+      List<HostChange.Found> found = new ArrayList<>();
+      String cluster = scope.cluster();
+      for (Family family : ConntrackSettings.isLoaded() ? Family.values() : new Family[0]) {
         Request all = new Request().message(Batch.GET_TABLE, Request.DUMP, family.number);
-        for (String found : new TableListing(netlink, "").names(all, Batch.TABLE)) {
-          var table = new TableListing(netlink, found);
-          if (found.startsWith(prefix) && table.rules(family, hook) >= rules) {
-            table.remove(family);
-            removed.add(found);
+        for (String name : new TableListing(scope.tables(), "").names(all, Batch.TABLE)) {
+          var table = new TableListing(scope.tables(), name);
+          if (cluster == null ? name.startsWith(prefix) && table.rules(family, hook) >= rules : name.equals(nameOf(prefix, cluster)) || name.equals(shortened(prefix + cluster))) {
+            found.add(new HostChange.Found("removed the nftables table " + name, () -> table.remove(family)));
           }
         }
       }
-    }
-    return removed;
+      return found;
+    };
   }
 
   private Request dump(int type, Family family) {

@@ -68,7 +68,7 @@ public interface HostNetwork {
   /** Whether this process may change addresses. Changes nothing. */
   boolean mayChange() throws IOException;
 
-  /** Sets the sysctls of a link, unless it has vanished. */
+  /** Raises the sysctls of a link, unless it has vanished. */
   void setArp(int device, Arp arp) throws IOException;
 
   /** Adds an address for some seconds, unless it is there. */

@@ -96,22 +96,24 @@ public final class Netlink implements HostNetwork {
 
   /** Lets the kernel route an IPv4 packet from {@code lo}, whatever link its source belongs to. */
   public void forwardFromLoopback() throws IOException {
-    if (sysctl("ipv4/conf/lo/accept_local") == 0) {
-      change(NetlinkRequests.acceptLocal(LOOPBACK), 0);
-    }
+    raise(LOOPBACK, Sysctl.ACCEPT_LOCAL);
     if (Math.max(sysctl("ipv4/conf/all/rp_filter"), sysctl("ipv4/conf/lo/rp_filter")) == 1) {
-      setReversePathFilter(LOOPBACK, 2);
+      raise(LOOPBACK, Sysctl.RP_FILTER);
     }
-  }
-
-  /** Sets {@code rp_filter} of a link, unless it has vanished. */
-  public void setReversePathFilter(int device, int mode) throws IOException {
-    change(NetlinkRequests.reversePathFilter(device, mode), NetlinkException.ENODEV);
   }
 
   @Override
   public void setArp(int device, Arp arp) throws IOException {
-    change(NetlinkRequests.setArp(device, arp), NetlinkException.ENODEV);
+    if (arp.ignore() == Sysctl.ARP_IGNORE.wanted) {
+      raise(device, Sysctl.ARP_IGNORE);
+    }
+    if (arp.announce() == Sysctl.ARP_ANNOUNCE.wanted) {
+      raise(device, Sysctl.ARP_ANNOUNCE);
+    }
+  }
+
+  private void raise(int device, Sysctl sysctl) throws IOException {
+    new LinkSettings(this).raise(device, sysctl);
   }
 
   @Override
@@ -135,7 +137,7 @@ public final class Netlink implements HostNetwork {
   /* Without this, removing a primary address deletes its secondaries, even the host's own. */
   private void promoteSecondaries(ManagedAddress address) throws IOException {
     if (address.device() != LOOPBACK && address.ip() instanceof Inet4Address) {
-      change(NetlinkRequests.promoteSecondaries(address.device()), 0);
+      raise(address.device(), Sysctl.PROMOTE_SECONDARIES);
     }
   }
 
@@ -147,7 +149,7 @@ public final class Netlink implements HostNetwork {
     return reply;
   }
 
-  private NetlinkReply change(Request request, int harmlessErrno) throws IOException {
+  NetlinkReply change(Request request, int harmlessErrno) throws IOException {
     NetlinkReply reply = exchange(request);
     if (reply.errno() != 0 && reply.errno() != harmlessErrno) {
       throw NetlinkSocket.failure(reply.errno());

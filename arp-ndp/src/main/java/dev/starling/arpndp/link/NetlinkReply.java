@@ -1,5 +1,7 @@
 package dev.starling.arpndp.link;
 
+import java.util.EnumMap;
+import java.util.Map;
 import static dev.starling.arpndp.link.NetlinkRequests.IFADDRMSG_BYTES;
 import static dev.starling.arpndp.link.NetlinkRequests.IFA_ADDRESS;
 import static dev.starling.arpndp.link.NetlinkRequests.IFA_CACHEINFO;
@@ -9,8 +11,6 @@ import static dev.starling.arpndp.link.NetlinkRequests.IFA_LOCAL;
 import static dev.starling.arpndp.link.NetlinkRequests.IFINFOMSG_BYTES;
 import static dev.starling.arpndp.link.NetlinkRequests.IFLA_AF_SPEC;
 import static dev.starling.arpndp.link.NetlinkRequests.IFLA_INET_CONF;
-import static dev.starling.arpndp.link.NetlinkRequests.IPV4_DEVCONF_ARP_ANNOUNCE;
-import static dev.starling.arpndp.link.NetlinkRequests.IPV4_DEVCONF_ARP_IGNORE;
 import static dev.starling.arpndp.link.NetlinkRequests.RTMSG_BYTES;
 import static dev.starling.arpndp.link.NetlinkRequests.RTM_NEWADDR;
 import static dev.starling.arpndp.link.NetlinkRequests.RT_SCOPE_HOST;
@@ -50,6 +50,9 @@ final class NetlinkReply {
   final RoutingMessages routing = new RoutingMessages();
   final List<RouteTable.Entry> ownRoutes = new ArrayList<>();
   boolean localRoute;
+
+  /** The sysctls of the last link. */
+  final Map<Sysctl, Integer> sysctls = new EnumMap<>(Sysctl.class);
 
   /** The index of the link by which the route leaves; 0 without a route. */
   int egress;
@@ -108,8 +111,13 @@ final class NetlinkReply {
     Arp arp =
         inet
             ? new Arp(
-                sysctl(conf, IPV4_DEVCONF_ARP_IGNORE), sysctl(conf, IPV4_DEVCONF_ARP_ANNOUNCE))
+                sysctl(conf, Sysctl.ARP_IGNORE.id), sysctl(conf, Sysctl.ARP_ANNOUNCE.id))
             : new Arp(0, 0);
+    for (Sysctl each : Sysctl.values()) {
+      if (in.length(conf) >= Integer.BYTES * each.id) {
+        sysctls.put(each, sysctl(conf, each.id));
+      }
+    }
     devices.add(new Device(in.hostInt(BODY, 4), name, resolves, arp));
   }
 

@@ -17,8 +17,6 @@ final class NetlinkRequests {
   static final int RTMSG_BYTES = 12;
   static final int IFLA_AF_SPEC = 26;
   static final int IFLA_INET_CONF = 1;
-  static final int IPV4_DEVCONF_ARP_ANNOUNCE = 18;
-  static final int IPV4_DEVCONF_ARP_IGNORE = 19;
   static final int IFA_ADDRESS = 1;
   static final int IFA_LOCAL = 2;
   static final int IFA_CACHEINFO = 6;
@@ -42,9 +40,6 @@ final class NetlinkRequests {
   private static final int RTM_GETRULE = 34;
   private static final int IFLA_EXT_MASK = 29;
   private static final int RTEXT_FILTER_SKIP_STATS = 0x8;
-  private static final int IPV4_DEVCONF_RP_FILTER = 8;
-  private static final int IPV4_DEVCONF_PROMOTE_SECONDARIES = 20;
-  private static final int IPV4_DEVCONF_ACCEPT_LOCAL = 23;
   private static final int IFA_F_NODAD = 0x2;
   private static final int RTA_DST = 1;
   private static final int RTA_SRC = 2;
@@ -55,6 +50,10 @@ final class NetlinkRequests {
   static Request links() {
     return dump(RTM_GETLINK, struct(IFINFOMSG_BYTES))
         .hostInt(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+  }
+
+  static Request link(int device) {
+    return new Request().message(RTM_GETLINK, Request.ACK, struct(IFINFOMSG_BYTES).putInt(4, device)).hostInt(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
   }
 
   static Request addresses() {
@@ -96,31 +95,11 @@ final class NetlinkRequests {
     return vrf == 0 ? out : out.hostInt(RTA_OIF, vrf);
   }
 
-  static Request promoteSecondaries(int device) {
-    return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_PROMOTE_SECONDARIES, 1));
-  }
-
-  static Request acceptLocal(int device) {
-    return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_ACCEPT_LOCAL, 1));
-  }
-
-  static Request reversePathFilter(int device, int mode) {
-    return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_RP_FILTER, mode));
-  }
-
-  static Request setArp(int device, HostNetwork.Arp arp) {
-    return sysctls(
-        device,
-        out ->
-            out.hostInt(IPV4_DEVCONF_ARP_IGNORE, arp.ignore())
-                .hostInt(IPV4_DEVCONF_ARP_ANNOUNCE, arp.announce()));
-  }
-
-  private static Request sysctls(int device, UnaryOperator<Request> values) {
+  static Request setSysctl(int device, int id, int value) {
     Request out =
         new Request().message(RTM_SETLINK, Request.ACK, struct(IFINFOMSG_BYTES).putInt(4, device));
     out.nest(IFLA_AF_SPEC).nest(Request.AF_INET).nest(IFLA_INET_CONF);
-    return values.apply(out).end().end().end();
+    return out.hostInt(id, value).end().end().end();
   }
 
   static Request add(ManagedAddress address, int seconds, boolean replace) {

@@ -15,7 +15,15 @@ public final class NetlinkRoutes implements RouteTable {
   private static final int ENETUNREACH = 101;
   private static final int EHOSTUNREACH = 113;
 
-  private final Netlink netlink = new Netlink();
+  private final Netlink netlink;
+
+  public NetlinkRoutes() {
+    this(new Netlink());
+  }
+
+  NetlinkRoutes(Netlink netlink) {
+    this.netlink = netlink;
+  }
 
   @Override
   public List<Entry> list(boolean ipv6) throws IOException {

@@ -67,7 +67,7 @@ final class RouteMessages {
     ByteBuffer header = Request.struct(RTMSG_BYTES);
     header.put(Request.family(isIpv6(route))).put((byte) route.prefixLength()).put(new byte[3]);
     header.put((byte) RouteTable.PROTOCOL).put((byte) scope);
-    header.put((byte) (route.isOfGateway() && route.via() == null ? RTN_THROW : RTN_UNICAST));
+    header.put((byte) (!route.isOfService() && route.via() == null ? RTN_THROW : RTN_UNICAST));
     header.putInt(route.onLink() ? RTNH_F_ONLINK : 0);
     Request out = new Request().message(type, flags, header).address(RTA_DST, route.to());
     put(out, RTA_GATEWAY, route.via());

@@ -20,6 +20,9 @@ public interface RouteTable {
   /** Identifies their routes in {@code /proc/net/ipv6_route}, which names no table. */
   int GATEWAY_METRIC = 947_000;
 
+  /** The table with the records of {@link LinkSettings}. No routing rule leads to it. */
+  int RECORD_TABLE = GATEWAY_TABLE - 1;
+
   /** The lifetime of a route that does not expire. */
   int FOREVER = -1;
 
@@ -37,6 +40,11 @@ public interface RouteTable {
       int device,
       @Nullable InetAddress source,
       boolean onLink) {
+    /** Whether it is one of a service's {@code routes}. */
+    public boolean isOfService() {
+      return !isOfGateway() && table != RECORD_TABLE;
+    }
+
     /** Whether it is in a gateway's table. There, an entry without {@code via} is a throw route. */
     public boolean isOfGateway() {
       return table >= GATEWAY_TABLE

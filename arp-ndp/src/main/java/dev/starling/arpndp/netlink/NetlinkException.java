@@ -10,6 +10,7 @@ public final class NetlinkException extends IOException {
   public static final int ENOENT = 2;
   public static final int EEXIST = 17;
   public static final int ENODEV = 19;
+  public static final int EOPNOTSUPP = 95;
   public static final int EADDRNOTAVAIL = 99;
 
   private static final long serialVersionUID = 1;

@@ -256,15 +256,15 @@ class BalanceTableIT extends KernelCase {
     divide(owner, false, 1, 1, 1);
     List<Served> open = connect(20);
     for (KernelHost host : hosts) {
-      Thread reloads =
-          Thread.ofPlatform()
-              .start(() -> IntStream.range(0, 10).forEach(_ -> host.run("nft", "flush ruleset")));
+      // So many flushes fail several repairs in a row.
+      String flushes = "timeout 0.5 sh -c 'while sleep 0.002; do echo flush ruleset; done' | nft -i >/dev/null";
+      Thread reloads = Thread.ofPlatform().start(() -> host.run("sh", "-c", flushes));
       do {
         assertThat(open).allMatch(it -> it.echoes(1));
       } while (reloads.isAlive());
     }
     assertThat(owner.run("tc", "filter", "show", "dev", Network.CARD, "egress")).contains("bpf");
-    owner.worker.close();
+    owner.stop(false);
     soon().until(() -> owner.run("tc", "filter", "show", "dev", Network.CARD, "egress").isBlank());
   }
 
@@ -364,8 +364,7 @@ class BalanceTableIT extends KernelCase {
     }
     assertThat(owner.worker.problems()).isEmpty();
 
-    owner.worker.removeTableAtClose();
-    owner.worker.close();
+    owner.stop(true);
     soon().untilAsserted(() -> assertThat(owner.ruleset()).isEmpty());
   }
 

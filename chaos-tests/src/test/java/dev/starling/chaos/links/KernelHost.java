@@ -1,5 +1,6 @@
 package dev.starling.chaos.links;
 
+import dev.starling.netfilter.Footprint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -135,5 +136,15 @@ final class KernelHost {
 
   String ruleset() {
     return run("nft", "list ruleset");
+  }
+
+  /** Ends the worker as a speaker's stop does; the {@code last} speaker leaves nothing. */
+  void stop(boolean last) throws InterruptedException {
+    worker.close();
+    namespace.call(
+        () -> {
+          Footprint.remove(Footprint.without(last ? Set.of() : worker.needs()), "lab", Set.of(), _ -> {});
+          return true;
+        });
   }
 }

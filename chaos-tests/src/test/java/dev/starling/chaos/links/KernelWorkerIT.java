@@ -198,7 +198,7 @@ class KernelWorkerIT extends KernelCase {
     idle.run("nft", "add table ip starling-other");
     for (KernelHost host : List.of(idle, serving, kubernetes)) {
       host.worker.ask(new KernelRequest.RemoveTable(IPS));
-      host.worker.close();
+host.stop(false);
     }
     soon().until(() -> !(idle.ruleset() + kubernetes.ruleset()).contains("starling-lab"));
     assertThat(idle.ruleset()).contains("starling-other");
@@ -208,8 +208,7 @@ class KernelWorkerIT extends KernelCase {
 
     KernelHost last = start("n2");
     last.forward(last.hops(0, null, idle));
-    last.worker.removeTableAtClose();
-    last.worker.close();
+    last.stop(true);
     soon().untilAsserted(() -> assertThat(last.ruleset()).isEmpty());
   }
 

@@ -1,5 +1,7 @@
 package dev.starling.speaker.cli;
 
+import picocli.CommandLine.Model.OptionSpec;
+import dev.starling.netfilter.Footprint;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.link.NetlinkRoutes;
@@ -27,6 +29,8 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code starling cleanup}. */
 final class CleanupCommand implements Command {
+  private static final String EXPIRED = "--expired";
+
 
   @Override
   public String name() {
@@ -36,9 +40,10 @@ final class CleanupCommand implements Command {
   @Override
   public void describe(CommandSpec spec) {
     spec.usageMessage()
-        .header("Remove the addresses, routes and nftables tables that stopped speakers have left.")
+        .header("Undo the changes that stopped speakers have left on this host.")
         .description(
             "Needs root, and refuses while a speaker runs. Connections that still drain break.");
+    spec.addOption(OptionSpec.builder(EXPIRED).description("Only remove the services' routes, once all their addresses have expired.").build());
   }
 
   @Override
@@ -53,53 +58,16 @@ final class CleanupCommand implements Command {
       if (!host.mayChange()) {
         throw new Failure("this process lacks CAP_NET_ADMIN; run it as root");
       }
-      removeRules(console);
-      removeRoutes(console);
-      for (HostNetwork.Address at : host.addresses()) {
-        if (at.managed()) {
-          host.remove(
-              new HostNetwork.ManagedAddress(
-                  at.ip(), at.prefixLength(), at.device(), /* preferred= */ false));
-          console.out().println("removed the address " + new ServiceIp(at.ip()).text());
-        }
+      List<Footprint> kinds = List.of(Footprint.values());
+      if (arguments.hasMatchedOption(EXPIRED)) {
+        boolean held = host.addresses().stream().anyMatch(HostNetwork.Address::managed);
+        kinds = held ? List.of() : List.of(Footprint.SERVICE_ROUTES);
       }
-      if (ConntrackSettings.isLoaded()) {
-        ResetGuard.removeOf(null);
-        Stream.of(
-                BalanceTable.removeAll(),
-                ForwardingTable.removeAll(),
-                RedrawTable.removeAll(),
-                ReplyMarks.removeAll(),
-                PingTable.removeAll())
-            .flatMap(Set::stream)
-            .forEach(name -> console.out().println("removed the nftables table " + name));
-      }
+      Footprint.remove(kinds, null, Set.of(), console.out()::println);
     } catch (IOException e) {
       throw new Failure("cannot change the host's addresses, routes or tables: " + e.getMessage());
     }
     return ExitCode.OK;
-  }
-
-  private static void removeRules(Console console) throws IOException {
-    try (var rules = new RoutingRules()) {
-      for (Family family : Family.values()) {
-        for (RoutingRules.Entry rule : rules.list(family).reversed()) {
-          rules.remove(family, rule);
-          console.out().println("removed the routing rule " + rule.priority());
-        }
-      }
-    }
-  }
-
-  private static void removeRoutes(Console console) throws IOException {
-    RouteTable table = new NetlinkRoutes();
-    for (boolean ipv6 : List.of(false, true)) {
-      for (RouteTable.Entry route : table.list(ipv6)) {
-        table.remove(route);
-        String to = new ServiceIp(route.to()).text() + "/" + route.prefixLength();
-        console.out().println("removed the route to " + to);
-      }
-    }
   }
 
   private static boolean isSpeakerHere(ProcessHandle process) {

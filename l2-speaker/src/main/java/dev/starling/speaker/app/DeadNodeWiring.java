@@ -124,10 +124,9 @@ final class DeadNodeWiring {
     return all;
   }
 
-  void close() {
-    if (deadPods != null) {
-      deadPods.close();
-    }
+  void stopAvoiding() throws InterruptedException { if (deadPods != null) { deadPods.close(); } }
+
+ void stopMarking() {
     if (deadNodes != null) {
       deadNodes.close();
     }

@@ -509,7 +509,7 @@ final class RunningSpeaker {
     problems.close();
     warnings.close();
     control.close();
-    deadNodes.close();
+    deadNodes.stopMarking();
     applications.beginStop();
     queue.post(restart ? new Event.RestartRequested() : new Event.DrainRequested());
     systemd.stopping();
@@ -530,14 +530,16 @@ final class RunningSpeaker {
     }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
     leaveGroup();
-    if (plans.mustRemoveRules()) {
-      kernel.removeTableAtClose();
-    }
+    
     kernel.close();
     bgp.awaitStop();
-    gateways.close(restart, plans.mustRemoveRules());
-    plans.endPing(restart);
+    gateways.end();
+    plans.endPing();
+    deadNodes.stopAvoiding();
     addresses.close();
+    if (joined.isDone()) {
+      Departure.clean(inForce, kernel, restart, plans.mustRemoveRules());
+    }
     if (reloader != null) {
       reloader.close();
     }

@@ -141,9 +141,9 @@ public interface PlanSource extends AutoCloseable {
     return List.of();
   }
 
-  /** Removes the rules for ping, unless the next speaker takes them over. */
+  /** Stops keeping the rules for ping. */
   @Internal
-  default void endPing(boolean restart) throws InterruptedException {}
+  default void endPing() throws InterruptedException {}
 
   /** Receives each note of the core. */
   default void onNote(Note note) {}

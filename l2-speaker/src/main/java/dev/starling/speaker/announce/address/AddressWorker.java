@@ -1,5 +1,6 @@
 package dev.starling.speaker.announce.address;
 
+import dev.starling.arpndp.link.LinkSettings;
 import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostChanges;
 import dev.starling.arpndp.link.HostNetwork;
@@ -66,7 +67,8 @@ public final class AddressWorker {
 
   private record Request(SetAddresses desired, long madeNanos) {}
 
-  private final HostNetwork host = new Netlink();
+  private final Netlink host = new Netlink();
+  private final LinkSettings settings = new LinkSettings(host);
   private final ClientPathAudit.Kernel kernel =
       new ClientPathAudit.Kernel(host, new NetlinkRouting(), Sysctls::ofThisHost);
   private final Supplier<Map<String, LinkAddresses>> ipsByLink;
@@ -178,6 +180,7 @@ public final class AddressWorker {
       if (auditNanos - System.nanoTime() <= 0) {
         auditNanos = System.nanoTime() + AUDIT_NANOS;
         audit(config);
+ repairRecords();
       }
       // Check the flag, because a wait inside this pass may have consumed the unpark of wake().
       if (!woken.get() && !closed) {
@@ -185,6 +188,7 @@ public final class AddressWorker {
       }
     }
     prolong();
+    repairRecords();
     routes.close();
     Set<ServiceIp> staying = new HashSet<>(kept);
     Set<ServiceIp> draining = new HashSet<>(AddressesInUse.candidates(config));
@@ -193,6 +197,16 @@ public final class AddressWorker {
     keeper.closeKeeping(staying, /* leftovers= */ config.restartGrace().isPositive());
     if (changes != null) {
       changes.close();
+    }
+  }
+
+  private void repairRecords() {
+    try {
+      if (joined) {
+        settings.repair();
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot keep the records of former sysctls: {}", e.getMessage());
     }
   }
 

@@ -86,7 +86,7 @@ final class RouteKeeper {
   void removeLeftovers() {
     try {
       Stream.concat(table.list(false).stream(), table.list(true).stream())
-          .filter(entry -> !entry.isOfGateway())
+          .filter(Entry::isOfService)
           .forEach(entry -> managed.add(keyOf(entry)));
     } catch (IOException e) {
       LOG.debug("cannot list the routes: {}", e.getMessage());

@@ -1,5 +1,9 @@
 package dev.starling.speaker.connections.gateway;
 
+import dev.starling.netfilter.Footprint;
+import dev.starling.netfilter.GatewayLayout;
+import dev.starling.arpndp.link.LinkSettings;
+import dev.starling.arpndp.link.Sysctl;
 import dev.starling.arpndp.link.HostRouting;
 import dev.starling.arpndp.link.HostRouting.Card;
 import dev.starling.arpndp.link.Netlink;
@@ -13,7 +17,7 @@ import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ReplyMarks;
 import dev.starling.netfilter.RoutingRules;
 import dev.starling.netfilter.wake.NextHops;
-import dev.starling.speaker.connections.gateway.GatewayLayout.Hop;
+import dev.starling.netfilter.GatewayLayout.Hop;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.host.HostFaults;
@@ -40,10 +44,10 @@ final class GatewayKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayKeeper.class);
   private static final long SILENCE_NANOS = 5_000_000_000L;
   private static final int PROBLEMS_MAX = 4;
-  private static final int LOOSE = 2;
 
   private final KernelWorker.Host host;
   private final Netlink network = new Netlink();
+ private final LinkSettings settings = new LinkSettings(network);
   private final HostRouting routing = new NetlinkRouting();
   private final RouteTable routes = new NetlinkRoutes();
   private final RoutingRules rules = new RoutingRules();
@@ -53,23 +57,27 @@ final class GatewayKeeper implements AutoCloseable {
   private final Set<Hop> inUse = new HashSet<>();
   private final Map<Hop, Long> silentSinceNanos = new HashMap<>();
 
-  /** The former {@code rp_filter} of the links that this speaker or an earlier one changed. */
-  private final Map<Integer, Integer> loosened = new HashMap<>();
 
   private boolean marksRefused;
+  private boolean reconciled;
 
   GatewayKeeper(KernelWorker.Host host) {
     this.host = host;
     marks = new ReplyMarks(host.cluster(), /* translatedOnly= */ !host.kubernetes());
   }
 
-  /** Applies a plan, and returns what is wrong. Without a plan, it removes everything. */
-  List<Problem> reconcile(Event.@Nullable PlanChanged plan) {
+  /** Applies a plan, and returns what is wrong. */
+  List<Problem> reconcile(Event.PlanChanged plan) {
     problems.clear();
+    Set<Hop> before = Set.copyOf(inUse);
     inUse.clear();
     for (Family family : Family.values()) {
       try {
         reconcile(family, plan);
+        if (family == Family.IPV6 && (!reconciled || !inUse.containsAll(before))) {
+          Footprint.remove(List.of(Footprint.GATEWAY_FILTER), host.cluster(), Set.of(), LOG::info);
+          reconciled = true;
+        }
       } catch (IOException e) {
         problems.add(refusal(e));
       }
@@ -79,13 +87,14 @@ final class GatewayKeeper implements AutoCloseable {
   }
 
   /* Additions precede removals, so that a change leaves no reply without its route. */
-  private void reconcile(Family family, Event.@Nullable PlanChanged plan) throws IOException {
+  private void reconcile(Family family, Event.PlanChanged plan) throws IOException {
     List<RouteTable.Entry> oldRoutes = routes.list(family == Family.IPV6);
     List<RoutingRules.Entry> oldRules = rules.list(family);
     var layout = new GatewayLayout(host.cluster(), oldRoutes, oldRules);
-    layout.recordedFilters.forEach(loosened::putIfAbsent);
-    if (plan != null
-        && plan.linkPolicy().gateways().keySet().stream().anyMatch(ip -> Family.of(ip) == family)) {
+    for (var each : layout.recordedFilters.entrySet()) {
+      settings.record(new LinkSettings.Former(each.getKey(), Sysctl.RP_FILTER.id, each.getValue()));
+    }
+    if (plan.linkPolicy().gateways().keySet().stream().anyMatch(ip -> Family.of(ip) == family)) {
       fill(
           layout,
           new GatewaySurvey(family, plan, routing, network.addresses()),
@@ -108,9 +117,7 @@ final class GatewayKeeper implements AutoCloseable {
         rules.remove(family, rule);
       }
     }
-    if (family == Family.IPV4) {
-      restoreFilters();
-    }
+    
     for (RouteTable.Entry route : without(oldRoutes, layout.routes)) {
       if (layout.owns(route)) {
         routes.remove(route);
@@ -151,14 +158,14 @@ final class GatewayKeeper implements AutoCloseable {
         inUse.add(hop);
         layout.addRoutes(slot, hop, nodes);
         if (marking) {
-          layout.addByMark(slot, survey.ipsOf(hop), survey.routedSubnets(hop));
+          layout.addByMark(slot, card.name(), survey.ipsOf(hop), survey.routedSubnets(hop));
         }
         if (!host.kubernetes()) {
           layout.addBySource(slot, survey.ipsOf(hop), survey.routedSubnets(hop));
-        } else if (!hop.gateway().isIpv6()) {
+        }
+ if (marking && !hop.gateway().isIpv6()) {
           loosenFilter(card);
-          Optional.ofNullable(loosened.get(hop.link()))
-              .ifPresent(former -> layout.recordFilter(slot, hop.link(), former));
+          
         }
         diagnose(survey, hop, card);
       }
@@ -218,20 +225,9 @@ final class GatewayKeeper implements AutoCloseable {
    */
   private void loosenFilter(Card card) throws IOException {
     if (HostFaults.isStrict(ReplyRoutes.filterOf(card.name(), Sysctls::ofThisHost))
-        && host.ports().get().contains(card.name())) {
-      int former = (int) Sysctls.ofThisHost("ipv4/conf/" + card.name() + "/rp_filter");
-      network.setReversePathFilter(card.index(), LOOSE);
-      loosened.put(card.index(), former);
+        && (host.kubernetes() ? host.ports().get().contains(card.name()) : Sysctls.ofThisHost("ipv4/conf/" + card.name() + "/forwarding") > 0)) {
+ settings.raise(card.index(), Sysctl.RP_FILTER);
       LOG.info("set rp_filter of {} to 2 for the clients behind its gateway", card.name());
-    }
-  }
-
-  private void restoreFilters() throws IOException {
-    for (var each : Map.copyOf(loosened).entrySet()) {
-      if (inUse.stream().noneMatch(hop -> hop.link() == each.getKey())) {
-        network.setReversePathFilter(each.getKey(), each.getValue());
-        loosened.remove(each.getKey());
-      }
     }
   }
 

@@ -6,7 +6,7 @@ import dev.starling.arpndp.link.HostRouting.Card;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.netfilter.Family;
-import dev.starling.speaker.connections.gateway.GatewayLayout.Hop;
+import dev.starling.netfilter.GatewayLayout.Hop;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.host.ReplyRoutes;

@@ -1,5 +1,7 @@
 package dev.starling.speaker.connections.gateway;
 
+import dev.starling.membership.ProblemCode;
+import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostChanges;
 import dev.starling.election.ServiceIp;
@@ -8,7 +10,6 @@ import dev.starling.netfilter.Family;
 import dev.starling.netfilter.RoutingRules;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.kernel.Routine;
-import dev.starling.speaker.connections.kernel.RulesetWatch;
 import dev.starling.speaker.core.Event;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,22 +25,19 @@ import org.slf4j.LoggerFactory;
  * The thread that keeps the gateways of the plan, whichever node owns their IPs. The rules attract
  * no traffic, so they have no lifetime, and serve on through a restart or a crash.
  */
-public final class GatewayWorker {
+public final class GatewayWorker implements Upkeep.Keeper {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayWorker.class);
-  private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
+  
   private static final Duration EVENT_INTERVAL = Duration.ofMillis(50);
 
   /** Routes are polled, because on a router they change too often to follow their events. */
   private static final long POLL_NANOS = 1_000_000_000L;
 
   private final KernelWorker.Host host;
-  private final Routine routine = new Routine();
-  private final RulesetWatch ruleset = new RulesetWatch(routine::wake);
+  private final Upkeep upkeep = new Upkeep("gateways");
   private volatile Event.@Nullable PlanChanged plan;
   private volatile List<Problem> problems = List.of();
-  private volatile @Nullable GatewayKeeper keeper;
-  private volatile boolean restarting;
-  private volatile boolean last;
+  private @Nullable GatewayKeeper keeper;
   private @Nullable HostChanges changes;
   private boolean searched;
   private long turnNanos = System.nanoTime() - POLL_NANOS;
@@ -50,19 +48,21 @@ public final class GatewayWorker {
 
   /** Allows changes to the host. Until the first plan, an earlier speaker's rules stay. */
   public void begin() {
-    routine.start("gateways", this::turn, this::finish);
+    upkeep.start(this);
   }
 
   public void plan(Event.PlanChanged next) {
     plan = next;
-    routine.wake();
+    upkeep.wake();
   }
 
   public List<Problem> problems() {
-    return problems;
+    Exception failure = upkeep.failure();
+    return failure == null ? problems : List.of(ProblemCode.GATEWAY_RULES_REFUSED.of("The setting gateway fails with an internal error: " + failure + ".", "Report the error in the speaker's log."));
   }
 
-  private long turn() {
+  @Override
+ public long apply() {
     Event.PlanChanged current = plan;
     if (current == null) {
       return Routine.UNTIL_WOKEN;
@@ -79,11 +79,11 @@ public final class GatewayWorker {
       }
       active = new GatewayKeeper(host);
       keeper = active;
-      ruleset.start();
+      
     }
     followHost(wanted);
     problems = active.reconcile(current);
-    ruleset.need(active.usesMarks());
+    
     turnNanos = System.nanoTime();
     return wanted || !problems.isEmpty() ? POLL_NANOS : Routine.UNTIL_WOKEN;
   }
@@ -105,49 +105,28 @@ public final class GatewayWorker {
     if (wanted && changes == null) {
       changes =
           new HostChanges(
-              AddressEvents.withLinksAndRules(), "rule-events", EVENT_INTERVAL, routine::wake);
+              AddressEvents.withLinksAndRules(), "rule-events", EVENT_INTERVAL, upkeep::wake);
     } else if (!wanted && changes != null) {
       changes.close();
       changes = null;
     }
   }
 
-  private void finish() {
+  @Override
+  public boolean isUrgent() {
+    return keeper != null && keeper.usesMarks();
+  }
+
+  @Override
+  public void close() {
     followHost(false);
-    ruleset.routine.stop();
-    try (GatewayKeeper active = keeper) {
-      if (active != null && (last || (!restarting && !isDraining()))) {
-        active.reconcile(null).forEach(problem -> LOG.warn("{}", problem.message()));
-      }
+    if (keeper != null) {
+      keeper.close();
     }
   }
 
-  /** Whether the host has connections that it serves on without its speaker. */
-  private boolean isDraining() {
-    Event.PlanChanged current = Objects.requireNonNull(plan);
-    Set<ServiceIp> ips =
-        current.linkPolicy().gateways().keySet().stream()
-            .filter(current::drains)
-            .collect(Collectors.toSet());
-    try {
-      return KernelWorker.hasOpenConnection(ips);
-    } catch (IOException e) {
-      LOG.debug("cannot list the connections: {}", e.getMessage());
-      return false;
-    }
-  }
-
-  /**
-   * Removes the rules, unless the next speaker or a connection drain needs them.
-   *
-   * @param lastSpeaker removes them in any case, because no later speaker will
-   */
-  public void close(boolean restart, boolean lastSpeaker) throws InterruptedException {
-    restarting = restart;
-    last = lastSpeaker;
-    routine.stop();
-    if (keeper != null && !routine.awaitEnd(CLOSE_LIMIT)) {
-      LOG.warn("the rules of the gateways were not removed in time");
-    }
+  /** Ends the thread, and leaves the rules. */
+  public void end() throws InterruptedException {
+    upkeep.close();
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.connections.kernel;
 
+import java.util.Objects;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
@@ -26,16 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The thread that keeps the bucket tables as the core wants them. */
-final class Divider {
+final class Divider implements Upkeep.Keeper {
   private static final Logger LOG = LoggerFactory.getLogger(Divider.class);
-  private static final long RETRY_NANOS = 1_000_000_000L;
   private static final long COPY_NANOS = 1_000_000_000L;
 
   /** Copying the sessions takes a fiftieth of a core at most. */
   private static final int COST_FACTOR = 50;
 
-  /** Another program's change of the table can fail one write. */
-  private static final int FAILURES_MAX = 2;
 
   private record Wish(KernelRequest.Divide request, long madeNanos) {
     /** Whether sessions are still being found away from their buckets. */
@@ -75,19 +73,17 @@ final class Divider {
     }
   }
 
-  final Routine routine = new Routine();
+  final Upkeep upkeep = new Upkeep("balance");
 
   private final BucketHashing hashing = new BucketHashing();
   private final BalanceTable table;
   private final BooleanSupplier hasPort;
   private final Consumer<KernelReport> reports;
   private volatile @Nullable Wish wish;
-  private volatile boolean removal;
-  private volatile List<Problem> problems = List.of();
+  private volatile boolean refused;
   private @Nullable Wish written;
   private Map<BucketTable, Set<Target>> copied = Map.of();
   private long copyNanos = System.nanoTime();
-  private int failures;
 
   Divider(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
     table = new BalanceTable(cluster, BucketTable::idleTime);
@@ -95,57 +91,54 @@ final class Divider {
     this.reports = reports;
   }
 
-  void start() {
-    routine.start(
-        "balance",
-        this::turn,
-        () -> {
-          wish = removal ? new Wish(new KernelRequest.Divide(Map.of(), 0, 0), 0) : wish;
-          var _ = turn();
-          table.close();
-        });
-  }
-
   void divide(KernelRequest.Divide request) {
     wish = new Wish(request, System.nanoTime());
-    routine.wake();
-  }
-
-  /** Has the thread remove the table when it ends. */
-  void removeAtEnd() {
-    removal = true;
+    upkeep.wake();
   }
 
   List<Problem> problems() {
-    return problems;
+    Exception failure = upkeep.failure();
+    return failure == null || !refused ? List.of() : List.of(
+            ProblemCode.BALANCE_RULES_REFUSED.of(
+                "this node serves its balanced IPs alone: the kernel refuses the table " + table.name() + ": " + failure.getMessage(),
+                "run 'modprobe nft_hash' on the host, and see whether another program changes that"
+                    + " table: 'nft list ruleset'"));
   }
 
-  private long turn() {
+  @Override
+  public long apply() throws IOException {
     Wish next = wish;
     if (next == null || !hasPort.getAsBoolean()) {
       return Routine.UNTIL_WOKEN;
     }
-    try {
-      if (!next.equals(written) || !table.isIntact()) {
-        written = null;
-        write(next);
-        written = next;
-        reports.accept(new KernelReport.TablesWritten(next.request));
-      }
-      copySessionsIfDue(next);
-    } catch (IOException e) {
-      LOG.debug("cannot write the table {}: {}", table.name(), e.getMessage());
-      // A host without nf_tables has no table to remove.
-      if (!next.request.tables().isEmpty()) {
-        return refused(e);
-      }
+    if (!next.equals(written) || !table.isIntact()) {
+      written = null;
+      write(next);
+      written = next;
+      reports.accept(new KernelReport.TablesWritten(next.request));
     }
-    failures = 0;
-    if (!problems.isEmpty()) {
-      problems = List.of();
-      reports.accept(new KernelReport.Divided(true));
-    }
+    copySessionsIfDue(next);
+    setRefused(false);
     return Routine.UNTIL_WOKEN;
+  }
+
+  @Override
+  public void refused() {
+    // A host without nf_tables has no table to remove.
+    setRefused(!Objects.requireNonNull(wish).request.tables().isEmpty());
+    removeStale();
+  }
+
+  private void setRefused(boolean next) {
+    if (refused != next) {
+      refused = next;
+      reports.accept(new KernelReport.Divided(!next));
+    }
+  }
+
+  @Override
+  public void close() {
+    table.close();
   }
 
   /* The forwarder wakes this thread every second. */
@@ -179,28 +172,9 @@ final class Divider {
         target.ip(), port != null && port.udp(), port == null ? 0 : port.number());
   }
 
-  private long refused(IOException cause) {
-    if (++failures < FAILURES_MAX) {
-      return 0;
-    }
-    if (problems.isEmpty()) {
-      reports.accept(new KernelReport.Divided(false));
-    }
-    problems =
-        List.of(
-            ProblemCode.BALANCE_RULES_REFUSED.of(
-                "this node serves its balanced IPs alone: the kernel refuses the table "
-                    + table.name()
-                    + ": "
-                    + cause.getMessage(),
-                "run 'modprobe nft_hash' on the host, and see whether another program changes that"
-                    + " table: 'nft list ruleset'"));
-    removeStale();
-    return RETRY_NANOS;
-  }
-
   /* The last tables may lead to a node that has failed since. */
   private void removeStale() {
+ written = null;
     try {
       table.write(Map.of(), 0, Duration.ZERO);
     } catch (IOException e) {

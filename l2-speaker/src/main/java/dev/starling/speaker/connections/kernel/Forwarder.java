@@ -29,19 +29,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the table as the core wants it. Claims wait for this thread, so it does nothing else. */
-final class Forwarder {
+final class Forwarder implements Upkeep.Keeper {
   private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
-  private static final long VERIFY_NANOS = 1_000_000_000L;
-
-  /** A refused write may have changed the table, and must not cause the next one without end. */
-  private static final int QUICK_RETRIES_MAX = 3;
 
   private record Setup(Set<Family> families, Map<String, Card> cards, long probeToken) {}
 
   private record Wish(KernelRequest.Forward request, long madeNanos) {}
 
-  final Routine routine = new Routine();
-  private final RulesetWatch watch = new RulesetWatch(routine::wake);
+  final Upkeep upkeep = new Upkeep("forwarding");
   private final AtomicReference<@Nullable Wish> pending = new AtomicReference<>();
   private final ForwardingTable table;
   private final @Nullable ResetGuard guard;
@@ -51,12 +46,12 @@ final class Forwarder {
   private volatile int adoptions;
   private volatile @Nullable Setup wanted;
   private volatile @Nullable Wish wish;
-  private volatile @Nullable Set<ServiceIp> removal;
-  private volatile List<Problem> problems = List.of();
+  
   private Runnable listener = () -> {};
   private @Nullable Setup written;
   private boolean unconfirmed;
-  private int failures;
+  private boolean active;
+ private boolean interrupted;
   private final AtomicInteger installations = new AtomicInteger();
   private long probeToken;
 
@@ -84,55 +79,18 @@ final class Forwarder {
     listener = next;
   }
 
-  void start() {
-    watch.start();
-    routine.start(
-        "forwarding",
-        this::turn,
-        () -> {
-          finish();
-          guard(null);
-          Optional.ofNullable(guard).ifPresent(ResetGuard::close);
-          watch.routine.stop();
-          table.close();
-        });
-  }
-
-  /** Has the thread remove the table when it ends, unless these IPs have open connections. */
-  void removeAtEnd(Set<ServiceIp> tracked) {
-    removal = tracked;
-  }
-
-  private void finish() {
-    var _ = turn();
-    Set<ServiceIp> tracked = removal;
-    if (tracked == null || !hasPort.getAsBoolean()) {
-      return;
-    }
-    Setup setup = wanted;
-    try {
-      if (!KernelWorker.hasOpenConnection(tracked)) {
-        for (Family family : setup == null ? Set.of(Family.values()) : setup.families) {
-          table.remove(family);
-        }
-      }
-    } catch (IOException e) {
-      LOG.warn("cannot remove the table {}: {}", table.name(), e.getMessage());
-    }
-  }
-
   /** Sets the families that need a table, and the token of the path probes; 0 for no probes. */
   void configure(Set<Family> families, Map<String, Card> cards, long probeToken) {
     var next = new Setup(families, cards, probeToken);
     if (!next.equals(wanted)) {
       wanted = next;
-      routine.wake();
+      upkeep.wake();
     }
   }
 
   void forward(KernelRequest.Forward request) {
     pending.set(new Wish(request, System.nanoTime()));
-    routine.wake();
+    upkeep.wake();
   }
 
   Map<Hop, Set<ServiceIp>> rules() {
@@ -148,7 +106,7 @@ final class Forwarder {
   /** Reports that conntrack knows the connections that are older than this installation. */
   void adopted(int installation) {
     adoptions = installation;
-    routine.wake();
+    upkeep.wake();
   }
 
   String tableName() {
@@ -156,10 +114,15 @@ final class Forwarder {
   }
 
   List<Problem> problems() {
-    return problems;
+    Exception failure = upkeep.failure();
+    return failure == null ? List.of() : List.of(
+              ProblemCode.CONNECTIONS_RULES_REFUSED.of(
+                  "connections are not kept: the kernel refuses the table " + table.name() + ": " + failure.getMessage(),
+                  "see whether another program changes that table: 'nft list ruleset'"));
   }
 
-  private long turn() {
+  @Override
+  public long apply() throws IOException {
     flushed.run();
     Map<Hop, Set<ServiceIp>> rulesBefore = rules();
     int installationsBefore = installations();
@@ -169,33 +132,36 @@ final class Forwarder {
       unconfirmed = true;
     }
     Setup setup = hasPort.getAsBoolean() ? wanted : null;
+    active = setup != null && !setup.families.isEmpty();
     try {
       if (setup != null) {
         keep(setup, !rules().equals(rulesBefore));
       }
-      problems = List.of();
-      failures = 0;
-    } catch (IOException e) {
-      failures++;
-      written = null;
-      problems =
-          List.of(
-              ProblemCode.CONNECTIONS_RULES_REFUSED.of(
-                  "connections are not kept: the kernel refuses the table "
-                      + table.name()
-                      + ": "
-                      + e.getMessage(),
-                  "see whether another program changes that table: 'nft list ruleset'"));
+    } finally {
+      confirm();
+      if (installations() != installationsBefore || !rules().equals(rulesBefore)) {
+        listener.run();
+      }
     }
-    confirm();
-    if (installations() != installationsBefore || !rules().equals(rulesBefore)) {
-      listener.run();
-    }
-    guard(failures <= QUICK_RETRIES_MAX ? setup : null);
-    boolean active = setup != null && !setup.families.isEmpty();
-    // Without its rule, the packets of a drained connection are lost.
-    watch.need(active && !rules().isEmpty() && failures <= QUICK_RETRIES_MAX);
-    return active ? VERIFY_NANOS : Routine.UNTIL_WOKEN;
+    guard(setup);
+    return active ? Upkeep.VERIFY_NANOS : Routine.UNTIL_WOKEN;
+  }
+
+  @Override
+  public boolean isUrgent() {
+    return active && !rules().isEmpty();
+  }
+
+  /** Without its table, the guard would drop this host's resets for good. */
+  @Override
+  public void refused() {
+    guard(null);
+  }
+
+  @Override
+  public void close() {
+    Optional.ofNullable(guard).ifPresent(ResetGuard::close);
+    table.close();
   }
 
   private void guard(@Nullable Setup setup) {
@@ -218,7 +184,7 @@ final class Forwarder {
 
   private void keep(Setup setup, boolean newRules) throws IOException {
     boolean changed = !setup.equals(written);
-    boolean restored = false;
+    boolean restored = interrupted;
     boolean adopted =
         adoptingNanos != Instants.NEVER
             && (adoptions == installations() || Instants.hasCome(adoptingNanos, System.nanoTime()));
@@ -228,22 +194,24 @@ final class Forwarder {
       if (!newRules && !table.isIntact(family)) {
         due.add(family);
         restored = true;
-        if (!changed) {
+        if (!changed && !interrupted) {
           LOG.warn(
               "restoring the {} table {}, which another program has changed", family, table.name());
         }
       }
     }
-    boolean first = restored && !changed && restoresInTwoSteps();
+    boolean first = restored && !changed && !newRules && !due.isEmpty() && restoresInTwoSteps();
     boolean renews = unconfirmed && adoptingNanos == Instants.NEVER;
     // Until the first request, an earlier speaker's rules stay.
-    if (newRules || renews || adopted || (changed && wish != null)) {
+    if (newRules || interrupted || renews || adopted || (changed && wish != null)) {
       due.addAll(setup.families);
     }
     if (!due.isEmpty()) {
-      adoptingNanos = first ? System.nanoTime() + VERIFY_NANOS : Instants.NEVER;
+      adoptingNanos = first ? System.nanoTime() + Upkeep.VERIFY_NANOS : Instants.NEVER;
       table.forwardProbes(setup.probeToken);
+      interrupted = true;
       table.write(due, first ? List.of() : detours(setup.cards), lifetime(), this::confirm);
+      interrupted = false;
       if (probeToken != setup.probeToken && due.containsAll(setup.families)) {
         probeToken = setup.probeToken;
         reports.accept(new KernelReport.ProbeRules(probeToken));

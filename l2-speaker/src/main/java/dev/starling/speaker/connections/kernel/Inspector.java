@@ -1,5 +1,7 @@
 package dev.starling.speaker.connections.kernel;
 
+import java.util.stream.Stream;
+import dev.starling.membership.ProblemCode;
 import dev.starling.arpndp.link.HostChanges;
 import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.election.ServiceIp;
@@ -65,6 +67,7 @@ final class Inspector {
   private final Set<ServiceIp> regained = ConcurrentHashMap.newKeySet();
   private volatile Set<ServiceIp> counted = Set.of();
   private volatile Map<String, Card> cards = Map.of();
+  private volatile boolean aborts = true;
   private volatile List<Problem> problems = List.of();
   private Event.@Nullable PlanChanged plan;
   private @Nullable HostChanges changes;
@@ -133,7 +136,13 @@ final class Inspector {
   }
 
   List<Problem> problems() {
-    return problems;
+    if (aborts || counted.isEmpty()) {
+      return problems;
+    }
+    Problem hanging = ProblemCode.CONNECTIONS_NOT_ABORTED.of(
+        "the clients of a hung server wait for the end of the drain: the kernel cannot abort sockets",
+        "restart the server, and use a kernel with CONFIG_INET_DIAG_DESTROY");
+    return Stream.concat(problems.stream(), Stream.of(hanging)).toList();
   }
 
   private long turn() {
@@ -286,7 +295,7 @@ final class Inspector {
     if (!ips.isEmpty() && began - countNanos >= 0) {
       try {
         reports.accept(new KernelReport.Counted(counter.count(ips, cards.keySet())));
-        stuck.abort(failing, began);
+        aborts = stuck.abort(failing, began);
       } finally {
         countNanos =
             began

@@ -1,5 +1,8 @@
 package dev.starling.speaker.connections.kernel;
 
+import dev.starling.netfilter.Footprint;
+import java.util.EnumSet;
+import java.util.stream.Collectors;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.BalanceTable;
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KernelWorker {
   private static final Logger LOG = LoggerFactory.getLogger(KernelWorker.class);
-  private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
+  
 
   /**
    * The speaker that the worker belongs to.
@@ -52,6 +55,10 @@ public final class KernelWorker {
   private boolean cleaned;
   private volatile boolean hasPort;
   private volatile boolean closed;
+  private volatile Set<ServiceIp> drained = Set.of();
+
+  /** The IPs whose connections need conntrack after a stop; null while the rules are needed. */
+  private volatile @Nullable Set<ServiceIp> tracked;
 
   public KernelWorker(Host host, Consumer<Event> events) {
     this.host = host;
@@ -62,15 +69,15 @@ public final class KernelWorker {
   public synchronized void plan(Event.PlanChanged plan) {
     if (parts == null && !closed && !plan.connections().isEmpty()) {
       var divider = new Divider(host.cluster, () -> hasPort, this::report);
-      var forwarder = new Forwarder(host, () -> hasPort, this::report, divider.routine::wake);
+      var forwarder = new Forwarder(host, () -> hasPort, this::report, divider.upkeep::wake);
       var paths =
           new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
       var inspector = new Inspector(host, forwarder, paths, this::report);
       var prober = new Prober(inspector::cards, () -> forwarder.rules().keySet(), this::report);
       parts = new Parts(forwarder, divider, inspector, prober, paths);
       forwarder.onChange(inspector.routine::wake);
-      forwarder.start();
-      divider.start();
+      forwarder.upkeep.start(forwarder);
+      divider.upkeep.start(divider);
       inspector.start();
       prober.start();
       paths.start();
@@ -80,6 +87,7 @@ public final class KernelWorker {
       running.paths.plan(plan);
       running.inspector.plan(plan);
     }
+    drained = plan.connections().keySet().stream().filter(plan::drains).collect(Collectors.toSet());
     planned = true;
     removeLeftovers();
   }
@@ -96,10 +104,7 @@ public final class KernelWorker {
 
   private void removeBuckets() {
     try {
-      BalanceTable.removeOf(host.cluster);
-      if (!host.kubernetes && ConntrackSettings.isLoaded()) {
-        ResetGuard.removeOf(host.cluster);
-      }
+      Footprint.remove(List.of(Footprint.BUCKETS, Footprint.RESET_FILTERS), host.cluster, Set.of(), LOG::debug);
     } catch (IOException e) {
       LOG.debug("cannot look for an earlier speaker's bucket tables: {}", e.getMessage());
     }
@@ -112,8 +117,8 @@ public final class KernelWorker {
     hasPort = true;
     Parts running = parts;
     if (running != null) {
-      running.forwarder.routine.wake();
-      running.divider.routine.wake();
+      running.forwarder.upkeep.wake();
+      running.divider.upkeep.wake();
     }
     removeLeftovers();
   }
@@ -128,13 +133,32 @@ public final class KernelWorker {
     }
   }
 
-  /** Whether this host has a TCP connection to one of the IPs. */
-  public static boolean hasOpenConnection(Set<ServiceIp> ips) throws IOException {
+  /** Whether this host has a TCP connection that a drain would keep. */
+  public boolean isDraining() {
+    return hasOpenConnection(drained);
+  }
+
+  /** Returns what the connections need after this speaker's end. */
+  public Set<Footprint.Need> needs() {
+    Set<Footprint.Need> needs = EnumSet.noneOf(Footprint.Need.class);
+    Set<ServiceIp> ips = tracked;
+    if (ips == null) {
+      needs.add(Footprint.Need.FORWARDING);
+    } else if (hasOpenConnection(ips)) {
+      needs.add(Footprint.Need.TRACKING);
+    }
+    return needs;
+  }
+
+  private static boolean hasOpenConnection(Set<ServiceIp> ips) {
     if (ips.isEmpty()) {
       return false;
     }
     try (var conntrack = new Conntrack()) {
       return !conntrack.forEachOpen(ips, _ -> false);
+    } catch (IOException e) {
+      LOG.debug("cannot list the connections: {}", e.getMessage());
+      return false;
     }
   }
 
@@ -162,15 +186,9 @@ public final class KernelWorker {
         running.paths.test(test);
       } else if (request instanceof KernelRequest.RemoveTable remove) {
         // kube-proxy keeps conntrack on.
-        running.forwarder.removeAtEnd(host.kubernetes() ? Set.of() : remove.drained());
-        running.divider.removeAtEnd();
+        tracked = host.kubernetes() ? Set.of() : remove.drained();
       }
     }
-  }
-
-  /** Has {@link #close} remove the table whatever it holds, because no later speaker will. */
-  public void removeTableAtClose() {
-    ask(new KernelRequest.RemoveTable(Set.of()));
   }
 
   /** Returns what this host's rules for probes look for; 0 without such rules. */
@@ -202,20 +220,17 @@ public final class KernelWorker {
         : List.of();
   }
 
-  /** Applies the last rules, and leaves them to expire, unless the table is to be removed. */
+  /** Applies the last rules, and leaves them to expire. */
   public synchronized void close() throws InterruptedException {
     closed = true;
     Parts running = parts;
     if (running != null) {
-      running.forwarder.routine.stop();
-      running.divider.routine.stop();
+      
       running.prober.routine.stop();
       running.paths.routine.stop();
       running.inspector.routine.stop();
-      if (!running.forwarder.routine.awaitEnd(CLOSE_LIMIT)
-          || !running.divider.routine.awaitEnd(CLOSE_LIMIT)) {
-        LOG.warn("the last forwarding rules were not applied in time");
-      }
+      running.forwarder.upkeep.close();
+running.divider.upkeep.close();
     }
   }
 }

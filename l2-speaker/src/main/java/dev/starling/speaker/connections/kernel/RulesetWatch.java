@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * The thread that reports changes of nf_tables at once. It listens only while it is needed, because
  * a listener makes the kernel describe each rule that kube-proxy writes.
  */
-public final class RulesetWatch {
+final class RulesetWatch {
   private static final Logger LOG = LoggerFactory.getLogger(RulesetWatch.class);
 
   /** Bounds how long the listener outlasts its need, if no rule changes meanwhile. */
@@ -20,20 +20,21 @@ public final class RulesetWatch {
   /** Limits the work that another program's stream of changes causes. */
   private static final long REST_NANOS = 10_000_000L;
 
-  public final Routine routine = new Routine();
+  final Routine routine = new Routine();
   private final Runnable changed;
   private volatile boolean needed;
+ private boolean started;
   private @Nullable RulesetEvents events;
 
-  public RulesetWatch(Runnable changed) {
+  RulesetWatch(Runnable changed) {
     this.changed = changed;
   }
 
-  public void start() {
-    routine.start("ruleset", this::turn, this::close);
-  }
-
-  public void need(boolean next) {
+  void need(boolean next) {
+    if (next && !started) {
+      started = true;
+      routine.start("ruleset", this::turn, this::close);
+    }
     if (needed != next) {
       needed = next;
       routine.wake();

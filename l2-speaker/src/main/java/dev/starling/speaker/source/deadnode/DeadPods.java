@@ -1,5 +1,7 @@
 package dev.starling.speaker.source.deadnode;
 
+import java.io.IOException;
+import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -42,13 +44,13 @@ import org.slf4j.LoggerFactory;
  * Keeps this node's flows away from the Pods of silent hosts. It drives {@link SilentHosts} on a
  * thread that starts when connections are kept. Other threads only leave their latest state.
  */
-public final class DeadPods implements Membership.Listener, AutoCloseable {
+public final class DeadPods implements Membership.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(DeadPods.class);
 
   private record Result(Action.Probe probe, ProbeResult result) {}
 
   private final String node;
-  private final Routine routine = new Routine();
+  private final Upkeep upkeep = new Upkeep("dead-pods");
   private final SilentHosts hosts = new SilentHosts();
   private final PodRules rules;
   private final Set<Long> suspected = ConcurrentHashMap.newKeySet();
@@ -61,7 +63,7 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
   private volatile Map<ServiceIp, ConnectionRule> planned = Map.of();
   private volatile boolean resetsByDefault;
   private volatile boolean enabled;
-  private @Nullable LongSupplier task;
+  private Upkeep.@Nullable Keeper task;
   private boolean started;
   private boolean warm;
 
@@ -78,7 +80,17 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
 
   /** Supplies the probes. {@code connected} tests this node's own port, and may block briefly. */
   public synchronized void prepare(HostProber prober, BooleanSupplier connected) {
-    task = () -> guardedTurn(prober, connected);
+    task = new Upkeep.Keeper() {
+  @Override
+  public long apply() throws IOException {
+    return TimeUnit.MILLISECONDS.toNanos(turn(prober, connected));
+  }
+
+  @Override
+  public void close() {
+    rules.close();
+  }
+};
     enable(enabled);
   }
 
@@ -109,11 +121,11 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
   private synchronized void enable(boolean on) {
     if (on != enabled) {
       enabled = on;
-      routine.wake();
+      upkeep.wake();
     }
     if (on && !started && task != null) {
       started = true;
-      routine.start("dead-pods", task, rules::close);
+      upkeep.start(task);
     }
   }
 
@@ -125,7 +137,7 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
     next.remove(node);
     if (!next.equals(expected)) {
       expected = next;
-      routine.wake();
+      upkeep.wake();
     }
   }
 
@@ -133,19 +145,19 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
   public void viewInstalled(View view, long nanos) {
     members = view.members().stream().map(MemberId::node).collect(Collectors.toSet());
     suspected.clear();
-    routine.wake();
+    upkeep.wake();
   }
 
   @Override
   public void suspected(MemberId member, long lastHeardNanos, boolean silent, long nanos) {
     suspected.add(member.node());
-    routine.wake();
+    upkeep.wake();
   }
 
   @Override
   public void unsuspected(MemberId member, long nanos) {
     suspected.remove(member.node());
-    routine.wake();
+    upkeep.wake();
   }
 
   @Override
@@ -155,21 +167,14 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
   public void outsiderHeard(Membership.Outsider outsider, long nanos) {}
 
   public List<Problem> problems() {
-    return problems;
+    return switch (upkeep.failure()) {
+      case null -> problems;
+      case IOException e -> List.of(DeadNodeProblems.notAvoided(PodRules.refusal(e)));
+      case Exception e -> List.of(DeadNodeProblems.notAvoided("of an internal error: " + e));
+    };
   }
 
-  /** An uncaught exception would end the speaker and move its IPs. */
-  private long guardedTurn(HostProber prober, BooleanSupplier connected) {
-    try {
-      return TimeUnit.MILLISECONDS.toNanos(turn(prober, connected));
-    } catch (RuntimeException e) {
-      LOG.error("an internal error keeps this node from avoiding dead Pods", e);
-      problems = List.of(DeadNodeProblems.notAvoided("of an internal error: " + e));
-      return TimeUnit.SECONDS.toNanos(10);
-    }
-  }
-
-  private long turn(HostProber prober, BooleanSupplier connected) {
+  private long turn(HostProber prober, BooleanSupplier connected) throws IOException {
     Set<Long> doubted = Set.copyOf(suspected);
     Set<Long> view = members;
     // Without a view this may be a second speaker, and the host belongs to the first.
@@ -211,14 +216,13 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
             LOG.warn("cannot probe {}", probe.node(), e);
             results.add(new Result(probe, new ProbeResult(Set.of(), null)));
           }
-          routine.wake();
+          upkeep.wake();
         };
     Thread.ofVirtual().name("dead-pods-probe").start(work);
   }
 
   /** Leaves avoided addresses to expire, which bridges a restart. */
-  @Override
-  public void close() {
-    routine.stop();
+  public void close() throws InterruptedException {
+ upkeep.close();
   }
 }

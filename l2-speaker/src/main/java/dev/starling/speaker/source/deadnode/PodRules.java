@@ -47,7 +47,6 @@ final class PodRules {
   private long inheritedNanos = Instants.NEVER;
   private String dataPlane = "";
   private String obstacle = "";
-  private String failure = "";
 
   PodRules(String cluster, PodFlows flows) {
     this.cluster = cluster;
@@ -86,18 +85,18 @@ final class PodRules {
     return obstacle.isEmpty();
   }
 
-  private static String refusal(IOException e) {
+  static String refusal(IOException e) {
     return "the kernel refuses the rules, which need NET_ADMIN, nft_dup and conntrack zones: "
         + e.getMessage();
   }
 
   /** Returns why no Pod is avoided, as a clause, or an empty text. */
   String obstacle() {
-    return obstacle.isEmpty() ? failure : obstacle;
+    return obstacle;
   }
 
   /** Returns the milliseconds until the next call is due. */
-  long apply(SilentHosts hosts, Supplier<List<CountedSlice>> slices, long nowNanos) {
+  long apply(SilentHosts hosts, Supplier<List<CountedSlice>> slices, long nowNanos) throws IOException {
     if (Instants.hasCome(inheritedNanos, nowNanos)) {
       // An earlier speaker's addresses have expired, so its table can go.
       inheritedNanos = Instants.NEVER;
@@ -109,17 +108,16 @@ final class PodRules {
       var next =
           selection.select(
               stages.isEmpty() ? List.of() : slices.get(), hosts.addresses(), nowNanos);
-      try {
-        write(next.keySet());
+      // A write that fails stays due.
+renewNanos = nowNanos;
+write(next.keySet());
         log(next);
         pods = next;
-        failure = "";
+        
         Map<ServiceIp, String> replaceable = new HashMap<>(pods);
         replaceable.keySet().removeIf(selection::isLast);
         flows.clear(replaceable, stages);
-      } catch (IOException e) {
-        failure = refusal(e);
-      }
+      
       boolean over = stages.isEmpty() && installed.isEmpty();
       renewNanos = over ? Instants.NEVER : Instants.after(nowNanos, RENEW_MILLIS);
     }

@@ -169,8 +169,8 @@ public final class KubernetesPlanSource implements PlanSource {
 
   @Internal
   @Override
-  public void endPing(boolean restart) throws InterruptedException {
-    pings.end(restart && !mustRemoveRules());
+  public void endPing() throws InterruptedException {
+    pings.end();
   }
 
   /** Blocks until the snapshot is planned: the caller paces its snapshots by that time. */

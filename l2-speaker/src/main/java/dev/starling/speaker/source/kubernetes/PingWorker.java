@@ -1,5 +1,6 @@
 package dev.starling.speaker.source.kubernetes;
 
+import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.arpndp.netlink.NetlinkException;
 import dev.starling.arpndp.netlink.RefusedException;
 import dev.starling.election.ServiceIp;
@@ -27,47 +28,63 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The thread that keeps the {@link PingTable}s in step with the plan. */
-final class PingWorker {
+final class PingWorker implements Upkeep.Keeper {
   private static final Logger LOG = LoggerFactory.getLogger(PingWorker.class);
 
   /** The IPs outlast a stalled or restarting speaker, but not one that never returns. */
   private static final Duration LIFETIME = Duration.ofMinutes(5);
 
   private static final long RENEW_MILLIS = 60_000;
-  private static final long RETRY_MILLIS = 5_000;
-  private static final Duration CHECK_PERIOD = Duration.ofSeconds(1);
-  private static final Duration END_LIMIT = Duration.ofMillis(500);
 
   /** A plan, and this node's addresses in the order of preference. */
   record Wanted(PingPlan plan, List<ServiceIp> node, Duration restartGrace) {}
 
-  private final Routine routine = new Routine();
-  private volatile List<Keeper> keepers = List.of();
+  private final Upkeep upkeep = new Upkeep("ping");
+ private List<Table> tables = List.of();
+ private Supplier<List<ReservedAddresses.Withheld>> reserved = List::of;
   private volatile Wanted wanted = new Wanted(PingPlan.NONE, List.of(), Duration.ZERO);
-  private volatile boolean leavesTables;
+  
 
   void want(Wanted next) {
     if (!next.equals(wanted)) {
       wanted = next;
-      routine.wake();
+      upkeep.wake();
     }
   }
 
   /** Call it after the first plan, or it removes the tables of the previous speaker. */
-  void start(String cluster, Supplier<List<ReservedAddresses.Withheld>> reserved) {
-    keepers = Stream.of(Family.values()).map(it -> new Keeper(cluster, it)).toList();
-    routine.start("ping", () -> turn(reserved.get()), () -> keepers.forEach(Keeper::close));
+  void start(String cluster, Supplier<List<ReservedAddresses.Withheld>> withheld) {
+    reserved = withheld;
+    tables = Stream.of(Family.values()).map(it -> new Table(cluster, it)).toList();
+    upkeep.start(this);
   }
 
-  private long turn(List<ReservedAddresses.Withheld> reserved) {
+  /* A listener for repairs would make the kernel describe each rule that kube-proxy writes. */
+  @Override
+  public long apply() throws IOException {
     Wanted now = wanted;
-    keepers.forEach(it -> it.keep(now, reserved));
-    return now.plan.sources().isEmpty() ? Routine.UNTIL_WOKEN : CHECK_PERIOD.toNanos();
+    try {
+      tables.getFirst().keep(now, reserved.get());
+    } finally {
+      tables.getLast().keep(now, reserved.get());
+    }
+    return now.plan.sources().isEmpty() ? Routine.UNTIL_WOKEN : Upkeep.VERIFY_NANOS;
+  }
+
+  /** Old rules may allow too many sources. */
+  @Override
+  public void refused() {
+    tables.stream().filter(it -> it.inputs.isEmpty()).forEach(Table::remove);
+  }
+
+  @Override
+  public void close() {
+    tables.forEach(it -> it.table.close());
   }
 
   List<Problem> problems() {
     List<Problem> all = new ArrayList<>();
-    keepers.stream().flatMap(it -> Stream.ofNullable(it.problem)).limit(1).forEach(all::add);
+    Stream.ofNullable(upkeep.failure()).map(PingWorker::refusal).forEach(all::add);
     List<ObjectName> beyond = wanted.plan.beyondLimit();
     if (!beyond.isEmpty()) {
       all.add(
@@ -79,12 +96,8 @@ final class PingWorker {
     return all;
   }
 
-  void end(boolean leaveTables) throws InterruptedException {
-    leavesTables = leaveTables;
-    routine.stop();
-    if (!keepers.isEmpty() && !routine.awaitEnd(END_LIMIT)) {
-      LOG.warn("the nftables table for ping may remain; its IPs will expire");
-    }
+  void end() throws InterruptedException {
+    upkeep.close();
   }
 
   private static Problem refusal(Exception e) {
@@ -101,35 +114,26 @@ final class PingWorker {
   }
 
   /** Keeps the table of one family, so that a kernel without the other still answers. */
-  private final class Keeper {
+  private final class Table {
     private final Family family;
     private final PingTable table;
     private List<Object> inputs = List.of();
     private boolean installed;
     private long dueNanos = Instants.NEVER;
-    private volatile @Nullable Problem problem;
+    
 
-    Keeper(String cluster, Family family) {
+    Table(String cluster, Family family) {
       this.family = family;
       table = new PingTable(cluster, family);
     }
 
-    void keep(Wanted now, List<ReservedAddresses.Withheld> reserved) {
+    void keep(Wanted now, List<ReservedAddresses.Withheld> reserved) throws IOException {
       List<Object> next = List.of(now, reserved);
-      try {
-        if (!next.equals(inputs)
-            || Instants.hasCome(dueNanos, System.nanoTime())
-            || (installed && !table.isIntact())) {
-          inputs = next;
-          write(now, reserved);
-          problem = null;
-          dueNanos = Instants.after(System.nanoTime(), RENEW_MILLIS);
-        }
-      } catch (IOException | RuntimeException e) {
-        // An uncaught exception would end the speaker, and old rules may allow too many sources.
-        remove();
-        problem = refusal(e);
-        dueNanos = Instants.after(System.nanoTime(), RETRY_MILLIS);
+      if (!next.equals(inputs) || Instants.hasCome(dueNanos, System.nanoTime()) || (installed && !table.isIntact())) {
+        inputs = List.of();
+        write(now, reserved);
+        inputs = next;
+        dueNanos = Instants.after(System.nanoTime(), RENEW_MILLIS);
       }
     }
 
@@ -158,13 +162,6 @@ final class PingWorker {
         // This is normal without NET_ADMIN.
         LOG.debug("cannot remove the table for ping: {}", e.getMessage());
       }
-    }
-
-    void close() {
-      if (!leavesTables) {
-        remove();
-      }
-      table.close();
     }
   }
 }

@@ -1,12 +1,10 @@
-package dev.starling.speaker.connections.gateway;
+package dev.starling.netfilter;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.netfilter.ReplyMarks;
-import dev.starling.netfilter.RoutingRules;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -28,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * kernel's routes record the slots, so the next speaker keeps them, and one of another cluster
  * avoids them.
  */
-final class GatewayLayout {
+public final class GatewayLayout {
   /** Half of the slots, so that new gateways are in force before the old ones are removed. */
-  static final int GATEWAYS_MAX = ReplyMarks.SLOTS / 2;
+  public static final int GATEWAYS_MAX = ReplyMarks.SLOTS / 2;
 
   /** After the rules of network plugins, and shortly before the main table. */
   private static final int FIRST_PRIORITY = 32_600;
@@ -46,14 +44,14 @@ final class GatewayLayout {
   private static final int RECORD_BITS = 0xff_ffff;
 
   /** A gateway on the link with this index. */
-  record Hop(ServiceIp gateway, int link) {}
+  public record Hop(ServiceIp gateway, int link) {}
 
-  final Set<RouteTable.Entry> routes = new LinkedHashSet<>();
-  final Set<RoutingRules.Entry> rules = new LinkedHashSet<>();
-  final Map<Integer, Set<ServiceIp>> marks = new TreeMap<>();
+  public final Set<RouteTable.Entry> routes = new LinkedHashSet<>();
+  public final Set<RoutingRules.Entry> rules = new LinkedHashSet<>();
+  public final Map<Integer, ReplyMarks.Marked> marks = new TreeMap<>();
 
-  /** What {@link #recordFilter} has left in the kernel, by link. */
-  final Map<Integer, Integer> recordedFilters = new HashMap<>();
+  /** The former {@code rp_filter} of each link, as release 0.1.0 records it in these tables. */
+  public final Map<Integer, Integer> recordedFilters = new HashMap<>();
 
   private final int hash;
   private final int firstTable;
@@ -61,7 +59,7 @@ final class GatewayLayout {
   private final Set<Integer> foreign = new HashSet<>();
 
   /** Takes the routes and rules that the kernel has. */
-  GatewayLayout(
+  public GatewayLayout(
       String cluster, List<RouteTable.Entry> oldRoutes, List<RoutingRules.Entry> oldRules) {
     hash = Math.floorMod(cluster.hashCode(), RouteTable.GATEWAY_TABLES / ReplyMarks.SLOTS);
     firstTable = RouteTable.GATEWAY_TABLE + hash * ReplyMarks.SLOTS;
@@ -87,18 +85,18 @@ final class GatewayLayout {
     return table >= firstTable && table < (long) firstTable + ReplyMarks.SLOTS;
   }
 
-  boolean owns(RouteTable.Entry route) {
+  public boolean owns(RouteTable.Entry route) {
     return route.isOfGateway() && ownsTable(route.table());
   }
 
-  boolean owns(RoutingRules.Entry rule) {
+  public boolean owns(RoutingRules.Entry rule) {
     int slot = Math.floorDiv(rule.priority() - FIRST_PRIORITY, PRIORITIES);
     return ownsTable(rule.table())
         || (slot >= 0 && slot < ReplyMarks.SLOTS && !foreign.contains(slot));
   }
 
   /** Returns the slots of the hops within the limit. A new hop never displaces one in force. */
-  Map<Hop, Integer> place(Set<Hop> hops) {
+  public Map<Hop, Integer> place(Set<Hop> hops) {
     Map<Hop, Integer> placed = new HashMap<>(slots);
     placed.keySet().retainAll(hops);
     var free =
@@ -115,7 +113,7 @@ final class GatewayLayout {
   }
 
   /** Fills a slot's table. Its throw routes leave the replies to the other nodes as they are. */
-  void addRoutes(int slot, Hop hop, Set<InetAddress> nodes) {
+  public void addRoutes(int slot, Hop hop, Set<InetAddress> nodes) {
     boolean ipv6 = hop.gateway.isIpv6();
     for (InetAddress node : nodes) {
       if (new ServiceIp(node).isIpv6() == ipv6 && !node.isLoopbackAddress()) {
@@ -124,17 +122,6 @@ final class GatewayLayout {
     }
     InetAddress any = ServiceIp.of(ipv6 ? "::" : "0.0.0.0").address();
     routes.add(route(slot, any, 0, hop.gateway.address(), hop.link));
-  }
-
-  /**
-   * Records a link's former {@code rp_filter}, 0 or 1, as a throw route. Unlike a Pod's files, the
-   * route outlasts a rollout, and ends with the boot as the filter does.
-   */
-  void recordFilter(int slot, int link, int former) {
-    if (link <= RECORD_BITS >> 1) {
-      var to = ByteBuffer.allocate(Integer.BYTES).putInt((link << 1) | (former & 1));
-      routes.add(route(slot, IpAddresses.ipv4(to.put(0, RECORD_OCTET).array(), 0), 32, null, 0));
-    }
   }
 
   private RouteTable.Entry route(
@@ -151,13 +138,15 @@ final class GatewayLayout {
   }
 
   /** Leads the marked replies of these IPs to a slot's table. */
-  void addByMark(int slot, Set<ServiceIp> ips, List<Subnet> routed) {
-    marks.put(ReplyMarks.markOf(slot), ips);
+  public void addByMark(int slot, String link, Set<ServiceIp> ips, List<Subnet> routed) {
+    marks.put(ReplyMarks.markOf(slot), new ReplyMarks.Marked(link, ips));
+    // A firewall's lookup of the reverse path ignores the suppression of the default route.
+    rules.add(new RoutingRules.Entry(FIRST_PRIORITY - 1, null, ReplyMarks.REQUEST | ReplyMarks.markOf(slot), null, firstTable + slot, RoutingRules.SUPPRESS_NONE));
     addRules(slot, null, ReplyMarks.markOf(slot), routed);
   }
 
   /** Leads the packets from these IPs to a slot's table. */
-  void addBySource(int slot, Set<ServiceIp> ips, List<Subnet> routed) {
+  public void addBySource(int slot, Set<ServiceIp> ips, List<Subnet> routed) {
     ips.forEach(ip -> addRules(slot, ip, 0, routed));
   }
 

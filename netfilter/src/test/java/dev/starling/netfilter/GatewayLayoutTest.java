@@ -1,9 +1,10 @@
-package dev.starling.speaker.connections.gateway;
+package dev.starling.netfilter;
 
+import dev.starling.arpndp.link.RouteTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.connections.gateway.GatewayLayout.Hop;
+import dev.starling.netfilter.GatewayLayout.Hop;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -25,18 +26,20 @@ class GatewayLayoutTest {
         .forEach(
             (hop, slot) -> {
               next.addRoutes(slot, hop, Set.of());
-              next.addByMark(slot, Set.of(ServiceIp.of("192.0.2.80")), List.of());
+              next.addByMark(slot, "eth1", Set.of(ServiceIp.of("192.0.2.80")), List.of());
             });
     return next;
   }
 
   @Test
-  void theNextSpeakerOfTheClusterKnowsTheFormerFilters() {
+  void aSpeakerReadsTheFormerFiltersThatTheFirstReleaseRecords() {
     GatewayLayout old = after(EMPTY, "a", IntStream.of(1));
     old.addRoutes(
         1, new Hop(ServiceIp.of("10.0.2.1"), 3), Set.of(InetAddress.getLoopbackAddress()));
-    old.recordFilter(0, 2, 1);
-    old.recordFilter(1, 70_000, 0);
+    long table = old.routes.iterator().next().table();
+    for (String record : List.of("127.0.0.5", "127.2.34.224")) {
+      old.routes.add(new RouteTable.Entry(InetAddress.ofLiteral(record), 32, RouteTable.GATEWAY_METRIC, table, null, 0, null, false));
+    }
     assertThat(after(old, "a", IntStream.empty()).recordedFilters)
         .isEqualTo(Map.of(2, 1, 70_000, 0));
     assertThat(after(old, "b", IntStream.empty()).recordedFilters).isEmpty();

@@ -1,0 +1,45 @@
+package dev.starling.speaker.app;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.SpeakerSettings;
+import java.io.IOException;
+import dev.starling.speaker.connections.kernel.KernelWorker;
+import java.util.Set;
+import org.slf4j.Logger;
+import dev.starling.netfilter.Footprint;
+import java.util.EnumSet;
+import java.util.stream.Collectors;
+import dev.starling.arpndp.link.Netlink;
+import org.slf4j.LoggerFactory;
+/** Undoes a speaker's changes to the host at its end, except those that are still needed. */
+final class Departure {
+  private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+
+  private Departure() {}
+
+  /**
+   * Call it after the threads that keep the changes have ended.
+   *
+   * @param last whether no later speaker on this node can remove them
+   */
+  static void clean(SpeakerSettings config, KernelWorker kernel, boolean restart, boolean last) {
+    Set<Footprint.Need> needs = EnumSet.noneOf(Footprint.Need.class);
+    if (!last) {
+      needs.add(Footprint.Need.NEXT_SPEAKER);
+      needs.addAll(kernel.needs());
+      if (restart) {
+        needs.add(Footprint.Need.RESTART);
+      } else if (kernel.isDraining()) {
+        needs.add(Footprint.Need.CONNECTIONS);
+      }
+    }
+    Set<ServiceIp> ips = config.services().stream().flatMap(it -> it.ips().stream()).collect(Collectors.toSet());
+    try {
+      if (new Netlink().mayChange()) {
+        Footprint.remove(Footprint.without(needs), config.cluster(), ips, LOG::debug);
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot undo all changes to the host; run 'starling cleanup': {}", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package dev.starling.netfilter;
+
+import java.util.List;
+import java.util.Set;
+import dev.starling.election.ServiceIp;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import java.io.IOException;
+import dev.starling.arpndp.link.Netlink;
+import java.util.Collections;
+import dev.starling.arpndp.netlink.NetlinkChannel;
+import java.util.HashSet;
+import java.util.function.Consumer;
+/**
+ * All changes that speakers make to a host, in the order of their removal. The list drives a stop,
+ * {@code starling cleanup} and with it the packages. Its comments generate the table of
+ * docs/reference/host-changes.md.
+ */
+@SuppressWarnings("ImmutableEnumChecker")
+public enum Footprint {
+  /** `routes`: the owner's routes, with `proto 146` */
+  SERVICE_ROUTES(RoutingChanges::serviceRoutes, Need.RESTART),
+  /** `address`: the service IPs, on `lo` or on a card */
+  ADDRESSES(LinkChanges::addresses, Need.RESTART, Need.CONNECTIONS),
+  /** `gateway`: routing rules from 32599 to 32727 and their tables, with `proto 146` */
+  GATEWAY_ROUTES(RoutingChanges::gateways, Need.RESTART, Need.CONNECTIONS),
+  /** `gateway`: the nftables table `starling_replies-CLUSTER`, where conntrack is on */
+  REPLY_MARKS(ReplyMarks.CHANGE, Need.RESTART, Need.CONNECTIONS),
+  /** `gateway`: a loose `rp_filter` in place of a strict one, if its link forwards packets */
+  GATEWAY_FILTER(LinkChanges::gatewayFilters, Need.RESTART, Need.CONNECTIONS),
+  /** `connections`, `balance`: on hosts, tc filters with the priorities 946 and 947 */
+  RESET_FILTERS(ResetGuard::filters),
+  /** `connections`, `balance`: on hosts, the qdisc `clsact`, until no program has a filter in it */
+  QDISC(ResetGuard::qdiscs, Need.NEXT_SPEAKER),
+  /** `balance`: the nftables table `starling_balance-CLUSTER` */
+  BUCKETS(BalanceTable.CHANGE, Need.FORWARDING),
+  /** `connections`, `balance`: the nftables table `starling-CLUSTER`, which turns conntrack on */
+  FORWARDING(ForwardingTable.CHANGE, Need.FORWARDING, Need.TRACKING),
+  /** `kubernetes.ping`: the nftables table `starling_ping-CLUSTER` */
+  PING(PingTable.CHANGE, Need.RESTART),
+  /** Dead Pods: the nftables table `starling_pods-CLUSTER`, during an outage */
+  DEAD_PODS(RedrawTable.CHANGE, Need.NEXT_SPEAKER),
+  /** Dead Pods: `accept_local` and a loose `rp_filter` on `lo` */
+  LOOPBACK(LinkChanges::loopback, Need.NEXT_SPEAKER),
+  /** `address`: `arp_ignore` 1 and `arp_announce` 2 on each link, until no service IP is left */
+  ARP(LinkChanges::arp, Need.RESTART, Need.CONNECTIONS),
+  /** `address: link`: `promote_secondaries` 1 on the card, until no service IP is left */
+  SECONDARIES(LinkChanges::secondaries, Need.RESTART, Need.CONNECTIONS);
+
+  /** Why a change outlasts its speaker. */
+  public enum Need {
+    RESTART("in a restart"),
+    CONNECTIONS("while connections drain"),
+    TRACKING("while a host has open connections"),
+    FORWARDING("in a restart, or while packets are forwarded"),
+    NEXT_SPEAKER("until Starling is removed");
+
+    public final String text;
+
+    Need(String text) {
+      this.text = text;
+    }
+  }
+
+  public final List<Need> needs;
+  private final HostChange change;
+
+  Footprint(HostChange change, Need... needs) {
+    this.change = change;
+    this.needs = List.of(needs);
+  }
+
+  /** Returns the changes that have none of these needs. */
+  public static List<Footprint> without(Set<Need> needs) {
+    return Stream.of(values()).filter(it -> Collections.disjoint(it.needs, needs)).toList();
+  }
+
+  /**
+   * Undoes changes. It goes on after a failure, and throws the first in the end.
+   *
+   * @param cluster null for all clusters
+   * @param report takes a line for each removal
+   */
+  public static void remove(List<Footprint> kinds, @Nullable String cluster, Set<ServiceIp> serviceIps, Consumer<String> report) throws IOException {
+    IOException failure = null;
+    try (var tables = NetlinkChannel.netfilter()) {
+      var scope = new HostChange.Scope(new Netlink(), tables, cluster, serviceIps);
+      Set<String> reported = new HashSet<>();
+      for (Footprint kind : kinds) {
+        try {
+          for (HostChange.Found each : kind.change.list(scope)) {
+            each.removal().run();
+            if (reported.add(each.report())) {
+              report.accept(each.report());
+            }
+          }
+        } catch (IOException e) {
+          failure = failure == null ? e : failure;
+        }
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+}
