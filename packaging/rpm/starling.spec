@@ -70,6 +70,7 @@ set -- purge
 /usr/lib/firewalld/services/starling.xml
 /usr/lib/starling
 /usr/lib/systemd/system/starling.service
+/usr/lib/systemd/system/starling-shutdown.service
 %dir %{dropins}
 %ghost %attr(644,root,root) %{dropins}/00-systemd-244.conf
 /usr/share/bash-completion/completions/starling

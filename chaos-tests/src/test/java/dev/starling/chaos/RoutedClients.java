@@ -123,7 +123,7 @@ public final class RoutedClients {
     return run(
         node,
         "(ip rule; ip -6 rule; ip route show table all; nft list tables)"
-            + " | sed -n '/proto 146/p; /starling_replies/p'");
+            + " | sed -n '/table 1459999999/{/metric 204[89]/!d}; /proto 146/p; /starling_replies/p'");
   }
 
   /** Returns the name of the server that answers a TCP request; empty if none does. */

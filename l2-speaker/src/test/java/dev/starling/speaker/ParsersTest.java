@@ -93,7 +93,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.Encodings", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.ConfigFile", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Durations", "LiteralsFuzzTest"),
-          Map.entry(SPEAKER + "config.BalanceReader", "ConfigFileFuzzTest"),
+          Map.entry(SPEAKER + "config.PortsReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.RoutesReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Section", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Value", "ConfigFileFuzzTest"),
@@ -163,7 +163,8 @@ class ParsersTest {
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
           Map.entry(SPEAKER + "apps.probe.ProbedHost", "compares twelve bytes with two constants"),
-          Map.entry(SPEAKER + "connections.gateway.GatewayLayout", "masks an IPv4 address"),
+          Map.entry("dev.starling.netfilter.GatewayLayout", "masks an IPv4 address"),
+          Map.entry("dev.starling.arpndp.link.LinkSettings", "masks an IPv4 address"),
           Map.entry(MEMBERSHIP + "ProblemCode", "looks a word up in a map"),
           Map.entry(SCRIPT + "ScriptFile", "hands over to Script"),
           Map.entry(SCRIPT + "Service", "splits the IPs that it has joined"),

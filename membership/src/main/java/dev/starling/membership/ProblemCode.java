@@ -107,6 +107,8 @@ public enum ProblemCode {
   OWNER_OFF_SEGMENT(Topic.SPEAKER, Severity.FAILURE),
   /** The node fails a service probe. Check its firewall, server or service proxy. */
   SERVICE_PROBE_FAILED(Topic.SPEAKER, Severity.FAILURE),
+  /** A port fails its clients, and no node is better. Check the firewalls and the servers. */
+  SERVICE_UNREACHABLE(Topic.SPEAKER, Severity.FAILURE),
   /** The node's kube-proxy cannot apply changes. Read its log, and restart it. */
   SERVICE_PROXY_UNHEALTHY(Topic.SPEAKER, Severity.FAILURE),
   /**

@@ -1,16 +1,17 @@
 package dev.starling.netfilter;
 
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.election.ServiceIp;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import dev.starling.election.ServiceIp;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.io.IOException;
-import dev.starling.arpndp.link.Netlink;
-import java.util.Collections;
-import dev.starling.arpndp.netlink.NetlinkChannel;
-import java.util.HashSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * All changes that speakers make to a host, in the order of their removal. The list drives a stop,
  * {@code starling cleanup} and with it the packages. Its comments generate the table of
@@ -30,7 +31,7 @@ public enum Footprint {
   GATEWAY_FILTER(LinkChanges::gatewayFilters, Need.RESTART, Need.CONNECTIONS),
   /** `connections`, `balance`: on hosts, tc filters with the priorities 946 and 947 */
   RESET_FILTERS(ResetGuard::filters),
-  /** `connections`, `balance`: on hosts, the qdisc `clsact`, until no program has a filter in it */
+  /** `connections`, `balance`: on hosts, the qdisc `clsact` on the service links */
   QDISC(ResetGuard::qdiscs, Need.NEXT_SPEAKER),
   /** `balance`: the nftables table `starling_balance-CLUSTER` */
   BUCKETS(BalanceTable.CHANGE, Need.FORWARDING),
@@ -52,7 +53,7 @@ public enum Footprint {
     RESTART("in a restart"),
     CONNECTIONS("while connections drain"),
     TRACKING("while a host has open connections"),
-    FORWARDING("in a restart, or while packets are forwarded"),
+    FORWARDING("in a restart; while packets are forwarded"),
     NEXT_SPEAKER("until Starling is removed");
 
     public final String text;
@@ -81,7 +82,12 @@ public enum Footprint {
    * @param cluster null for all clusters
    * @param report takes a line for each removal
    */
-  public static void remove(List<Footprint> kinds, @Nullable String cluster, Set<ServiceIp> serviceIps, Consumer<String> report) throws IOException {
+  public static void remove(
+      List<Footprint> kinds,
+      @Nullable String cluster,
+      Set<ServiceIp> serviceIps,
+      Consumer<String> report)
+      throws IOException {
     IOException failure = null;
     try (var tables = NetlinkChannel.netfilter()) {
       var scope = new HostChange.Scope(new Netlink(), tables, cluster, serviceIps);

@@ -2,7 +2,6 @@ package dev.starling.netfilter;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.RouteTable;
-import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.net.InetAddress;
@@ -141,7 +140,14 @@ public final class GatewayLayout {
   public void addByMark(int slot, String link, Set<ServiceIp> ips, List<Subnet> routed) {
     marks.put(ReplyMarks.markOf(slot), new ReplyMarks.Marked(link, ips));
     // A firewall's lookup of the reverse path ignores the suppression of the default route.
-    rules.add(new RoutingRules.Entry(FIRST_PRIORITY - 1, null, ReplyMarks.REQUEST | ReplyMarks.markOf(slot), null, firstTable + slot, RoutingRules.SUPPRESS_NONE));
+    rules.add(
+        new RoutingRules.Entry(
+            FIRST_PRIORITY - 1,
+            null,
+            ReplyMarks.REQUEST | ReplyMarks.markOf(slot),
+            null,
+            firstTable + slot,
+            RoutingRules.SUPPRESS_NONE));
     addRules(slot, null, ReplyMarks.markOf(slot), routed);
   }
 

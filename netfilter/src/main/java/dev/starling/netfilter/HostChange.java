@@ -2,11 +2,12 @@ package dev.starling.netfilter;
 
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.election.ServiceIp;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import dev.starling.election.ServiceIp;
 import org.jspecify.annotations.Nullable;
-import java.io.IOException;
+
 /** One kind of change that speakers make to a host. {@link Footprint} lists them all. */
 public interface HostChange {
   /**
@@ -15,7 +16,8 @@ public interface HostChange {
    * @param cluster null for the changes of all clusters
    * @param serviceIps as far as they are known
    */
-  record Scope(Netlink host, NetlinkChannel tables, @Nullable String cluster, Set<ServiceIp> serviceIps) {}
+  record Scope(
+      Netlink host, NetlinkChannel tables, @Nullable String cluster, Set<ServiceIp> serviceIps) {}
 
   /** Undoes one change. */
   interface Removal {

@@ -1,6 +1,5 @@
 package dev.starling.netfilter;
 
-import java.util.function.UnaryOperator;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
@@ -18,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Finds what keeps this process from keeping connections. It changes no rule. */
@@ -58,14 +58,17 @@ public final class Obstacles {
   private static void checkTables(NetlinkChannel netlink, Set<Family> families) throws IOException {
     for (Family family : families) {
       var batch = new Batch(netlink, TABLE);
-      Optional<String> ips = ForwardingTable.addChain(batch, family, CHAIN, List.of(sample(family)), Duration.ofSeconds(1));
+      Optional<String> ips =
+          ForwardingTable.addChain(
+              batch, family, CHAIN, List.of(sample(family)), Duration.ofSeconds(1));
       ForwardingTable.addHooks(batch, family, CHAIN, ips.orElseThrow());
       ProbeChain.add(batch, family, 1);
       batch.check();
     }
   }
 
-  private static void checkRule(NetlinkChannel netlink, Set<Family> families, UnaryOperator<Rule> rule) throws IOException {
+  private static void checkRule(
+      NetlinkChannel netlink, Set<Family> families, UnaryOperator<Rule> rule) throws IOException {
     var batch = new Batch(netlink, TABLE);
     for (Family family : families) {
       ForwardingTable.addChain(batch, family, CHAIN, List.of(), Duration.ZERO);

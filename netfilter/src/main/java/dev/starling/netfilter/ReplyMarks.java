@@ -1,6 +1,5 @@
 package dev.starling.netfilter;
 
-import java.util.Objects;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -97,7 +97,8 @@ public final class ReplyMarks implements AutoCloseable {
   }
 
   /** Returns the chain of each rule, sorted. */
-  private List<String> addRules(Batch batch, Family family, Map<String, Integer> sets, Map<Integer, Marked> ips) {
+  private List<String> addRules(
+      Batch batch, Family family, Map<String, Integer> sets, Map<Integer, Marked> ips) {
     batch.emptyHook(family, FORWARDED, Batch.PREROUTING, LAST);
     batch.emptyHook(family, LOCAL, "route", Batch.OUTPUT, LAST);
     batch.emptyHook(family, DELIVERED, Batch.INPUT, FIRST);
@@ -122,7 +123,11 @@ public final class ReplyMarks implements AutoCloseable {
           }
           // Without a set, because release 0.1.0 could not delete one that these chains use.
           Marked marked = Objects.requireNonNull(ips.get(mark));
-          in.apply(UNFILTERED).arrivesOn(marked.link).requestsTo(marked.ips).replaceMark(-1, 0, REQUEST | mark).accept();
+          in.apply(UNFILTERED)
+              .arrivesOn(marked.link)
+              .requestsTo(marked.ips)
+              .replaceMark(-1, 0, REQUEST | mark)
+              .accept();
           in.apply(FILTERED).replaceMark(-1, REQUEST | mark, 0).accept();
           in.apply(DELIVERED).replaceMark(MASK, mark, 0).accept();
           in.apply(ROUTED).replaceMark(MASK, mark, 0).accept();

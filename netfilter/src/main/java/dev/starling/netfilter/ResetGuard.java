@@ -1,24 +1,22 @@
 package dev.starling.netfilter;
 
-import dev.starling.arpndp.netlink.Reply;
-import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.LinkSettings;
-import java.util.ArrayList;
+import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkSocket;
+import dev.starling.arpndp.netlink.Reply;
 import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
-import java.net.NetworkInterface;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a host from resetting other hosts' connections while its {@link ForwardingTable} is
@@ -36,10 +34,10 @@ public final class ResetGuard implements AutoCloseable {
 
   private static final int FILTER_PRIORITY = 946;
   private static final int NEW_QDISC = 36;
- private static final int DELETE_QDISC = 37;
+  private static final int DELETE_QDISC = 37;
   private static final int NEW_FILTER = 44;
   private static final int DELETE_FILTER = 45;
- private static final int GET_FILTER = 46;
+  private static final int GET_FILTER = 46;
   private static final int TCMSG_BYTES = 20;
   private static final int CLSACT_HANDLE = 0xffff_0000;
   private static final int CLSACT_PARENT = 0xffff_fff1;
@@ -92,8 +90,10 @@ public final class ResetGuard implements AutoCloseable {
       if (!ips.equals(guarded.put(link, ips))) {
         refused.add(link);
         // A new qdisc pauses the link for an instant, so it does not wait for the first move.
-        if (netlink.attempt(qdisc(NEW_QDISC, Request.CREATE | Request.EXCLUSIVE, link), _ -> true) == 0) {
-          new LinkSettings(new Netlink()).record(new LinkSettings.Former(link, LinkSettings.QDISC, 0));
+        if (netlink.attempt(qdisc(NEW_QDISC, Request.CREATE | Request.EXCLUSIVE, link), _ -> true)
+            == 0) {
+          new LinkSettings(new Netlink())
+              .record(new LinkSettings.Former(link, LinkSettings.QDISC, 0));
         }
         // This fails if another kind of qdisc has the place.
         netlink.send(qdisc(NEW_QDISC, Request.CREATE, link));
@@ -132,7 +132,14 @@ public final class ResetGuard implements AutoCloseable {
     char protocol =
         Request.struct(2).put(HexFormat.of().parseHex(ipv6 ? "86dd" : "0800")).getChar(0);
     int priority = FILTER_PRIORITY + (ipv6 ? 1 : 0);
-    return message(type, type == DELETE_FILTER ? 0 : Request.CREATE, link, handle, EGRESS, priority << 16 | protocol).text(TCA_KIND, "bpf");
+    return message(
+            type,
+            type == DELETE_FILTER ? 0 : Request.CREATE,
+            link,
+            handle,
+            EGRESS,
+            priority << 16 | protocol)
+        .text(TCA_KIND, "bpf");
   }
 
   private static Request qdisc(int type, int flags, int link) {
@@ -141,9 +148,7 @@ public final class ResetGuard implements AutoCloseable {
 
   private static Request message(int type, int flags, int link, int handle, int parent, int info) {
     ByteBuffer header = Request.struct(TCMSG_BYTES).putInt(0).putInt(link).putInt(handle);
-    return new Request()
-        .message(
-            type, flags, header.putInt(parent).putInt(info));
+    return new Request().message(type, flags, header.putInt(parent).putInt(info));
   }
 
   static List<HostChange.Found> filters(HostChange.Scope scope) throws IOException {
@@ -153,8 +158,12 @@ public final class ResetGuard implements AutoCloseable {
       for (HostNetwork.Device link : scope.host().devices()) {
         for (Filter each : list(kernel, link.index(), EGRESS)) {
           if (each.isGuard() && (cluster == null || each.handle == handleOf(cluster))) {
-            Request removal = message(DELETE_FILTER, 0, link.index(), each.handle, EGRESS, each.info);
-            found.add(new HostChange.Found("removed the tc filter of " + link.name(), () -> delete(removal.text(TCA_KIND, "bpf"))));
+            Request removal =
+                message(DELETE_FILTER, 0, link.index(), each.handle, EGRESS, each.info);
+            found.add(
+                new HostChange.Found(
+                    "removed the tc filter of " + link.name(),
+                    () -> delete(removal.text(TCA_KIND, "bpf"))));
           }
         }
       }
@@ -169,13 +178,18 @@ public final class ResetGuard implements AutoCloseable {
     try (var kernel = NetlinkChannel.large(NetlinkSocket::route)) {
       for (LinkSettings.Former each : settings.list()) {
         if (each.setting() == LinkSettings.QDISC) {
-          boolean empty = list(kernel, each.link(), EGRESS).isEmpty() && list(kernel, each.link(), INGRESS).isEmpty();
-          found.add(new HostChange.Found(empty ? "removed the qdisc clsact" : "left the qdisc clsact to another program", () -> {
-            if (empty) {
-              delete(qdisc(DELETE_QDISC, 0, each.link()));
-            }
-            settings.forget(each);
-          }));
+          boolean empty =
+              list(kernel, each.link(), EGRESS).isEmpty()
+                  && list(kernel, each.link(), INGRESS).isEmpty();
+          found.add(
+              new HostChange.Found(
+                  empty ? "removed the qdisc clsact" : "left the qdisc clsact to another program",
+                  () -> {
+                    if (empty) {
+                      delete(qdisc(DELETE_QDISC, 0, each.link()));
+                    }
+                    settings.forget(each);
+                  }));
         }
       }
     }
@@ -190,7 +204,10 @@ public final class ResetGuard implements AutoCloseable {
 
   private static List<Filter> list(NetlinkChannel kernel, int link, int parent) throws IOException {
     List<Filter> all = new ArrayList<>();
-    var _ = kernel.attempt(message(GET_FILTER, Request.DUMP, link, 0, parent, 0), in -> all.add(new Filter(in.hostInt(Reply.BODY, 8), in.hostInt(Reply.BODY, 16))));
+    var _ =
+        kernel.attempt(
+            message(GET_FILTER, Request.DUMP, link, 0, parent, 0),
+            in -> all.add(new Filter(in.hostInt(Reply.BODY, 8), in.hostInt(Reply.BODY, 16))));
     return all;
   }
 

@@ -1,15 +1,15 @@
 package dev.starling.netfilter;
 
 import dev.starling.arpndp.link.NetlinkRoutes;
-import java.util.List;
-import java.util.ArrayList;
-import dev.starling.election.ServiceIp;
-import java.util.stream.Stream;
-import java.io.IOException;
-import java.util.function.Predicate;
 import dev.starling.arpndp.link.RouteTable;
+import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.HostChange.Found;
 import dev.starling.netfilter.HostChange.Scope;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds the routes and routing rules of the {@link Footprint}. */
 final class RoutingChanges {
@@ -29,10 +29,19 @@ final class RoutingChanges {
         var layout = cluster == null ? null : new GatewayLayout(cluster, List.of(), all);
         all.reversed().stream()
             .filter(it -> layout == null || layout.owns(it))
-            .forEach(it -> found.add(new Found("removed the routing rule " + it.priority(), () -> remove(family, it))));
+            .forEach(
+                it ->
+                    found.add(
+                        new Found(
+                            "removed the routing rule " + it.priority(),
+                            () -> remove(family, it))));
       }
     }
-    found.addAll(routes(cluster == null ? RouteTable.Entry::isOfGateway : new GatewayLayout(cluster, List.of(), List.of())::owns));
+    found.addAll(
+        routes(
+            cluster == null
+                ? RouteTable.Entry::isOfGateway
+                : new GatewayLayout(cluster, List.of(), List.of())::owns));
     return found;
   }
 
@@ -46,7 +55,14 @@ final class RoutingChanges {
     RouteTable table = new NetlinkRoutes();
     return Stream.concat(table.list(false).stream(), table.list(true).stream())
         .filter(chosen)
-        .map(it -> new Found("removed the route to " + new ServiceIp(it.to()).text() + "/" + it.prefixLength(), () -> table.remove(it)))
+        .map(
+            it ->
+                new Found(
+                    "removed the route to "
+                        + new ServiceIp(it.to()).text()
+                        + "/"
+                        + it.prefixLength(),
+                    () -> table.remove(it)))
         .toList();
   }
 }

@@ -99,7 +99,8 @@ public final class RoutingRules implements AutoCloseable {
       out.address(FRA_SRC, rule.from.address());
     }
     if (rule.mark != 0) {
-      out.hostInt(FRA_FWMARK, rule.mark).hostInt(FRA_FWMASK, (rule.mark & ReplyMarks.REQUEST) == 0 ? ReplyMarks.MASK : -1);
+      out.hostInt(FRA_FWMARK, rule.mark)
+          .hostInt(FRA_FWMASK, (rule.mark & ReplyMarks.REQUEST) == 0 ? ReplyMarks.MASK : -1);
     }
     return out.hostInt(FRA_PRIORITY, rule.priority)
         .hostInt(FRA_TABLE, rule.table)

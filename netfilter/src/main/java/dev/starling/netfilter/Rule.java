@@ -1,13 +1,13 @@
 package dev.starling.netfilter;
 
-import java.util.Collections;
-import java.util.Set;
 import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Set;
 
 /**
  * Appends a rule to a chain; a verdict completes it. The attributes of each expression have the
@@ -381,7 +381,8 @@ final class Rule {
       return delete(set);
     }
     expression("dynset").text(1, set).u32(3, DYNSET_UPDATE).u32(4, REGISTER);
-    return end(out.bytes(6, ByteBuffer.allocate(Long.BYTES).putLong(SetDeletion.TICK_MILLIS).array()));
+    return end(
+        out.bytes(6, ByteBuffer.allocate(Long.BYTES).putLong(SetDeletion.TICK_MILLIS).array()));
   }
 
   Rule delete(String set) {

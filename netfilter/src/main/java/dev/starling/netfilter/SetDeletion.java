@@ -1,14 +1,17 @@
 package dev.starling.netfilter;
 
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
-import java.io.IOException;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkException;
 import dev.starling.arpndp.netlink.RefusedException;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
 /** Tests whether a rule can delete an element of a set. On Enterprise Linux 8 it cannot. */
 public final class SetDeletion {
-  /** With the value {@code false}, this system property lets tests run the rules for such kernels. */
+  /**
+   * With the value {@code false}, this system property lets tests run the rules for such kernels.
+   */
   public static final String PROPERTY = "starling.setDeletion";
 
   /** The longest tick of a kernel. A shorter timeout would count as none. */
@@ -36,7 +39,9 @@ public final class SetDeletion {
       batch.check();
       return true;
     } catch (IOException e) {
-      return e instanceof RefusedException it && it.errno == NetlinkException.EOPNOTSUPP ? false : null;
+      return e instanceof RefusedException it && it.errno == NetlinkException.EOPNOTSUPP
+          ? false
+          : null;
     }
   }
 }

@@ -49,9 +49,12 @@ public final class StuckSockets implements AutoCloseable {
           return true;
         });
     for (TcpSockets.Key each : stuck) {
-      // The key has the socket's cookie, so it fits no later one. 
- if (sockets.abort(each) == NetlinkException.EOPNOTSUPP) { return false; } }
- return true;
+      // The key has the socket's cookie, so it fits no later one.
+      if (sockets.abort(each) == NetlinkException.EOPNOTSUPP) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Reads what one table of nf_tables contains, and deletes it. */
@@ -103,8 +102,12 @@ record TableListing(NetlinkChannel netlink, String name) {
         Request all = new Request().message(Batch.GET_TABLE, Request.DUMP, family.number);
         for (String name : new TableListing(scope.tables(), "").names(all, Batch.TABLE)) {
           var table = new TableListing(scope.tables(), name);
-          if (cluster == null ? name.startsWith(prefix) && table.rules(family, hook) >= rules : name.equals(nameOf(prefix, cluster)) || name.equals(shortened(prefix + cluster))) {
-            found.add(new HostChange.Found("removed the nftables table " + name, () -> table.remove(family)));
+          if (cluster == null
+              ? name.startsWith(prefix) && table.rules(family, hook) >= rules
+              : name.equals(nameOf(prefix, cluster)) || name.equals(shortened(prefix + cluster))) {
+            found.add(
+                new HostChange.Found(
+                    "removed the nftables table " + name, () -> table.remove(family)));
           }
         }
       }

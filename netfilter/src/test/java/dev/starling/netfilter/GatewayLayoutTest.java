@@ -1,8 +1,8 @@
 package dev.starling.netfilter;
 
-import dev.starling.arpndp.link.RouteTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.arpndp.link.RouteTable;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.GatewayLayout.Hop;
 import java.net.InetAddress;
@@ -38,7 +38,16 @@ class GatewayLayoutTest {
         1, new Hop(ServiceIp.of("10.0.2.1"), 3), Set.of(InetAddress.getLoopbackAddress()));
     long table = old.routes.iterator().next().table();
     for (String record : List.of("127.0.0.5", "127.2.34.224")) {
-      old.routes.add(new RouteTable.Entry(InetAddress.ofLiteral(record), 32, RouteTable.GATEWAY_METRIC, table, null, 0, null, false));
+      old.routes.add(
+          new RouteTable.Entry(
+              InetAddress.ofLiteral(record),
+              32,
+              RouteTable.GATEWAY_METRIC,
+              table,
+              null,
+              0,
+              null,
+              false));
     }
     assertThat(after(old, "a", IntStream.empty()).recordedFilters)
         .isEqualTo(Map.of(2, 1, 70_000, 0));

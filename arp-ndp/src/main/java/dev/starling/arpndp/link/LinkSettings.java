@@ -1,14 +1,15 @@
 package dev.starling.arpndp.link;
 
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.io.IOException;
-import java.util.HashSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
-import java.util.Set;
-import dev.starling.arpndp.wire.IpAddresses;
-import java.util.Map;
 import dev.starling.arpndp.netlink.NetlinkException;
+import dev.starling.arpndp.wire.IpAddresses;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
 /**
  * Changes the sysctls of links, and records their former values. For one thread.
  *
@@ -59,7 +60,12 @@ public final class LinkSettings {
   public List<Former> list() throws IOException {
     return routes.list(false).stream()
         .filter(it -> it.table() == RouteTable.RECORD_TABLE)
-        .map(it -> new Former(ByteBuffer.wrap(it.to().getAddress()).getInt() & LINK_BITS, (int) it.metric() >> Byte.SIZE, (int) it.metric() & 0xff))
+        .map(
+            it ->
+                new Former(
+                    ByteBuffer.wrap(it.to().getAddress()).getInt() & LINK_BITS,
+                    (int) it.metric() >> Byte.SIZE,
+                    (int) it.metric() & 0xff))
         .toList();
   }
 
@@ -80,7 +86,9 @@ public final class LinkSettings {
   public void repair() throws IOException {
     Set<Former> present = new HashSet<>(list());
     for (Former each : seen) {
-      if (!present.contains(each) && isInForce(each) && present.stream().noneMatch(it -> it.link == each.link && it.setting == each.setting)) {
+      if (!present.contains(each)
+          && isInForce(each)
+          && present.stream().noneMatch(it -> it.link == each.link && it.setting == each.setting)) {
         record(each);
         present.add(each);
       }
@@ -99,7 +107,10 @@ public final class LinkSettings {
 
   private boolean isInForce(Former former) throws IOException {
     return sysctlsOf(former.link).entrySet().stream()
-        .anyMatch(it -> former.setting == QDISC || (it.getKey().id == former.setting && it.getKey().wanted == it.getValue()));
+        .anyMatch(
+            it ->
+                former.setting == QDISC
+                    || (it.getKey().id == former.setting && it.getKey().wanted == it.getValue()));
   }
 
   /** Returns none for a link that has vanished. */
@@ -114,6 +125,14 @@ public final class LinkSettings {
   private static RouteTable.Entry routeOf(Former former) {
     byte[] to = ByteBuffer.allocate(Integer.BYTES).putInt((127 << 24) | former.link).array();
     int metric = (former.setting << Byte.SIZE) | (former.value & 0xff);
-    return new RouteTable.Entry(IpAddresses.ipv4(to, 0), 32, metric, RouteTable.RECORD_TABLE, null, 0, null, /* onLink= */ false);
+    return new RouteTable.Entry(
+        IpAddresses.ipv4(to, 0),
+        32,
+        metric,
+        RouteTable.RECORD_TABLE,
+        null,
+        0,
+        null,
+        /* onLink= */ false);
   }
 }

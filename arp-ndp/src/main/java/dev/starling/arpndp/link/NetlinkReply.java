@@ -1,7 +1,5 @@
 package dev.starling.arpndp.link;
 
-import java.util.EnumMap;
-import java.util.Map;
 import static dev.starling.arpndp.link.NetlinkRequests.IFADDRMSG_BYTES;
 import static dev.starling.arpndp.link.NetlinkRequests.IFA_ADDRESS;
 import static dev.starling.arpndp.link.NetlinkRequests.IFA_CACHEINFO;
@@ -28,7 +26,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /** Collects the links, addresses and routes of one rtnetlink reply. */
 final class NetlinkReply {
@@ -110,8 +110,7 @@ final class NetlinkReply {
     boolean resolves = inet && (in.hostInt(BODY, 8) & IFF_LOOPBACK_OR_NOARP) == 0;
     Arp arp =
         inet
-            ? new Arp(
-                sysctl(conf, Sysctl.ARP_IGNORE.id), sysctl(conf, Sysctl.ARP_ANNOUNCE.id))
+            ? new Arp(sysctl(conf, Sysctl.ARP_IGNORE.id), sysctl(conf, Sysctl.ARP_ANNOUNCE.id))
             : new Arp(0, 0);
     for (Sysctl each : Sysctl.values()) {
       if (in.length(conf) >= Integer.BYTES * each.id) {

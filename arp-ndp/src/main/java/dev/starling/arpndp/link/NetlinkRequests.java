@@ -7,7 +7,6 @@ import dev.starling.arpndp.netlink.Request;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes rtnetlink requests; the names are those of rtnetlink(7). */
@@ -53,7 +52,9 @@ final class NetlinkRequests {
   }
 
   static Request link(int device) {
-    return new Request().message(RTM_GETLINK, Request.ACK, struct(IFINFOMSG_BYTES).putInt(4, device)).hostInt(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+    return new Request()
+        .message(RTM_GETLINK, Request.ACK, struct(IFINFOMSG_BYTES).putInt(4, device))
+        .hostInt(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
   }
 
   static Request addresses() {

@@ -98,7 +98,9 @@ final class RoutingMessages {
 
   /* The kernel lists the rules in their order. */
   private void rule(Reply in) throws NetlinkException {
-    suppressesDefault |= in.u8(BODY, 4) == RT_TABLE_MAIN && in.hostIntOr(in.findAfter(RTMSG_BYTES, FRA_SUPPRESS_PREFIXLEN), -1) == 0;
+    suppressesDefault |=
+        in.u8(BODY, 4) == RT_TABLE_MAIN
+            && in.hostIntOr(in.findAfter(RTMSG_BYTES, FRA_SUPPRESS_PREFIXLEN), -1) == 0;
     localRuleSeen |= in.u8(BODY, 4) == RT_TABLE_LOCAL;
     isolatesVrfs |= !localRuleSeen && in.length(in.findAfter(RTMSG_BYTES, FRA_L3MDEV)) > 0;
   }

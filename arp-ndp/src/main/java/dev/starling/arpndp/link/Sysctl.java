@@ -2,6 +2,7 @@ package dev.starling.arpndp.link;
 
 import java.util.Locale;
 import org.jetbrains.annotations.ApiStatus.Internal;
+
 /** The IPv4 sysctls of a link that a speaker changes. */
 @Internal
 public enum Sysctl {

@@ -41,6 +41,17 @@ final class Guide {
     notFollowed.addAll(sections.keySet());
   }
 
+  /** Returns the first block of a section, for machines that are no {@link GuideLab}. */
+  static String block(String page, String heading) throws IOException {
+    String text = Files.readString(Needs.home().resolve("docs/guides").resolve(page));
+    return BLOCK
+        .matcher(text.substring(text.indexOf("\n## " + heading)))
+        .results()
+        .map(it -> it.group(2) + "\n" + it.group(3))
+        .findFirst()
+        .orElseThrow();
+  }
+
   void follow(String heading) {
     follow(heading, Map.of());
   }

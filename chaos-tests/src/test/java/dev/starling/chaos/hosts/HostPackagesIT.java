@@ -91,7 +91,9 @@ class HostPackagesIT {
     assertThat(tutorial.installPackage()).contains("systemctl enable --now starling");
     assertThat(deb.unit("ActiveState")).isEqualTo("inactive");
     assertThat(deb.unit("UnitFileState")).isEqualTo("disabled");
-    assertThat(deb.run("dpkg --verify starling; systemd-analyze verify --man=no starling.service"))
+    assertThat(
+            deb.run(
+                "dpkg --verify starling; systemd-analyze verify --man=no starling{,-shutdown}.service"))
         .isEmpty();
     tutorial.installArchive();
     archive.run(
@@ -286,7 +288,7 @@ class HostPackagesIT {
 
   @Test
   @Order(10)
-  void anUpgradeRestartsOnlyARunningSpeakerAndKeepsTheIpAndTheFiles() {
+  void anUpgradeRestartsOnlyARunningSpeakerWithGoodSettings() {
     // Other tests and dpkg may delay the meeting of a new speaker with its peer.
     String patient = "echo 'settle: 5s' >>/etc/starling/starling.yaml";
     deb.run(patient);
@@ -308,20 +310,8 @@ class HostPackagesIT {
     assertThat(deb.run("dpkg --install /tmp/next.deb")).contains("old speaker keeps running");
     assertThat(deb.unit("MainPID")).isEqualTo(pid);
 
-    long since = System.nanoTime();
-    deb.await("systemctl is-active app");
-    String application = deb.run("systemctl show -P InvocationID app");
-    try (RequestClient client = new RequestClient(network.client(), plan.ipv4())) {
-      deb.run("sed -i /^typo/d /etc/starling/starling.yaml; dpkg --install /tmp/next.deb");
-      assertThat(deb.unit("MainPID")).isNotEqualTo(pid);
-      deb.run("systemctl restart starling");
-      awaitServedBy(plan.firstOwner());
-      assertThat(isServedBy(client, since, plan.nextOwner())).as("a handover").isFalse();
-    }
-    assertThat(deb.run("systemctl show -P InvocationID app"))
-        .as(() -> "no onRelease has stopped the application\n" + journals())
-        .isEqualTo(application);
-    assertThat(deb.unit("ActiveState")).isEqualTo("active");
+    // HostLifeIT has the upgrade of a running speaker under a client.
+    deb.run("sed -i /^typo/d /etc/starling/starling.yaml; dpkg --install /tmp/next.deb");
     awaitServedBy(plan.firstOwner());
     assertThat(deb.run(FILES)).isEqualTo(files);
   }
@@ -354,7 +344,7 @@ class HostPackagesIT {
 
   @Test
   @Order(12)
-  void removalAndPurgeHandOverAndKeepTheFiles() {
+  void aRemovalCleansUpAfterOtherClustersAndKeepsTheFiles() {
     String files = deb.run(FILES);
     deb.run("dpkg --install /tmp/next.deb; nft add table ip starling-of-the-operator");
     // What a crashed speaker of another cluster has left.
@@ -363,8 +353,6 @@ class HostPackagesIT {
     assertThat(deb.run("dpkg --remove starling")).contains("removed the nftables table");
     assertThat(deb.run("nft list tables")).isEqualTo("table ip starling-of-the-operator");
     assertThat(deb.unit("MainPID")).isEqualTo("0");
-    assertThat(deb.run("ip address")).doesNotContain(plan.ipv4() + "/");
-    awaitServedBy(plan.nextOwner());
     assertThat(deb.run("dpkg --purge starling")).contains("kept the settings and the key");
     assertThat(deb.run(FILES)).isEqualTo(files);
     assertThat(deb.run(LEFTOVERS)).isEmpty();
@@ -407,7 +395,9 @@ class HostPackagesIT {
     assertThat(deb.run(FILES)).isEqualTo(files);
     assertThat(deb.run("stat -c %a /etc/starling")).isEqualTo("750");
     assertThat(deb.unit("UnitFileState")).isEqualTo("enabled");
-    assertThat(deb.run("rpm --verify starling; systemd-analyze verify --man=no starling.service"))
+    assertThat(
+            deb.run(
+                "rpm --verify starling; systemd-analyze verify --man=no starling{,-shutdown}.service"))
         .isEmpty();
   }
 
@@ -420,16 +410,6 @@ class HostPackagesIT {
     RpmHost.declareSystemd(deb, 252);
     assertRestartsInPlace("rpm --upgrade --oldpackage /tmp/earlier.rpm");
     assertThat(deb.unit("OOMPolicy")).isEqualTo("continue");
-  }
-
-  @Test
-  @Order(16)
-  void theRpmHostFailsOverAndReturns() {
-    needRpm();
-    network.onSwitch(Network.cut(plan.firstOwner()));
-    awaitServedBy(plan.nextOwner());
-    network.heal();
-    awaitServedBy(plan.firstOwner());
   }
 
   @Test

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the client of a {@link GuideLab} into a provider's router. Each node gets a /32 address and
- * a cable of its own. The router's API is slow, fails on demand and limits its rate.
+ * a cable of its own. The router's API answers before it has switched, refuses a repeated switch,
+ * fails on demand and limits its rate.
  */
 final class LabProvider implements AutoCloseable {
   static final String IP = "203.0.113.10";
@@ -35,6 +36,7 @@ final class LabProvider implements AutoCloseable {
   private final List<Long> routedNanos = new CopyOnWriteArrayList<>();
   private final Namespace router;
   private final HttpServer api;
+  private volatile String target = "";
   private long admittedNanos = System.nanoTime() - GAP_NANOS;
 
   LabProvider(GuideLab lab, List<String> nodes) {
@@ -72,10 +74,17 @@ final class LabProvider implements AutoCloseable {
 
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
+      if (exchange.getRequestMethod().equals("GET")) {
+        exchange.sendResponseHeaders(200, 0);
+        exchange.getResponseBody().write(target.getBytes(StandardCharsets.UTF_8));
+        return;
+      }
       String node =
           new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)
               .replace("server=", "");
-      int status = admit(exchange.getRequestHeaders().getFirst("Authorization"));
+      int status =
+          node.equals(target) ? 409 : admit(exchange.getRequestHeaders().getFirst("Authorization"));
+      exchange.sendResponseHeaders(status, -1);
       if (status == 200) {
         hasDelayedCall |= delayed.equals(node);
         Patience.pause(CALL_MILLIS);
@@ -83,9 +92,9 @@ final class LabProvider implements AutoCloseable {
             "the end of the delay", GuideLab.LIMIT, () -> !delayed.equals(node), () -> "");
         router.ip("route replace %s via %s dev %s\n".formatted(IP, addressOf(node), node));
         routedNanos.add(System.nanoTime());
+        target = node;
       }
       answers.add(node + " " + status);
-      exchange.sendResponseHeaders(status, -1);
     }
   }
 

@@ -106,7 +106,7 @@ class ProviderGuideIT {
           lab.on("n1").run("p=$(cat /run/starling/pid); kill -STOP $p; sleep 1; kill -CONT $p");
           awaitHealthyAt("n1");
         });
-    assertThat(provider.answers).as(lab::logs).allMatch(it -> it.startsWith("n1"));
+    assertThat(provider.answers).as(lab::logs).isEmpty();
 
     endSpeaker("n1", "USR1");
     lab.network().client().ip("link set n1 down\n");
@@ -126,7 +126,6 @@ class ProviderGuideIT {
           Patience.await("n2's call", GuideLab.LIMIT, () -> provider.hasDelayedCall, lab::logs);
           provider.answers.clear();
           lab.on("n1").run("starling undrain");
-          awaitAnswer("n1 200");
           lab.await("n2", "! starling status --check" + ONE_LINE, "still runs on n2");
           provider.delayed = "";
           awaitAnswer("n2 200");

@@ -16,7 +16,7 @@ final class RpmHost {
           After AmbientCapabilities Description Documentation Environment ExecReload ExecStart
           ExecStop ExecStopPost KillMode LimitCORE Restart RestartSec RuntimeDirectory
           RuntimeDirectoryMode StartLimitIntervalSec StateDirectory TimeoutStartSec TimeoutStopSec
-          Type WantedBy Wants WatchdogSec
+          OOMScoreAdjust Type WantedBy Wants WatchdogSec
           """
               .split("\\s"));
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A container with a real systemd and dpkg, without Java. It ends with its network namespace. */
 final class SystemdHost {
@@ -15,6 +16,7 @@ final class SystemdHost {
   private static final String PATH = "PATH=/usr/local/bin:/usr/sbin:/usr/bin";
 
   private final Shell shell;
+  private final Process container;
 
   /**
    * Boots the host.
@@ -24,17 +26,32 @@ final class SystemdHost {
    */
   SystemdHost(Path home, Namespace network, Path folder, Path shared, Path hidden)
       throws IOException {
+    this(home, network, folder, shared, hidden, Map.of());
+  }
+
+  /** Boots with the {@code variables} that chaos-tests/systemd-host describes. */
+  SystemdHost(
+      Path home,
+      Namespace network,
+      Path folder,
+      Path shared,
+      Path hidden,
+      Map<String, String> variables)
+      throws IOException {
     Files.createDirectories(folder);
-    new ProcessBuilder(
-            home.resolve("chaos-tests/systemd-host").toString(),
-            network.name(),
-            folder.toString(),
-            shared.toString(),
-            home.toString(),
-            hidden.toString())
-        .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("log").toFile())
-        .start();
+    Files.deleteIfExists(folder.resolve("pid"));
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                home.resolve("chaos-tests/systemd-host").toString(),
+                network.name(),
+                folder.toString(),
+                shared.toString(),
+                home.toString(),
+                hidden.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("log").toFile());
+    builder.environment().putAll(variables);
+    container = builder.start();
     Shell outside = Shell.in(folder);
     Patience.await(
         "the boot of " + network.name(),
@@ -51,6 +68,17 @@ final class SystemdHost {
   /** Returns the host's root folder, as seen from outside. */
   Path root() {
     return Path.of("/proc", Shell.in(shell.folder()).run("cat pid"), "root");
+  }
+
+  /** Ends all of the host's processes at once. */
+  void kill() {
+    Shell.in(shell.folder()).run("kill -KILL $(cat pid)");
+    awaitEnd();
+  }
+
+  void awaitEnd() {
+    Patience.await(
+        "the host's end", LIMIT.multipliedBy(2), () -> !container.isAlive(), this::journal);
   }
 
   Shell shell() {

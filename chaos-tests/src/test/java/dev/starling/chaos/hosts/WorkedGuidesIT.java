@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -150,6 +153,47 @@ class WorkedGuidesIT {
       lab.await("n2", "pg_lsclusters", "down");
       assertCommits(lab, 4, "1\n2\n3\n4");
       assertThat(guide.notFollowed()).isEmpty();
+    }
+  }
+
+  @Test
+  void aMasqueradedDownloadSurvivesAPowerCutOfTheGateway() throws IOException {
+    try (var lab = new GuideLab(3)) {
+      lab.boot();
+      Namespace provider = lab.network().node("n3");
+      provider.ip(
+          "link del eth0\nlink add wan up type bridge\naddress add 198.51.100.1/24 dev wan\n");
+      for (String node : List.of("n1", "n2")) {
+        Namespace host = lab.network().node(node);
+        provider.ip(
+            "link add %s up master wan type veth peer eth1 netns %s\n"
+                .formatted(node, host.name()));
+        host.ip("link set eth1 up\nroute del default\n");
+      }
+      lab.network()
+          .client()
+          .ip(
+              "address flush scope global\naddress add 192.0.2.250/24 dev eth0\nroute add default via 192.0.2.1\n");
+      var guide = new Guide("gateways.md", lab);
+      guide.follow("Configure the hosts");
+      guide.follow("Keep masqueraded connections");
+      guide.follow("Start");
+      assertThat(guide.notFollowed()).isEmpty();
+      String owner = lab.on("n1").run("ip address").contains("198.51.100.2/") ? "n1" : "n2";
+      var address = new InetSocketAddress("198.51.100.1", 80);
+      try (var listener = provider.call(() -> new ServerSocket(80));
+          var download = lab.network().client().call(() -> new Socket(address.getAddress(), 80));
+          var server = listener.accept()) {
+        assertThat(server.getInetAddress().getHostAddress()).isEqualTo("198.51.100.2");
+        lab.await(owner.equals("n1") ? "n2" : "n1", "conntrackd -e", "ESTABLISHED");
+        provider.ip("link set " + owner + " down\n");
+        lab.network().onSwitch(Network.cut(owner));
+        download.setSoTimeout((int) GuideLab.LIMIT.toMillis());
+        for (int part = 0; part < 1_000; part++) {
+          server.getOutputStream().write(new byte[8_192]);
+          assertThat(download.getInputStream().readNBytes(8_192)).as(lab::logs).hasSize(8_192);
+        }
+      }
     }
   }
 

@@ -15,6 +15,7 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.Application;
+import dev.starling.chaos.observe.RequestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -144,7 +145,12 @@ class ApplicationIT extends ServedCase {
   void theIpsLeaveAnOwnerWhoseFirewallClosesThePort() {
     Namespace host = lab.network().node(owner);
     Command.run(host.command(List.of("nft", ServiceProbesIT.closed(Application.PORT))));
-    try {
+    try (var _ =
+        new RequestClient(
+            lab.network().client(),
+            List.of(lab.plan().ipv4()),
+            Application.PORT,
+            RequestClient.NAME)) {
       assertThat(awaitProblem(owner, "service_probe_failed")).contains(":" + Application.PORT);
       awaitServedBy(heir);
     } finally {

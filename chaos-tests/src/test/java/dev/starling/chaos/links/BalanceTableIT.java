@@ -12,6 +12,7 @@ import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.SetDeletion;
 import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.balance.BucketTable.Server;
@@ -257,7 +258,8 @@ class BalanceTableIT extends KernelCase {
     List<Served> open = connect(20);
     for (KernelHost host : hosts) {
       // So many flushes fail several repairs in a row.
-      String flushes = "timeout 0.5 sh -c 'while sleep 0.002; do echo flush ruleset; done' | nft -i >/dev/null";
+      String flushes =
+          "timeout 0.5 sh -c 'while sleep 0.002; do echo flush ruleset; done' | nft -i >/dev/null";
       Thread reloads = Thread.ofPlatform().start(() -> host.run("sh", "-c", flushes));
       do {
         assertThat(open).allMatch(it -> it.echoes(1));
@@ -278,6 +280,23 @@ class BalanceTableIT extends KernelCase {
     for (KernelHost host : hosts) {
       host.run("nft", end);
       assertThat(open).allMatch(it -> it.echoes(1));
+    }
+  }
+
+  @Test
+  void aKernelWhoseRulesCannotDeleteElementsBalancesAndKeepsConnections() throws IOException {
+    System.setProperty(SetDeletion.PROPERTY, "false");
+    try {
+      IntStream.range(0, 3)
+          .forEach(i -> hosts.get(i).forward(hosts.get(i).hops(3, hosts.get((i + 1) % 3), null)));
+      udpFlowsStayWithANodeForAsLongAsItServes();
+      assertThat(hosts.getFirst().run("nft", "--terse", "list ruleset"))
+          .contains("ms }")
+          .doesNotContain("delete @");
+      routeTo(hosts.getFirst());
+      connectionsSurviveTheEndOfANotrackRule("delete table inet raw");
+    } finally {
+      System.clearProperty(SetDeletion.PROPERTY);
     }
   }
 

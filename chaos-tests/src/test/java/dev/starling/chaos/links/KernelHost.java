@@ -1,6 +1,5 @@
 package dev.starling.chaos.links;
 
-import dev.starling.netfilter.Footprint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +7,7 @@ import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.Footprint;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.address.AddressMode;
@@ -21,6 +21,7 @@ import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.probe.ProbePlan;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -143,8 +144,19 @@ final class KernelHost {
     worker.close();
     namespace.call(
         () -> {
-          Footprint.remove(Footprint.without(last ? Set.of() : worker.needs()), "lab", Set.of(), _ -> {});
+          Footprint.remove(
+              Footprint.without(last ? Set.of() : worker.needs()), "lab", Set.of(), _ -> {});
           return true;
+        });
+  }
+
+  /** Removes one kind of change as {@code cleanup} does, and returns what that prints. */
+  List<String> remove(Footprint kind) {
+    return namespace.call(
+        () -> {
+          List<String> lines = new ArrayList<>();
+          Footprint.remove(List.of(kind), null, Set.of(), lines::add);
+          return lines;
         });
   }
 }

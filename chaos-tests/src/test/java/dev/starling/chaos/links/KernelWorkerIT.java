@@ -198,7 +198,7 @@ class KernelWorkerIT extends KernelCase {
     idle.run("nft", "add table ip starling-other");
     for (KernelHost host : List.of(idle, serving, kubernetes)) {
       host.worker.ask(new KernelRequest.RemoveTable(IPS));
-host.stop(false);
+      host.stop(false);
     }
     soon().until(() -> !(idle.ruleset() + kubernetes.ruleset()).contains("starling-lab"));
     assertThat(idle.ruleset()).contains("starling-other");

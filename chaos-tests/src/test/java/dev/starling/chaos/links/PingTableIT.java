@@ -7,6 +7,7 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.netfilter.Family;
+import dev.starling.netfilter.Footprint;
 import dev.starling.netfilter.PingTable;
 import java.time.Duration;
 import java.util.HashMap;
@@ -89,7 +90,8 @@ class PingTableIT extends KernelCase {
     assertThat(node.namespace.call(table::isIntact)).isFalse();
     write(any, own, Duration.ofMillis(100));
     KernelHost.soon().until(() -> thrice(monitor) == 0);
-    assertThat(node.namespace.call(PingTable::removeAll)).containsExactly("starling_ping-lab");
+    assertThat(node.remove(Footprint.PING))
+        .containsExactly("removed the nftables table starling_ping-lab");
   }
 
   @Test

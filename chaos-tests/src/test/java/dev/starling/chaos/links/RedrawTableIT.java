@@ -13,6 +13,7 @@ import dev.starling.chaos.observe.TcpServer;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Family;
+import dev.starling.netfilter.Footprint;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
 import java.io.IOException;
@@ -113,7 +114,10 @@ class RedrawTableIT extends KernelCase {
 
     avoid(Duration.ofMillis(100));
     KernelHost.soon().until(() -> servers(client, 80).contains("n3"));
-    assertThat(proxy.namespace.call(RedrawTable::removeAll)).containsExactly("starling_pods-lab");
+    assertThat(proxy.remove(Footprint.DEAD_PODS))
+        .containsExactly("removed the nftables table starling_pods-lab");
+    assertThat(proxy.remove(Footprint.LOOPBACK)).contains("restored the sysctl accept_local");
+    assertThat(proxy.run("cat", "/proc/sys/net/ipv4/conf/lo/accept_local")).startsWith("0");
   }
 
   /**

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 class SecondNetworkIT extends ServedCase {
   private static final String GATEWAY = "gateway: [" + RoutedClients.GATEWAYS + "]";
 
+  private static final String FILTER = "/proc/sys/net/ipv4/conf/eth0/rp_filter";
+
   private final List<TcpServer> echoes = new ArrayList<>();
   private RoutedClients clients;
   private List<String> ips;
@@ -136,12 +138,20 @@ class SecondNetworkIT extends ServedCase {
     echoes.add(TcpServer.echoing(box, "box", RoutedClients.PORT));
     clients.run(
         owner,
-        "nft 'table ip6 box { chain in { type nat hook prerouting priority -100;"
-            + " tcp dport %s dnat to fd80::2; }; }'".formatted(RoutedClients.PORT));
+        "nft 'table inet box { chain in { type nat hook prerouting priority -100;"
+            + " tcp dport %s dnat ip6 to fd80::2; tcp dport %1$s dnat ip to 10.80.0.2; };"
+                .formatted(RoutedClients.PORT)
+            // The reverse-path filters of Red Hat's family.
+            + " chain wall { type filter hook prerouting priority 10; meta l4proto tcp fib saddr . mark . iif oif missing drop; }; }';"
+            + " echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter; echo 1 >"
+            + FILTER);
     try {
-      clients.awaitServed(List.of(ips.getLast()), List.of("box"));
+      clients.awaitServed(ips, List.of("box"));
+      clients.run(owner, "rules=$(nft list ruleset); echo \"$rules\" | unshare --net nft -f -");
+      turnOff();
+      assertThat(clients.run(owner, "cat " + FILTER)).isEqualTo("1");
     } finally {
-      clients.run(owner, "nft delete table ip6 box");
+      clients.run(owner, "nft delete table inet box; echo 0 >" + FILTER);
     }
   }
 

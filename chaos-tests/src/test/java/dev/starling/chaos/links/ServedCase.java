@@ -69,7 +69,8 @@ abstract class ServedCase extends ChaosCase {
   final String awaitProblem(String node, String cause) {
     Patience.await(
         node + " reports " + cause,
-        LIMIT,
+        // A host is probed every 20 s.
+        LIMIT.plusSeconds(30),
         () -> problem(node, cause).isPresent(),
         () -> Ledger.page(lab, node, "/status"));
     return problem(node, cause).orElseThrow();

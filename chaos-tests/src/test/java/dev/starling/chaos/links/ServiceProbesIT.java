@@ -35,7 +35,7 @@ class ServiceProbesIT extends ConnectionsCase {
   private static final int PORT = 7_300;
 
   /** Longer than the probes need for a verdict. */
-  private static final int VERDICT_MILLIS = 10_000;
+  private static final int VERDICT_MILLIS = 26_000;
 
   /** A stand-in for an eBPF proxy: it translates the port's packets before netfilter's IP hooks. */
   private String proxy() {
@@ -158,6 +158,24 @@ class ServiceProbesIT extends ConnectionsCase {
         .containsIgnoringWhitespaces("\"ports\":2,\"passed\":2");
     assertThat(Ledger.page(lab, owner, "/status"))
         .containsIgnoringWhitespaces("\"ports\":2,\"passed\":0");
+  }
+
+  @Test
+  void anOwnerThatRefusesOnlyItsPeerKeepsItsIps() {
+    nft(owner, closed(PORT).replace("iif != lo", "ip saddr " + Plan.ipv4Of(heir)));
+    try {
+      Awaitility.await()
+          .atMost(LIMIT)
+          .until(() -> Ledger.page(lab, owner, "/status").contains("no client is seen to fail"));
+      awaitShares(nodes);
+      assertThat(problem(owner, "service_probe_failed")).isEmpty();
+      awaitServedBy(owner);
+    } finally {
+      nft(owner, OPEN);
+    }
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> !Ledger.page(lab, owner, "/status").contains("refuses the probes"));
   }
 
   @Test

@@ -1,36 +1,22 @@
 package dev.starling.speaker.cli;
 
-import picocli.CommandLine.Model.OptionSpec;
-import dev.starling.netfilter.Footprint;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
-import dev.starling.arpndp.link.NetlinkRoutes;
-import dev.starling.arpndp.link.RouteTable;
-import dev.starling.election.ServiceIp;
-import dev.starling.netfilter.BalanceTable;
-import dev.starling.netfilter.ConntrackSettings;
-import dev.starling.netfilter.Family;
-import dev.starling.netfilter.ForwardingTable;
-import dev.starling.netfilter.PingTable;
-import dev.starling.netfilter.RedrawTable;
-import dev.starling.netfilter.ReplyMarks;
-import dev.starling.netfilter.ResetGuard;
-import dev.starling.netfilter.RoutingRules;
+import dev.starling.netfilter.Footprint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code starling cleanup}. */
 final class CleanupCommand implements Command {
   private static final String EXPIRED = "--expired";
-
 
   @Override
   public String name() {
@@ -43,7 +29,10 @@ final class CleanupCommand implements Command {
         .header("Undo the changes that stopped speakers have left on this host.")
         .description(
             "Needs root, and refuses while a speaker runs. Connections that still drain break.");
-    spec.addOption(OptionSpec.builder(EXPIRED).description("Only remove the services' routes, once all their addresses have expired.").build());
+    spec.addOption(
+        OptionSpec.builder(EXPIRED)
+            .description("Only remove the services' routes, once all their addresses have expired.")
+            .build());
   }
 
   @Override

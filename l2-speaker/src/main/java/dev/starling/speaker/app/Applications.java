@@ -9,6 +9,7 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.provider.ProviderRoutes;
+import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.Set;
@@ -66,8 +67,8 @@ final class Applications {
   }
 
   /** Returns how long the drain of a stop may wait for a provider. */
-  Duration providerLimit() {
-    return routes.status().isEmpty() ? Duration.ZERO : ProviderRoutes.STOP_LIMIT;
+  synchronized Duration providerLimit() {
+    return ProviderRoutes.stopLimit(FilePlan.routeCommands(config).commands().values());
   }
 
   /** Enables the commands, once the speaker has its port and a view. */

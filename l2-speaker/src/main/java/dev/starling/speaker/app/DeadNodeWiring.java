@@ -124,9 +124,13 @@ final class DeadNodeWiring {
     return all;
   }
 
-  void stopAvoiding() throws InterruptedException { if (deadPods != null) { deadPods.close(); } }
+  void stopAvoiding() throws InterruptedException {
+    if (deadPods != null) {
+      deadPods.close();
+    }
+  }
 
- void stopMarking() {
+  void stopMarking() {
     if (deadNodes != null) {
       deadNodes.close();
     }

@@ -1,16 +1,17 @@
 package dev.starling.speaker.app;
 
-import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.SpeakerSettings;
-import java.io.IOException;
-import dev.starling.speaker.connections.kernel.KernelWorker;
-import java.util.Set;
-import org.slf4j.Logger;
-import dev.starling.netfilter.Footprint;
-import java.util.EnumSet;
-import java.util.stream.Collectors;
 import dev.starling.arpndp.link.Netlink;
+import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.Footprint;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.connections.kernel.KernelWorker;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Undoes a speaker's changes to the host at its end, except those that are still needed. */
 final class Departure {
   private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
@@ -33,7 +34,8 @@ final class Departure {
         needs.add(Footprint.Need.CONNECTIONS);
       }
     }
-    Set<ServiceIp> ips = config.services().stream().flatMap(it -> it.ips().stream()).collect(Collectors.toSet());
+    Set<ServiceIp> ips =
+        config.services().stream().flatMap(it -> it.ips().stream()).collect(Collectors.toSet());
     try {
       if (new Netlink().mayChange()) {
         Footprint.remove(Footprint.without(needs), config.cluster(), ips, LOG::debug);

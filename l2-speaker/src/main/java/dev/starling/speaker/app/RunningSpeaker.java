@@ -67,6 +67,7 @@ import dev.starling.speaker.report.node.ProgressDeadline;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
 import dev.starling.speaker.report.why.ServiceWarnings;
 import dev.starling.speaker.serve.control.Control;
+import dev.starling.speaker.serve.systemd.ShutdownHold;
 import dev.starling.speaker.serve.systemd.StatusLine;
 import dev.starling.speaker.serve.systemd.SystemdNotifier;
 import dev.starling.speaker.source.ConfigReloader;
@@ -104,6 +105,7 @@ final class RunningSpeaker {
   private final PeerExchange peers = new PeerExchange();
   private final ResetWorker resets = new ResetWorker(this::send);
   private final ServiceWarnings warnings = new ServiceWarnings();
+  private final ShutdownHold shutdown = new ShutdownHold(System.getenv());
   private final FatalErrorHandler fatalErrors;
   private final EventQueue queue;
   private final Membership membership;
@@ -484,9 +486,9 @@ final class RunningSpeaker {
     }
   }
 
-  /** Returns how much longer {@link #end} may take because of commands. */
+  /** Returns how much longer {@link #end} may take because of commands and a shutdown. */
   Duration commandsLimit() {
-    return applications.stopLimit().plus(applications.providerLimit());
+    return applications.stopLimit().plus(applications.providerLimit()).plus(shutdown.limit());
   }
 
   /** Returns whether this speaker should try to keep its IPs for the next one. */
@@ -512,7 +514,8 @@ final class RunningSpeaker {
     deadNodes.stopMarking();
     applications.beginStop();
     queue.post(restart ? new Event.RestartRequested() : new Event.DrainRequested());
-    systemd.stopping();
+    systemd.stopping(commandsLimit().plusSeconds(10));
+    shutdown.begin();
     long limitMillis = DRAIN_LIMIT_MILLIS + applications.providerLimit().toMillis();
     boolean drained = left.await(limitMillis, TimeUnit.MILLISECONDS);
     ports.silence();
@@ -530,16 +533,8 @@ final class RunningSpeaker {
     }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
     leaveGroup();
-    
-    kernel.close();
-    bgp.awaitStop();
-    gateways.end();
-    plans.endPing();
-    deadNodes.stopAvoiding();
-    addresses.close();
-    if (joined.isDone()) {
-      Departure.clean(inForce, kernel, restart, plans.mustRemoveRules());
-    }
+
+    leaveHost(restart);
     if (reloader != null) {
       reloader.close();
     }
@@ -557,6 +552,7 @@ final class RunningSpeaker {
     control.awaitStored();
     peers.close();
     resets.close();
+    shutdown.end(kernel::isDraining);
     applications.finishStop();
     notifications.close();
     if (http != null) {
@@ -565,6 +561,18 @@ final class RunningSpeaker {
     LOG.info(
         "ended{}",
         keeping ? " for a restart, and kept its IPs" : drained ? "" : ", not drained in time");
+  }
+
+  private void leaveHost(boolean restart) throws InterruptedException {
+    kernel.close();
+    bgp.awaitStop();
+    gateways.end();
+    plans.endPing();
+    deadNodes.stopAvoiding();
+    addresses.close();
+    if (joined.isDone()) {
+      Departure.clean(inForce, kernel, restart, plans.mustRemoveRules());
+    }
   }
 
   private void leaveGroup() throws InterruptedException {

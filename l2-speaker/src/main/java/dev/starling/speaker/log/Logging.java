@@ -42,7 +42,12 @@ public final class Logging {
         };
     layout.setContext(context);
     layout.start();
-    QueueAppender queue = new QueueAppender(layout, out);
+    QueueAppender queue =
+        new QueueAppender(
+            out instanceof FileOutputStream && JournalLayout.isWanted()
+                ? new JournalLayout(layout)
+                : layout,
+            out);
     queue.setContext(context);
     queue.setName("stderr");
     queue.start();

@@ -62,7 +62,7 @@ class ProviderSimTest {
   void aStopWaitsForTheProviderUntilItsDeadline() {
     api.replies.put("n2", Reply.REFUSED);
     cluster.terminate(0);
-    serve(24_000);
+    serve(34_000);
     assertThat(n1.node().alive).isTrue();
     cluster.runMillis(2_000);
     assertThat(n1.node().alive).isFalse();
@@ -70,13 +70,13 @@ class ProviderSimTest {
   }
 
   @Test
-  void thePausesDoubleUpToAMinuteAndEndWithTheLossOfTheIp() {
+  void thePausesDoubleUpToTwoMinutesAndEndWithTheLossOfTheIp() {
     api.replies.put("n2", Reply.REFUSED);
     drain(n1, true);
-    serve(190_000);
+    serve(250_000);
     long first = api.calls.getFirst().nanos();
     assertThat(api.calls.stream().map(it -> (it.nanos() - first) / 1_000_000_000))
-        .containsExactly(0L, 1L, 3L, 7L, 15L, 31L, 63L, 123L, 183L);
+        .containsExactly(0L, 1L, 3L, 7L, 15L, 31L, 63L, 127L, 247L);
     api.calls.clear();
     drain(n1, false);
     serve(130_000);
@@ -113,10 +113,10 @@ class ProviderSimTest {
 
   @Test
   void theOwnerOverridesACallThatLandsAfterItsTimeout() {
-    overtake(new Reply(55_000, 30_000, "killed"));
-    cluster.runMillis(52_000);
+    overtake(new Reply(57_000, 30_000, "killed"));
+    cluster.runMillis(53_000);
     assertThat(api.target).isEqualTo("n2");
-    cluster.runMillis(15_000);
+    cluster.runMillis(3_000);
     assertThat(api.target).isEqualTo("n1");
     api.calls.clear();
     serve(130_000);
@@ -156,13 +156,28 @@ class ProviderSimTest {
     assertThat(api.calls).extracting(Call::node).containsExactly("n1");
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 6", "false, 10"})
+  void anHourWithoutTheStandbyLeavesMostOfTheQuota(boolean orderly, int most) {
+    cluster.timeline.eventsMax = Integer.MAX_VALUE;
+    if (orderly) {
+      cluster.terminate(1);
+    } else {
+      n2.cutPower();
+    }
+    cluster.runMillis(590_000);
+    assertThat(calls().isEmpty()).isEqualTo(orderly);
+    cluster.runMillis(3_010_000);
+    assertThat(calls()).hasSizeBetween(5, most);
+  }
+
   @Test
   void aLeaseThatKeepsLapsingCostsFewCalls() {
     for (int i = 0; i < 40; i++) {
       cluster.pause(0, 400);
       serve(3_000);
     }
-    assertThat(calls()).startsWith("n1 repeat", "n1 refresh").hasSizeLessThan(7);
+    assertThat(calls()).hasSizeBetween(1, 4);
   }
 
   @Test

@@ -21,7 +21,7 @@ public final class MutedPorts implements AutoCloseable {
 
   private final Map<TcpFrame.End, RawSocket> sockets = new HashMap<>();
 
-  /** Mutes a port of an own address, and fails if another program uses it. */
+  /** Mutes a port of an own address, and fails if it is in use, even in TIME_WAIT. */
   @SuppressWarnings("ByteBufferBackingArray") // struct() allocates it.
   public void add(TcpFrame.End own) throws IOException {
     if (sockets.containsKey(own)) {
@@ -30,12 +30,17 @@ public final class MutedPorts implements AutoCloseable {
     boolean ipv6 = own.ip().isIpv6();
     short family = ipv6 ? AF_INET6 : AF_INET;
     var socket = new RawSocket(family, SOCK_STREAM, 0);
-    sockets.put(own, socket);
     socket.prefer(ipv6 ? IPPROTO_IPV6 : 0, ipv6 ? IPV6_MINHOPCOUNT : IP_MINTTL, 255);
     ByteBuffer address =
         RawSocket.struct(28).putShort(family).put((byte) (own.port() >> 8)).put((byte) own.port());
-    socket.bind(address.put(ipv6 ? 8 : 4, own.ip().toBytes()).array());
-    socket.listen();
+    try {
+      socket.bind(address.put(ipv6 ? 8 : 4, own.ip().toBytes()).array());
+      socket.listen();
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+    sockets.put(own, socket);
   }
 
   @Override

@@ -23,6 +23,7 @@ public final class TcpTap implements AutoCloseable {
   private static final int LOAD_HALF = 0x28;
   private static final int SET_INDEX = 0x01;
   private static final int LOAD_INDEXED_WORD = 0x40;
+  private static final int LOAD_INDEXED_HALF = 0x48;
   private static final int LOAD_INDEXED_BYTE = 0x50;
   private static final int AND = 0x54;
   private static final int IF_EQUAL = 0x15;
@@ -73,17 +74,19 @@ public final class TcpTap implements AutoCloseable {
             new int[] {IF_EQUAL, 1, 0, value}));
   }
 
-  /** Captures the SYN-ACKs from these ports, of which there are at most 200. */
-  public static TcpTap ofAccepts(Set<Integer> ports) throws IOException {
+  /** Captures the SYNs and SYN-ACKs of these ports, of which there are at most 100. */
+  public static TcpTap ofHandshakes(Set<Integer> ports) throws IOException {
     List<int[]> test = new ArrayList<>();
     test.add(load(LOAD_INDEXED_BYTE, 13));
-    test.add(new int[] {AND, 0, 0, TcpFrame.SYN | TcpFrame.ACK});
-    test.add(new int[] {IF_EQUAL, 0, ports.size() + 2, TcpFrame.SYN | TcpFrame.ACK});
-    test.add(load(LOAD_INDEXED_WORD, 0));
-    test.add(new int[] {AND, 0, 0, 0xffff_0000});
-    int left = ports.size();
-    for (int port : ports) {
-      test.add(new int[] {IF_EQUAL, left--, 0, port << 16});
+    test.add(new int[] {AND, 0, 0, TcpFrame.SYN});
+    int left = 2 * (ports.size() + 1);
+    test.add(new int[] {IF_EQUAL, 0, left, TcpFrame.SYN});
+    for (int offset : List.of(0, 2)) {
+      test.add(load(LOAD_INDEXED_HALF, offset));
+      left--;
+      for (int port : ports) {
+        test.add(new int[] {IF_EQUAL, left--, 0, port});
+      }
     }
     return new TcpTap(test);
   }

@@ -5,28 +5,16 @@ import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.balance.Balance;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code balance} of a service. */
 final class BalanceReader {
   private static final int PORTS_MAX = 64;
-  private static final int PORT_MAX = 65_535;
-  private static final String PORT_FORMS = "a port from 1 to 65535, such as 443, tcp/443 or udp/53";
-
-  /** Docker and firewalld put the protocol last. */
-  private static final Pattern PORT =
-      Pattern.compile("(?:(tcp|udp)/)?([1-9][0-9]{0,4})(?:\\.0+)?(?:/(tcp|udp))?");
 
   private static final Table ROWS = new Table("services[].");
 
@@ -70,7 +58,7 @@ final class BalanceReader {
     Section section = service.subsection(BALANCE.name());
     return new Balance.Group(
         name,
-        ports(section.get(PORTS)),
+        PortsReader.balanced(section.get(PORTS)),
         Boolean.TRUE.equals(byClient(section.get(HASH))),
         1,
         weights(section.get(WEIGHTS), known, allowed));
@@ -92,41 +80,6 @@ final class BalanceReader {
   static @Nullable Boolean byClient(Value hash) {
     String word = hash.choice("flow", "client");
     return word == null ? null : Boolean.valueOf(word.equals("client"));
-  }
-
-  private static List<Balance.Port> ports(Value list) {
-    SortedSet<Balance.Port> ports =
-        new TreeSet<>(
-            Comparator.comparingInt(Balance.Port::number).thenComparing(Balance.Port::udp));
-    for (Value item : list.items()) {
-      List<Balance.Port> named = port(item);
-      if (named.stream().anyMatch(it -> ports.contains(it))) {
-        item.refuse("is given twice", "keep one of them; a number alone means TCP and UDP");
-      }
-      ports.addAll(named);
-    }
-    return List.copyOf(ports);
-  }
-
-  private static List<Balance.Port> port(Value item) {
-    String word = item.word(PORT_FORMS);
-    if (word == null) {
-      return List.of();
-    }
-    Matcher form = PORT.matcher(word.toLowerCase(Locale.ROOT));
-    int number = form.matches() ? Integer.parseInt(form.group(2)) : 0;
-    if (number == 0 || number > PORT_MAX || (form.group(1) != null && form.group(3) != null)) {
-      if (word.matches(".*[0-9] *(-|\\.\\.) *[0-9].*")) {
-        item.refuse("is a range", "list each port, or leave ports out for all ports");
-      } else {
-        item.refuse("is not a TCP or UDP port", "give " + PORT_FORMS);
-      }
-      return List.of();
-    }
-    String protocol = form.group(1) != null ? form.group(1) : form.group(3);
-    return protocol == null
-        ? List.of(new Balance.Port(false, number), new Balance.Port(true, number))
-        : List.of(new Balance.Port(protocol.equals("udp"), number));
   }
 
   private static Map<String, Integer> weights(

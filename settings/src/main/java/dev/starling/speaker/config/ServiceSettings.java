@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param gateways the router for the replies of each IP that has one
  * @param routes the kernel routes of its owner
  * @param balance null if only the owner serves
+ * @param probePorts null if the file names none
  */
 @Internal
 public record ServiceSettings(
@@ -49,7 +50,8 @@ public record ServiceSettings(
     ConnectionSettings connections,
     Map<ServiceIp, ServiceIp> gateways,
     List<ServiceRoute> routes,
-    @Nullable BalanceSettings balance) {
+    @Nullable BalanceSettings balance,
+    @Nullable List<Integer> probePorts) {
   /** Copies the collections. */
   public ServiceSettings {
     ips = List.copyOf(ips);
@@ -78,5 +80,10 @@ public record ServiceSettings(
   /** Returns the interfaces of one IP; none for the link that has {@code bind}. */
   public SortedSet<String> interfacesOf(ServiceIp ip) {
     return ipInterfaces.getOrDefault(ip, interfaces);
+  }
+
+  /** Whether its server is the same on all nodes. A command may start or rebind it on the owner. */
+  public boolean runsAlike() {
+    return balance != null || (hooks.isEmpty() && !hasOwnerChecks());
   }
 }

@@ -133,12 +133,25 @@ final class ServicesReader {
                     DrainObstacle.of(unique, address, hooks)),
             gateways.ofService(section.get(Settings.SERVICE_GATEWAY), ips.all),
             kernelRoutes.read(section, name, ips.all, address),
-            balance);
+            balance,
+            PortsReader.probePorts(section.get(Settings.SERVICE_PROBE_PORTS)));
     checkConflicts(section, service);
     return service;
   }
 
   private void checkConflicts(Section section, ServiceSettings service) {
+    List<Integer> probed = service.probePorts();
+    if (probed != null
+        && !probed.isEmpty()
+        && (service.announce().provider() || !service.runsAlike())) {
+      section.fault(
+          Settings.SERVICE_PROBE_PORTS,
+          "cannot apply, because "
+              + (service.announce().provider()
+                  ? "a probe cannot reach an IP that a provider routes"
+                  : "commands or a check with 'when: owner' make the nodes differ on purpose"),
+          "remove it");
+    }
     if (service.announce().provider()) {
       providerRules.check(section, service);
       return;

@@ -7,6 +7,7 @@ import dev.starling.speaker.config.bgp.BgpTable;
 import dev.starling.speaker.config.bgp.ClusterTable;
 import dev.starling.speaker.config.health.HealthSettings;
 import dev.starling.speaker.core.balance.Balance;
+import dev.starling.speaker.core.probe.ProbePlan;
 import java.time.Duration;
 import java.util.List;
 
@@ -101,6 +102,11 @@ public final class Settings {
           .doc(
               "The [router for replies](../guides/second-network.md), one for each IP family. Needs"
                   + " CAP_NET_ADMIN.");
+  static final Setting SERVICE_PROBE_PORTS =
+      ROWS.row("services[].probePorts", Kind.PORTS, 0, ProbePlan.PORTS_MAX)
+          .otherwise("those of `balance` or of the checks")
+          .doc(
+              "The TCP ports that clients use, for the [service probes](../explanation/service-probes.md). With `[]`, none is probed.");
   static final Setting SERVICE_NODES =
       ROWS.row("services[].nodes", Kind.NAMES, 1, 1_025)
           .otherwise("any node")

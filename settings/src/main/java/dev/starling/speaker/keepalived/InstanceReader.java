@@ -140,6 +140,19 @@ final class InstanceReader {
           "its script stops, starts or asks keepalived, which moves no IP of Starling; remove"
               + " that, and let a check exit with 1 where the IPs should move");
     }
+    if (text.callsProvider()) {
+      report.missing(
+          line,
+          "its script seems to call a provider's API; make it the routeCommand of a service with"
+              + " announce: [provider], which retries it; see docs/guides/provider.md");
+    }
+    if (text.usesConntrackd()) {
+      report.add(
+          Report.Kind.CHANGED,
+          line.place(),
+          "its script runs after the IPs have moved; compare your conntrackd with"
+              + " docs/guides/gateways.md");
+    }
     if (!text.complete()) {
       report.add(
           Report.Kind.CHANGED,

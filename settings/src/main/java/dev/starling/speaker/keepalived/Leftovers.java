@@ -30,8 +30,8 @@ final class Leftovers {
               "mail is out of scope; alert on Starling's metrics, or send mail from onClaim"),
           missing(
               "virtual_rules",
-              "Starling sets no rules; make them permanent on each host, and give the"
-                  + " routes their table"),
+              "for replies through a second router, set the service's gateway; make other rules"
+                  + " permanent on each host, and give the routes their table"),
           missing(
               "static_(ipaddress|routes|rules)|track_group",
               "move it to the host's network configuration"),
@@ -42,8 +42,10 @@ final class Leftovers {
           missing(
               "(vrrp_)?track_file",
               "Starling reads no priority from a file; add an exec check that tests the file, or"
-                  + " set drain: true for maintenance"),
-          missing("track_bfd|bfd_.*", "Starling has no BFD; name the neighbour as witness"),
+                  + " run starling drain for maintenance"),
+          missing(
+              "track_bfd|bfd_.*",
+              "Starling uses BFD only with BGP peers; name the neighbour as witness"),
           missing(
               "(vrrp_)?notify_fifo.*|fifo_write_vrrp_states_on_reload",
               "Starling writes no FIFO; use onClaim and onRelease"),

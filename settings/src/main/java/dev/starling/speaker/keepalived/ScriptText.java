@@ -25,6 +25,12 @@ record ScriptText(List<String> lines, boolean complete) {
   private static final Pattern KEEPALIVED =
       Pattern.compile(
           "(?<![\\w-])(keepalived(\\.service)?|(keepalived|vrrp)\\.(pid|data|json))(?![\\w/.-])");
+  private static final Pattern PROVIDER =
+      Pattern.compile(
+          "(?i)robot-ws|api\\.(hetzner|digitalocean|ovh|vultr|linode|scaleway)\\.|\\b(hcloud|doctl)\\b"
+              + "|(floating|reserved|failover)[-_ ]?ips?[ /]|assign-ip|associate-address"
+              + "|assign-private-ip|replace-route");
+  private static final Pattern CONNTRACKD = Pattern.compile("\\bconntrackd\\b");
   private static final Pattern MESSAGE = Pattern.compile("(echo|logger|printf) [^;|&`(]*+");
   private static final Pattern LISTS_ADDRESSES =
       Pattern.compile(
@@ -69,8 +75,21 @@ record ScriptText(List<String> lines, boolean complete) {
 
   /** Whether it stops, starts or asks keepalived itself. */
   boolean usesKeepalived() {
+    return runs(KEEPALIVED);
+  }
+
+  /** Whether it has a provider's API move an IP. */
+  boolean callsProvider() {
+    return runs(PROVIDER);
+  }
+
+  boolean usesConntrackd() {
+    return runs(CONNTRACKD);
+  }
+
+  private boolean runs(Pattern command) {
     return lines.stream()
-        .anyMatch(line -> KEEPALIVED.matcher(line).find() && !MESSAGE.matcher(line).matches());
+        .anyMatch(line -> command.matcher(line).find() && !MESSAGE.matcher(line).matches());
   }
 
   /** Whether it would miss an address that is on lo instead of one of {@code cards}. */

@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the TCP ports of a file's services: those of {@code balance}, or else those that the checks
- * connect to on this host.
+ * Finds the TCP ports of a file's services: those of {@code probePorts} or {@code balance}, or else
+ * those that the checks connect to on this host.
  */
 final class FileProbes {
   private FileProbes() {}
@@ -25,20 +26,24 @@ final class FileProbes {
   static ProbePlan of(SpeakerSettings config) {
     Map<ServicePort, ProbePlan.Target> targets = new LinkedHashMap<>();
     for (ServiceSettings service : config.ownServices()) {
-      // A command may start or rebind the server, so a standby's answer says nothing.
-      boolean alike =
-          service.balance() != null || (service.hooks().isEmpty() && !service.hasOwnerChecks());
+      List<Integer> named = named(service);
       var target =
           new ProbePlan.Target(
-              service.name(), alike ? service.nodes() : Set.of(), !service.checks().isEmpty());
+              service.name(),
+              service.runsAlike() ? service.nodes() : Set.of(),
+              !service.checks().isEmpty(),
+              named == null);
+      // A verdict covers the whole service, so one IP stands for its family.
+      Map<Boolean, ServiceIp> ips = new LinkedHashMap<>();
+      service.ips().forEach(ip -> ips.putIfAbsent(ip.isIpv6(), ip));
       // A peer's probe needs a shared segment.
-      if (!service.announce().provider() && (alike || service.connections().drains())) {
-        ports(service, config)
+      if (!service.announce().provider()
+          && (service.runsAlike() || service.connections().drains())) {
+        (named == null ? ofChecks(service, config) : named.stream())
             .distinct()
             .limit(ProbePlan.PORTS_MAX)
             .forEach(
-                port ->
-                    service.ips().forEach(ip -> targets.put(new ServicePort(ip, port), target)));
+                port -> ips.values().forEach(ip -> targets.put(new ServicePort(ip, port), target)));
       }
     }
     return config.serviceProbes() && !targets.isEmpty()
@@ -46,12 +51,15 @@ final class FileProbes {
         : ProbePlan.NONE;
   }
 
-  private static Stream<Integer> ports(ServiceSettings service, SpeakerSettings config) {
-    List<Balance.Port> named =
+  private static @Nullable List<Integer> named(ServiceSettings service) {
+    List<Balance.Port> balanced =
         service.balance() == null ? List.of() : service.balance().group().ports();
-    if (!named.isEmpty()) {
-      return named.stream().filter(it -> !it.udp()).map(Balance.Port::number);
-    }
+    return service.probePorts() != null || balanced.isEmpty()
+        ? service.probePorts()
+        : balanced.stream().filter(it -> !it.udp()).map(Balance.Port::number).toList();
+  }
+
+  private static Stream<Integer> ofChecks(ServiceSettings service, SpeakerSettings config) {
     return service.checks().stream()
         .filter(check -> check.weight() >= ServiceHealth.FULL_WEIGHT)
         .flatMap(FileProbes::endpoint)

@@ -80,6 +80,7 @@ class SettingsTest {
                     + ConnectionsConfigTest.FULL
                     + BalanceConfigTest.FULL
                     + RoutesConfigTest.FULL
+                    + ProbePortsTest.SERVICE
                     + GatewayConfigTest.SERVICE
                     + BackendConfigTest.FULL
                     + BgpConfigTest.FULL

@@ -194,4 +194,14 @@ class MeaningTest {
     String file = instance("interface sync0").replace("192.0.2.9", "192.0.2.9 dev lan0");
     assertThat(ImportCheck.hosts(file).settings()).contains("interfaces: [lan0]", "net/sync0/");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hcloud floating-ip assign web lb1, routeCommand",
+    "aws ec2 associate-address --instance-id i-1, routeCommand",
+    "conntrackd -c, gateways.md"
+  })
+  void aScriptWithAnEquivalentGetsAdvice(String command, String advice) {
+    everyForm(command, "").forEach(it -> assertThat(report(it)).contains(advice));
+  }
 }

@@ -143,6 +143,11 @@ class SpeakerAddressTest {
             .map(parts -> new LinkAddress(ServiceIp.of(parts[0]), Integer.parseInt(parts[1])))
             .toList();
     step(new Event.LinkAddressed(link, addresses, List.of()));
+    // A lost address has a grace of one second.
+    for (int passed = 0; passed <= 1_000; passed += 10) {
+      hand.nowNanos += 10 * Cast.MILLI_NANOS;
+      step(new Event.TimePassed());
+    }
   }
 
   private void step(Event event) {

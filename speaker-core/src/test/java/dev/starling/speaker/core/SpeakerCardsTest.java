@@ -136,6 +136,7 @@ class SpeakerCardsTest {
             "eth1", List.of(new LinkAddress(ServiceIp.of("203.0.113.1"), 24)), List.of()));
     assertThat(hand.status().ips()).allMatch(ip -> "a".equals(ip.owner()));
     step(new Event.LinkAddressed("eth1", List.of(), List.of()));
+    run(1_000);
     assertThat(hand.status().ips()).allMatch(ip -> "b".equals(ip.owner()));
   }
 

@@ -213,7 +213,7 @@ class LinkCheckSimTest {
           world.start(false);
           int victim = world.anyOwner();
           world.network.address(victim, false);
-          world.run(MOVE_MILLIS);
+          world.run(1_000 + MOVE_MILLIS);
           world.expectServedFor(2_000);
           assertThat(world.causes(victim)).containsExactly("address_lost");
           if (world.size == 2) {

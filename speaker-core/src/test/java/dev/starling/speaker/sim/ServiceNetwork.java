@@ -7,9 +7,11 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.link.LinkAddress;
 import dev.starling.speaker.core.linkcheck.ReplyPath;
+import dev.starling.speaker.core.time.Delays;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -54,6 +56,7 @@ final class ServiceNetwork {
   private final int prefix;
   private final boolean[] addressless;
   private final boolean[] misnumbered;
+  private final Map<Integer, Long> graceNanos = new HashMap<>();
   private final BitSet unrouted = new BitSet();
 
   ServiceNetwork(Cluster cluster, int size, long seed) {
@@ -82,9 +85,20 @@ final class ServiceNetwork {
   void address(int index, boolean present) {
     cluster.say("address of " + SimNode.nameOf(index) + (present ? " back" : " lost"));
     addressless[index] = !present;
-    if (!separate) {
-      cluster.faults.part(index, present ? 0 : index + 1);
+    if (!separate && present) {
+      cluster.faults.heal();
+    } else if (!separate) {
+      // The speaker answers ARP during the grace.
+      cluster.faults.firewall(index);
     }
+    graceNanos.put(index, cluster.nowNanos() + Delays.ADDRESS_GRACE_NANOS);
+    cluster.timeline.in(
+        Delays.ADDRESS_GRACE_NANOS,
+        () -> {
+          if (!separate && addressless[index]) {
+            cluster.faults.part(index, index + 1);
+          }
+        });
     SimNode node = cluster.nodes.get(index);
     cluster.timeline.in(
         random.nextLong(100_000_000L),
@@ -183,7 +197,8 @@ final class ServiceNetwork {
 
   private boolean answers(int peer, int asker) {
     return cluster.nodes.get(peer).linkUp
-        && !addressless[peer]
+        && (!addressless[peer]
+            || graceNanos.getOrDefault(peer, cluster.nowNanos()) - cluster.nowNanos() > 0)
         && passes(asker, peer)
         && passes(peer, asker)
         && cluster.faults.shareSegment(asker, peer);

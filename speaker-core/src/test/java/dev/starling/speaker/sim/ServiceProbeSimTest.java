@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,10 @@ class ServiceProbeSimTest {
 
   /** The node n1 is preferred, and takes its IPs back at once. */
   private static void simulate(Consumer<PlacedCluster> history) {
+    simulate(seed -> seed % 2 == 0, history);
+  }
+
+  private static void simulate(LongPredicate hosts, Consumer<PlacedCluster> history) {
     assertThat(
             Histories.firstFailure(
                 Seeds.share(DIVISOR),
@@ -43,7 +48,7 @@ class ServiceProbeSimTest {
                         2,
                         3,
                         placed -> {
-                          placed.cluster.fromFiles = seed % 2 == 0;
+                          placed.cluster.fromFiles = hosts.test(seed);
                           placed.together &= placed.cluster.fromFiles;
                           placed.failback = Duration.ZERO;
                           Collections.fill(placed.prefer, List.of("n1", "n2"));
@@ -71,6 +76,11 @@ class ServiceProbeSimTest {
     assertThat(watch(placed, 10)).containsExactly(owner);
   }
 
+  /** Hosts are probed less often than Kubernetes nodes. */
+  private static int onHosts(Cluster cluster, int millis, int otherwise) {
+    return cluster.fromFiles ? millis : otherwise;
+  }
+
   private static List<String> causes(Cluster cluster, int index) {
     return cluster.nodes.get(index).speaker.diagnosis().problems().stream()
         .map(Problem::cause)
@@ -83,13 +93,13 @@ class ServiceProbeSimTest {
         placed -> {
           Cluster cluster = placed.cluster;
           cluster.probes.answers.put(0, 0.0);
-          expectOwnerAfter(placed, 9_000, "n2");
+          expectOwnerAfter(placed, onHosts(cluster, 66_000, 9_000), "n2");
           assertThat(causes(cluster, 0)).containsOnly("service_probe_failed");
           var status =
               cluster.nodes.get(1).speaker.status(Long.MAX_VALUE, cluster.nowNanos()).get();
           assertThat(status.ips().getFirst().excluded()).containsEntry("n1", "PROBE_FAILED");
           cluster.probes.answers.clear();
-          expectOwnerAfter(placed, 4_000, "n1");
+          expectOwnerAfter(placed, onHosts(placed.cluster, 45_000, 4_000), "n1");
           assertThat(causes(cluster, 0)).isEmpty();
         });
   }
@@ -100,11 +110,11 @@ class ServiceProbeSimTest {
         placed -> {
           placed.cluster.kill(0);
           expectOwnerAfter(placed, 1_000, "n2");
-          placed.cluster.probes.answers.put(0, 0.33);
+          placed.cluster.probes.answers.put(0, placed.cluster.fromFiles ? 0 : 0.33);
           placed.start(0);
           assertThat(watch(placed, 15_000)).containsExactly("n2");
           placed.cluster.probes.answers.clear();
-          expectOwnerAfter(placed, 4_000, "n1");
+          expectOwnerAfter(placed, onHosts(placed.cluster, 45_000, 4_000), "n1");
         });
   }
 
@@ -149,6 +159,51 @@ class ServiceProbeSimTest {
           probes.answers.clear();
           probes.listening.put(0, Observation.Listening.BUSY);
           assertThat(watch(placed, 28_000)).containsExactly("n1");
+        });
+  }
+
+  private static void simulateHosts(Consumer<PlacedCluster> history) {
+    simulate(_ -> true, history);
+  }
+
+  @Test
+  void aHostThatRefusesOnlyItsPeerKeepsItsIpsUntilClientsFail() {
+    simulateHosts(
+        placed -> {
+          placed.cluster.probes.answers.put(0, 0.0);
+          for (var clients : List.of(Observation.Clients.NONE, Observation.Clients.ACCEPTED)) {
+            placed.cluster.probes.clients = clients;
+            assertThat(watch(placed, 70_000)).containsExactly("n1");
+            assertThat(causes(placed.cluster, 0)).isEmpty();
+          }
+          placed.cluster.probes.clients = null;
+          expectOwnerAfter(placed, 64_000, "n2");
+        });
+  }
+
+  @Test
+  void aPortThatFailsOnAllHostsIsAProblem() {
+    simulateHosts(
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.nodes.forEach(node -> cluster.probes.answers.put(node.index, 0.0));
+          assertThat(watch(placed, 70_000)).containsExactly("n1");
+          assertThat(causes(cluster, 0)).containsOnly("service_unreachable");
+          cluster.probes.answers.clear();
+          expectOwnerAfter(placed, 2_000, "n1");
+          assertThat(causes(cluster, 0)).isEmpty();
+        });
+  }
+
+  @Test
+  void aHostStaysBelowTheLimitOfUfwFromItsStartOn() {
+    simulateHosts(
+        placed -> {
+          placed.cluster.runMillis(60_000);
+          for (List<Long> times : placed.cluster.probes.synNanos.values()) {
+            // The two IP families have a limit each.
+            assertThat(times).hasSizeBetween(3, 2 * 5);
+          }
         });
   }
 
@@ -197,14 +252,16 @@ class ServiceProbeSimTest {
           IntStream.range(0, placed.size).forEach(placed::reload);
           placed.cluster.runMillis(3_000);
           placed.cluster.probes.syns = 0;
-          placed.cluster.runMillis(10_000);
-          assertThat(placed.cluster.probes.syns).isEqualTo(16L * placed.size);
+          placed.cluster.runMillis(20_000);
+          assertThat(placed.cluster.probes.syns)
+              .isEqualTo((placed.cluster.fromFiles ? 1L : 32L) * placed.size);
         });
   }
 
   @Test
   void aNodeThatFailsASampleOfManyPortsLosesAllAndItsVerdictExpiresOnceItIsAlone() {
     simulate(
+        _ -> false,
         placed -> {
           Cluster cluster = placed.cluster;
           List<ServiceIp> many = new ArrayList<>(MANY);
@@ -241,7 +298,7 @@ class ServiceProbeSimTest {
           assertThat(run.cluster.story()).doesNotContainPattern("n1 divides among .*n3");
           assertThat(run.status().leftOut()).isEqualTo(Map.of("n3", LeftOut.PROBE_FAILED));
           run.cluster.probes.answers.clear();
-          run.talk(5_000);
+          run.talk(onHosts(run.cluster, 30_000, 5_000));
           run.expectServers(List.of(0, 1, 2));
         });
   }
@@ -257,7 +314,7 @@ class ServiceProbeSimTest {
           assertThat(run.status().alone())
               .isEqualTo(found == Forwarding.NONE ? Alone.CANNOT_FORWARD : Alone.FLOWS_TAKEN);
           run.cluster.probes.forwarding = Forwarding.ALL;
-          run.talk(15_000);
+          run.talk(25_000);
           run.expectServers(List.of(0, 1, 2));
         });
   }

@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.probe.Observation;
+import dev.starling.speaker.core.probe.Observation.Clients;
 import dev.starling.speaker.core.probe.Observation.Listening;
 import dev.starling.speaker.core.probe.Observation.Replies;
 import dev.starling.speaker.core.probe.ProbePlan;
@@ -11,6 +12,8 @@ import dev.starling.speaker.core.probe.RoundResult;
 import dev.starling.speaker.core.probe.RoundResult.Forwarding;
 import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
 import dev.starling.speaker.core.probe.ServicePort;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /** The hosts' answers to service probes, and the threads that send them. */
 final class SimProbes {
@@ -34,6 +38,12 @@ final class SimProbes {
   Forwarding forwarding = Forwarding.ALL;
   boolean onHosts;
   long syns;
+
+  /** What becomes of real clients; null if they fare like the probes. */
+  @Nullable Clients clients;
+
+  /** When each host has got a SYN. */
+  final Map<Integer, List<Long>> synNanos = new HashMap<>();
 
   private final Cluster cluster;
   private final SplittableRandom random;
@@ -67,8 +77,10 @@ final class SimProbes {
           port,
           new Observation(
               own,
-              count == 1 || own.passes(count) ? null : replies(partner.index, port, count),
-              false));
+              !round.kind().compares() || own.passes(count)
+                  ? null
+                  : replies(partner.index, port, count),
+              round.kind() == ProbeRound.Kind.WATCH ? clientsOf(node.index) : Clients.NONE));
       millis = own.passes(count) ? millis : round.kind().waitMillis;
     }
     report(
@@ -79,6 +91,9 @@ final class SimProbes {
 
   private Replies replies(int host, ServicePort port, int count) {
     syns += count;
+    synNanos
+        .computeIfAbsent(host, _ -> new ArrayList<>())
+        .addAll(Collections.nCopies(count, cluster.nowNanos()));
     boolean hosts = onHosts || cluster.fromFiles;
     Listening way =
         listening.getOrDefault(host, hosts ? Listening.ON_ALL_ADDRESSES : Listening.UNKNOWN);
@@ -86,6 +101,11 @@ final class SimProbes {
     int answered = (int) random.doubles(count).filter(it -> it < part).count();
     boolean hasIp = !hosts || cluster.addresses.has(host, port.ip());
     return new Replies(hasIp, way, hasIp ? answered : 0, answered);
+  }
+
+  private Clients clientsOf(int host) {
+    boolean closed = listening.containsKey(host) || answers.getOrDefault(host, 1.0) == 0;
+    return Objects.requireNonNullElse(clients, closed ? Clients.UNANSWERED : Clients.ACCEPTED);
   }
 
   private ProxyHealth proxyOf(SimNode node) {

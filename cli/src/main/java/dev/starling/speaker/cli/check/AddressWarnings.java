@@ -1,13 +1,16 @@
 package dev.starling.speaker.cli.check;
 
 import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.host.AddressAudit;
 import dev.starling.speaker.host.Gateways;
+import dev.starling.speaker.host.SideEffects;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The warnings of {@code starling check} about this host's addresses and ARP settings. */
 final class AddressWarnings {
@@ -18,8 +21,10 @@ final class AddressWarnings {
       Netlink host = new Netlink();
       // Another user's own capabilities say nothing about those that systemd gives the speaker.
       boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
-      return AddressAudit.beforeStart(host, config, Gateways::read, root).stream()
-          .map(problem -> "address: " + problem.message() + " " + problem.remedy())
+      return Stream.concat(
+              AddressAudit.beforeStart(host, config, Gateways::read, root).stream()
+                  .map(problem -> "address: " + problem.message() + " " + problem.remedy()),
+              SideEffects.of(config, host, new NetlinkRouting()).stream())
           .toList();
     } catch (IOException e) {
       return List.of("address: cannot read this host's addresses: " + e.getMessage());

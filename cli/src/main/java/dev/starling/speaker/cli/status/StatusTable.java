@@ -172,6 +172,7 @@ public final class StatusTable {
           "probes",
           "%s of %s service ports have passed, %s have failed"
               .formatted(probes.passed(), probes.ports(), probes.failed()));
+      probes.notes().forEach(note -> line("probes", note));
     }
     // Only a speaker of an earlier version does not list this among its problems.
     String problem = status.membership().problem();

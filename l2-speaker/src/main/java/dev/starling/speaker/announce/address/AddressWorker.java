@@ -1,9 +1,8 @@
 package dev.starling.speaker.announce.address;
 
-import dev.starling.arpndp.link.LinkSettings;
 import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostChanges;
-import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.LinkSettings;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.election.ServiceIp;
@@ -180,7 +179,7 @@ public final class AddressWorker {
       if (auditNanos - System.nanoTime() <= 0) {
         auditNanos = System.nanoTime() + AUDIT_NANOS;
         audit(config);
- repairRecords();
+        repairRecords();
       }
       // Check the flag, because a wait inside this pass may have consumed the unpark of wake().
       if (!woken.get() && !closed) {
@@ -237,7 +236,9 @@ public final class AddressWorker {
       return;
     }
     if (changes == null) {
-      changes = new HostChanges(AddressEvents.withLinksAndRules(), "address-events", REACTION, this::wake);
+      changes =
+          new HostChanges(
+              AddressEvents.withLinksAndRules(), "address-events", REACTION, this::wake);
     }
     boolean changed = changes.poll();
     if (joined && !joinSeen) {

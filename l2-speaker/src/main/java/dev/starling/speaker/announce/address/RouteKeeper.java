@@ -1,6 +1,5 @@
 package dev.starling.speaker.announce.address;
 
-import java.util.function.UnaryOperator;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.link.RouteTable.Entry;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,7 +103,7 @@ final class RouteKeeper {
             .filter(route -> kept.contains(route.service()))
             .toList();
     asked = new RouteWish(asked.all(), List.of(), staying);
- shape();
+    shape();
     reconcile();
   }
 
@@ -149,8 +149,13 @@ final class RouteKeeper {
 
   /* The halves of a default route would precede a tunnel, and leak its traffic. */
   private void shape() {
-    UnaryOperator<List<ServiceRoute>> whole = all -> all.stream().map(ServiceRoute::whole).distinct().toList();
-    desired = tunnelled ? new RouteWish(whole.apply(asked.all()), whole.apply(asked.wanted()), whole.apply(asked.fading())) : asked;
+    UnaryOperator<List<ServiceRoute>> whole =
+        all -> all.stream().map(ServiceRoute::whole).distinct().toList();
+    desired =
+        tunnelled
+            ? new RouteWish(
+                whole.apply(asked.all()), whole.apply(asked.wanted()), whole.apply(asked.fading()))
+            : asked;
     planned = desired.all();
   }
 
@@ -173,7 +178,8 @@ final class RouteKeeper {
       if (!unwanted.contains(key)) {
         continue;
       }
-      if (desired.fading().stream().anyMatch(it -> it.key().equals(key) || it.whole().key().equals(key))) {
+      if (desired.fading().stream()
+          .anyMatch(it -> it.key().equals(key) || it.whole().key().equals(key))) {
         found.add(key);
         continue;
       }

@@ -43,6 +43,7 @@ public final class Port {
   private final LinkOpener opener;
   private final LinkListener listener;
   private final Answers answers;
+  private final LostAddresses lost = new LostAddresses();
   private final LongAdder announced = new LongAdder();
   private final LongAdder pastDrops = new LongAdder();
   private long retryNanos;
@@ -160,6 +161,10 @@ public final class Port {
     if (open != null && !(next.canBeOpened() && open.info().sameDevice(next))) {
       close();
     }
+    Link kept = link;
+    if (lost.update(before, next, addresses.ips(), router, nowNanos) && kept != null) {
+      opener.refilter(kept, named());
+    }
     MacAddress mac = next.mac();
     if (mac != null) {
       answers.mac(mac);
@@ -193,7 +198,7 @@ public final class Port {
     if (link != null || !info.canBeOpened() || nowNanos - retryNanos < 0) {
       return;
     }
-    switch (opener.open(info, named(), answers.responder()::respond, listener)) {
+    switch (opener.open(info, named(), this::respond, listener)) {
       case LinkOpener.Opening.Opened(Link opened) -> {
         link = opened;
         openedNanos = nowNanos;
@@ -204,6 +209,11 @@ public final class Port {
         pause(nowNanos);
       }
     }
+  }
+
+  private int respond(byte[] frame, int length, byte[] out) {
+    int reply = lost.respond(frame, length, out);
+    return reply > 0 ? reply : responder().respond(frame, length, out);
   }
 
   private void pause(long nowNanos) {
@@ -452,6 +462,7 @@ public final class Port {
 
   private List<InetAddress> named() {
     List<InetAddress> named = new ArrayList<>(witnesses);
+    named.addAll(lost.all());
     addresses.ips().forEach(ip -> named.add(ip.address()));
     return named;
   }

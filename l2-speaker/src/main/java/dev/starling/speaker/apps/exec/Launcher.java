@@ -4,9 +4,13 @@ import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.host.CommandLines;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs a program on the calling thread, which must be a platform thread. */
 public final class Launcher {
@@ -14,6 +18,8 @@ public final class Launcher {
   private static final Duration KILL_WAIT = Duration.ofSeconds(1);
   private static final int SIGNALLED = 128;
   private static final int SIGNAL_MAX = 64;
+  private static final String SHELL = "/bin/sh";
+  private static final String OOM_SCORE = "/proc/self/oom_score_adj";
 
   /** Variables that are meant for the speaker alone. */
   private static final Pattern PRIVATE =
@@ -68,7 +74,7 @@ public final class Launcher {
   private static ProcessBuilder builder(Program program, Map<String, String> variables)
       throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(CommandLines.of(program))
+        new ProcessBuilder(unprotected(CommandLines.of(program)))
             .directory(new File("/"))
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true);
@@ -78,6 +84,16 @@ public final class Launcher {
     environment.putAll(CommandLines.variablesOf(program));
     environment.putAll(variables);
     return builder;
+  }
+
+  /** A child inherits protection from the OOM killer, and might fork before a later change. */
+  private static List<String> unprotected(List<String> line) throws IOException {
+    if (!Files.isExecutable(Path.of(SHELL))
+        || !Files.readAllLines(Path.of(OOM_SCORE)).getFirst().startsWith("-")) {
+      return line;
+    }
+    String script = "echo 0 >" + OOM_SCORE + "; exec \"$@\"";
+    return Stream.concat(Stream.of(SHELL, "-c", script, "starling"), line.stream()).toList();
   }
 
   /** A child inherits the scheduling policy and the capabilities of the thread that starts it. */

@@ -32,7 +32,9 @@ final class OwnRound {
   private final ProbeRound round;
   private final int number;
   private final boolean compares;
-  private final Sightings sightings;
+  final Sightings sightings;
+  private final Handshakes handshakes = new Handshakes();
+  private final Map<ServicePort, Observation> seen = new LinkedHashMap<>();
   private final ProxyHealth proxy;
 
   /** Takes a random {@code number}. */
@@ -40,13 +42,18 @@ final class OwnRound {
     this.host = host;
     this.round = round;
     this.number = number & TcpTap.ROUND_BITS;
-    compares = round.kind() == ProbeRound.Kind.COMPARE;
+    compares = round.kind().compares();
     sightings = new Sightings(this.number);
     proxy = round.asksProxy() ? host.proxyHealth() : ProxyHealth.UNKNOWN;
   }
 
   RoundResult run(long token, Consumer<ProbeMessage> send, BlockingQueue<ProbeMessage> replies)
       throws IOException, InterruptedException {
+    for (ServicePort port : round.guessed()) {
+      if (host.isPrivate(port)) {
+        seen.put(port, Observation.PRIVATE);
+      }
+    }
     ServicePort forwarded = token == 0 ? null : round.forwarded();
     var request =
         new ProbeMessage(
@@ -55,16 +62,16 @@ final class OwnRound {
             round.kind(),
             proxy,
             token,
-            describe(round.ports()),
+            describe(round.ports().stream().filter(it -> !seen.containsKey(it)).toList()),
             describe(forwarded == null ? List.of() : List.of(forwarded)));
     if (request.entries().isEmpty()
         && request.forwarded().isEmpty()
         && proxy != ProxyHealth.UNHEALTHY) {
-      return withoutProbes();
+      return withoutProbes(seen);
     }
     ProbeMessage reply = exchange(request, send, replies);
     if (reply == null) {
-      return withoutProbes();
+      return withoutProbes(seen);
     }
     Forwarding forwarding =
         request.forwarded().isEmpty()
@@ -75,9 +82,9 @@ final class OwnRound {
         round.number(), observe(request, reply), remote, forwarding, proxy, reply.proxy());
   }
 
-  RoundResult withoutProbes() {
+  RoundResult withoutProbes(Map<ServicePort, Observation> ports) {
     return new RoundResult(
-        round.number(), Map.of(), false, Forwarding.UNKNOWN, proxy, ProxyHealth.UNKNOWN);
+        round.number(), ports, false, Forwarding.UNKNOWN, proxy, ProxyHealth.UNKNOWN);
   }
 
   private List<Entry> describe(List<ServicePort> ports) throws IOException {
@@ -97,7 +104,7 @@ final class OwnRound {
     try (TcpTap probes = TcpTap.ofProbes(number);
         TcpTap accepts =
             compares
-                ? TcpTap.ofAccepts(
+                ? TcpTap.ofHandshakes(
                     round.ports().stream().map(ServicePort::port).collect(Collectors.toSet()))
                 : null) {
       long endNanos = Instants.after(System.nanoTime(), REPLY_MILLIS);
@@ -109,7 +116,7 @@ final class OwnRound {
         reply = reply != null && reply.round() == number ? reply : null;
         sightings.addProbes(probes.read());
         if (accepts != null) {
-          sightings.addAccepts(accepts.read(), request.entries());
+          handshakes.add(accepts.read());
         }
       }
       return reply;
@@ -118,16 +125,21 @@ final class OwnRound {
 
   private Map<ServicePort, Observation> observe(ProbeMessage request, ProbeMessage reply)
       throws IOException {
-    Map<ServicePort, Observation> seen = new LinkedHashMap<>();
     List<Entry> controls = new ArrayList<>();
     for (Entry own : request.entries()) {
       for (Entry theirs : reply.entries()) {
         Entry judged =
             theirs.port().equals(own.port()) ? sightings.judge(own, theirs, round.kind()) : null;
         if (judged != null) {
-          seen.put(own.port(), new Observation(judged.replies(), null, false));
+          seen.put(
+              own.port(),
+              new Observation(
+                  judged.replies(),
+                  null,
+                  handshakes.at(own.port(), own.mac(), sightings.sources())));
           if (compares && !judged.replies().passes(round.kind().count)) {
-            controls.add(theirs);
+            // A standby is compared with the partner's own address.
+            controls.add(own.hasIp() ? theirs : theirs.withoutIp());
           }
         }
       }
@@ -136,9 +148,7 @@ final class OwnRound {
       try (var sender = new SynSender(host, ~number & TcpTap.ROUND_BITS)) {
         for (Entry each : sender.probe(controls, round.kind())) {
           seen.computeIfPresent(
-              each.port(),
-              (port, it) ->
-                  new Observation(it.own(), each.replies(), sightings.servesClients(port)));
+              each.port(), (port, it) -> new Observation(it.own(), each.replies(), it.clients()));
         }
       }
     }

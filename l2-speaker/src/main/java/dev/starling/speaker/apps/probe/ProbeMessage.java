@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request for probes, or its reply. On the wire: {@code P} where the core's messages have their
  * version, and the components in their order. An enum is one byte, and a list follows its length.
+ * CONFIRM is COMPARE with a last byte 1, which release 0.1.0 ignores.
  *
  * @param round the first sequence number of the probes
  * @param proxy the health of the sender's kube-proxy. The partner reads its own only if that is bad
@@ -37,7 +38,8 @@ record ProbeMessage(
   private static final int BYTES_MAX = 1_024;
 
   // The positions are part of the wire format.
-  private static final List<ProbeRound.Kind> KINDS = List.of(ProbeRound.Kind.values());
+  private static final List<ProbeRound.Kind> KINDS =
+      List.of(ProbeRound.Kind.POLL, ProbeRound.Kind.SAMPLE, ProbeRound.Kind.COMPARE);
   private static final List<ProxyHealth> HEALTHS = List.of(ProxyHealth.values());
   private static final List<Listening> WAYS = List.of(Listening.values());
 
@@ -63,6 +65,10 @@ record ProbeMessage(
       return new Entry(port, mac, address, hasIp, listening, forIp, forNode);
     }
 
+    Entry withoutIp() {
+      return new Entry(port, mac, address, false, listening, atIp, atNode);
+    }
+
     Observation.Replies replies() {
       return new Observation.Replies(hasIp, listening, atIp, atNode);
     }
@@ -75,7 +81,9 @@ record ProbeMessage(
   byte[] encode() {
     ByteBuffer out =
         ByteBuffer.allocate(BYTES_MAX).put(MARK).put((byte) (reply ? 1 : 0)).putInt(round);
-    out.put((byte) KINDS.indexOf(kind)).put((byte) HEALTHS.indexOf(proxy)).putLong(token);
+    out.put((byte) KINDS.indexOf(kind.compares() ? ProbeRound.Kind.COMPARE : kind))
+        .put((byte) HEALTHS.indexOf(proxy))
+        .putLong(token);
     for (List<Entry> list : List.of(entries, forwarded)) {
       out.put((byte) list.size());
       for (Entry each : list) {
@@ -88,6 +96,9 @@ record ProbeMessage(
             .put((byte) each.atNode);
       }
     }
+    if (kind == ProbeRound.Kind.CONFIRM) {
+      out.put((byte) kind.count);
+    }
     return Arrays.copyOf(out.array(), out.position());
   }
 
@@ -95,14 +106,25 @@ record ProbeMessage(
   static @Nullable ProbeMessage parse(byte[] payload) {
     try {
       ByteBuffer in = ByteBuffer.wrap(payload).position(1);
-      return new ProbeMessage(
-          in.get() != 0,
-          in.getInt(),
-          oneOf(KINDS, in),
-          oneOf(HEALTHS, in),
-          in.getLong(),
-          entries(ProbeRound.PORTS_MAX, in),
-          entries(1, in));
+      var read =
+          new ProbeMessage(
+              in.get() != 0,
+              in.getInt(),
+              oneOf(KINDS, in),
+              oneOf(HEALTHS, in),
+              in.getLong(),
+              entries(ProbeRound.PORTS_MAX, in),
+              entries(1, in));
+      return read.kind.compares() && in.hasRemaining() && in.get() == ProbeRound.Kind.CONFIRM.count
+          ? new ProbeMessage(
+              read.reply,
+              read.round,
+              ProbeRound.Kind.CONFIRM,
+              read.proxy,
+              read.token,
+              read.entries,
+              read.forwarded)
+          : read;
     } catch (BufferUnderflowException | IllegalArgumentException _) {
       return null;
     }

@@ -120,6 +120,13 @@ final class ProbedHost {
     return new ProbeMessage.Entry(port, at.mac, at.address.ip(), hasIp, listening, 0, 0);
   }
 
+  /** Whether the port has servers, and all listen on loopback. */
+  synchronized boolean isPrivate(ServicePort port) throws IOException {
+    List<TcpSockets.Listener> servers = sockets.listeners(port.port());
+    return !servers.isEmpty()
+        && servers.stream().allMatch(it -> it.address().address().isLoopbackAddress());
+  }
+
   private Listening listening(ServicePort port) throws IOException {
     Listening best = Listening.NOT_AT_ALL;
     for (TcpSockets.Listener each : sockets.listeners(port.port())) {

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -36,6 +37,7 @@ public final class ServiceProber {
   private final Executor requests = thread("peer-probes");
   private final BlockingQueue<ProbeMessage> replies = new LinkedBlockingQueue<>(WAITING_MAX);
   private final ProbedHost host;
+  private final ClientWatch clients;
   private final LongSupplier token;
   private final BiConsumer<MemberId, byte[]> send;
   private final Consumer<Event> events;
@@ -47,6 +49,7 @@ public final class ServiceProber {
       BiConsumer<MemberId, byte[]> send,
       Consumer<Event> events) {
     host = new ProbedHost(config.bind(), config.kubernetes() != null);
+    clients = new ClientWatch(host);
     this.token = token;
     this.send = send;
     this.events = events;
@@ -85,15 +88,24 @@ public final class ServiceProber {
 
   private RoundResult resultOf(ProbeRound round) {
     var own = new OwnRound(host, round, ThreadLocalRandom.current().nextInt());
+    clients.closeIfIdle();
     try {
-      return own.run(
-          token.getAsLong(), request -> send.accept(round.partner(), request.encode()), replies);
+      if (round.kind() == ProbeRound.Kind.WATCH) {
+        return own.withoutProbes(clients.read(round.ports()));
+      }
+      RoundResult result =
+          own.run(
+              token.getAsLong(),
+              request -> send.accept(round.partner(), request.encode()),
+              replies);
+      clients.ignore(own.sightings.sources());
+      return result;
     } catch (IOException e) {
       LOG.debug("cannot run the service probes: {}", e.getMessage());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    return own.withoutProbes();
+    return own.withoutProbes(Map.of());
   }
 
   /** Asks the core for new probes before a drain. */
@@ -115,7 +127,7 @@ public final class ServiceProber {
   private void answer(MemberId peer, ProbeMessage request) {
     try (var sender = new SynSender(host, request.round())) {
       for (Entry each : request.forwarded()) {
-        sender.testForwarding(each, request.token());
+        sender.testForwarding(each, request.token(), request.kind());
       }
       List<Entry> entries = new ArrayList<>();
       for (Entry each : sender.probe(request.entries(), request.kind())) {
@@ -123,7 +135,7 @@ public final class ServiceProber {
         // The peer needs this host's facts only to probe it in return.
 
         entries.add(
-            station == null || request.kind() != ProbeRound.Kind.COMPARE
+            station == null || !request.kind().compares()
                 ? each
                 : host.describe(each.port(), station, true)
                     .withAnswers(each.atIp(), each.atNode()));

@@ -1,15 +1,16 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.TcpFrame;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
 import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.probe.RoundResult.Forwarding;
-import dev.starling.speaker.core.probe.ServicePort;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,6 @@ final class Sightings {
 
   private final int round;
   private final List<TcpFrame> probes = new ArrayList<>();
-  private final Set<ServicePort> accepting = new HashSet<>();
 
   Sightings(int round) {
     this.round = round;
@@ -33,32 +33,24 @@ final class Sightings {
   }
 
   /**
-   * Notes the ports that have accepted real clients. A SYN-ACK from another MAC address answers a
-   * client on this host.
-   */
-  void addAccepts(List<TcpFrame> frames, List<Entry> own) {
-    for (TcpFrame frame : frames) {
-      own.stream()
-          .filter(it -> frame.from().equals(it.end(false)) && !SynSender.isProbe(frame.to()))
-          .forEach(it -> accepting.add(it.port()));
-    }
-  }
-
-  boolean servesClients(ServicePort port) {
-    return accepting.contains(port);
-  }
-
-  /**
    * Combines a port with the partner's counts, or returns null if a SYN did not arrive. A node
    * without a rule for the IP routes the SYN on to the owner, whose answer does not count.
    */
   @Nullable Entry judge(Entry own, Entry counted, ProbeRound.Kind kind) {
     if (count(it -> it.to().equals(own.end(false))) < SynSender.countAtIp(own, kind)
-        || count(it -> it.to().equals(own.end(true))) < SynSender.countAtNode(own, kind)) {
+        || count(it -> it.to().equals(own.end(true)))
+            < SynSender.countAtNode(own, kind, counted.atIp())) {
       return null;
     }
     int passedOn = count(it -> leaves(it, own) && it.to().port() == own.port().port());
-    return own.withAnswers(Math.max(0, counted.atIp() - passedOn), counted.atNode());
+    // A peer of release 0.1.0 sends more SYNs than a host asks for.
+    return own.withAnswers(
+        Math.clamp((long) counted.atIp() - passedOn, 0, kind.count),
+        Math.min(counted.atNode(), kind.count));
+  }
+
+  Set<ServiceIp> sources() {
+    return probes.stream().map(it -> it.from().ip()).collect(Collectors.toSet());
   }
 
   private int count(Predicate<TcpFrame> test) {

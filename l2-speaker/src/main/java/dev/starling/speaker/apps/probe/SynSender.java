@@ -1,5 +1,6 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.MutedPorts;
 import dev.starling.netfilter.probe.PathPacket;
 import dev.starling.netfilter.probe.TcpFrame;
@@ -9,6 +10,7 @@ import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
 import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.time.Instants;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  * connection.
  */
 final class SynSender implements AutoCloseable {
-  /** Above the ports that Linux gives to clients. */
+  /** Above the ports that Linux gives to clients by default. */
   private static final int FIRST_PORT = 61_000;
 
   private static final int PORTS = 4_500;
@@ -38,6 +40,8 @@ final class SynSender implements AutoCloseable {
   private final MutedPorts muted = new MutedPorts();
   private final Map<Integer, Syn> open = new HashMap<>();
   private final Map<End, Integer> answered = new HashMap<>();
+  private final Map<ServiceIp, List<End>> sources = new HashMap<>();
+  private int triedPorts;
   private int sent;
 
   SynSender(ProbedHost host, int round) throws IOException {
@@ -50,11 +54,13 @@ final class SynSender implements AutoCloseable {
    * Returns how many SYNs go to the node's own address, which stands in for an IP that a host
    * lacks.
    */
-  static int countAtNode(Entry target, ProbeRound.Kind kind) {
-    return switch (target.listening()) {
-      case UNKNOWN, ON_THE_IP, BUSY -> 0;
-      case NOT_AT_ALL, ON_OTHER_ADDRESSES, ON_ALL_ADDRESSES -> kind.count;
-    };
+  static int countAtNode(Entry target, ProbeRound.Kind kind, int answeredAtIp) {
+    return answeredAtIp >= kind.count && kind == ProbeRound.Kind.CONFIRM
+        ? 0
+        : switch (target.listening()) {
+          case UNKNOWN, ON_THE_IP, BUSY, ONLY_ON_LOOPBACK -> 0;
+          case NOT_AT_ALL, ON_OTHER_ADDRESSES, ON_ALL_ADDRESSES -> kind.count;
+        };
   }
 
   static int countAtIp(Entry target, ProbeRound.Kind kind) {
@@ -71,16 +77,38 @@ final class SynSender implements AutoCloseable {
         stations.put(each, station);
       }
     }
+    // A host gets a SYN at its own address only if the IP has not answered.
+    if (kind == ProbeRound.Kind.CONFIRM) {
+      exchange(stations, kind, List.of(false));
+      exchange(stations, kind, List.of(true));
+    } else {
+      exchange(stations, kind, List.of(false, true));
+    }
+    return stations.keySet().stream()
+        .map(
+            it ->
+                it.withAnswers(
+                    answered.getOrDefault(it.end(false), 0),
+                    answered.getOrDefault(it.end(true), 0)))
+        .toList();
+  }
+
+  private void exchange(
+      Map<Entry, ProbedHost.Station> stations, ProbeRound.Kind kind, List<Boolean> atNode)
+      throws IOException {
     for (int wave = 0; wave < kind.count; wave++) {
       Set<End> done = new HashSet<>();
       for (var each : stations.entrySet()) {
         Entry target = each.getKey();
-        if (countAtIp(target, kind) > 0) {
-          send(target.end(false), each.getValue(), wave);
-        }
-        // The IPs of a service share the node's address.
-        if (countAtNode(target, kind) > 0 && done.add(target.end(true))) {
-          send(target.end(true), each.getValue(), wave);
+        for (boolean node : atNode) {
+          int count =
+              node
+                  ? countAtNode(target, kind, answered.getOrDefault(target.end(false), 0))
+                  : countAtIp(target, kind);
+          // The services share the node's address.
+          if (count > 0 && done.add(target.end(node))) {
+            send(target.end(node), each.getValue(), wave);
+          }
         }
       }
       collect(PAUSE_NANOS);
@@ -95,13 +123,7 @@ final class SynSender implements AutoCloseable {
     for (Syn each : open.values()) {
       tap.send(each.frame.reset(), 0, each.link);
     }
-    return stations.keySet().stream()
-        .map(
-            it ->
-                it.withAnswers(
-                    answered.getOrDefault(it.end(false), 0),
-                    answered.getOrDefault(it.end(true), 0)))
-        .toList();
+    open.clear();
   }
 
   private void send(End to, ProbedHost.Station station, int wave) throws IOException {
@@ -112,11 +134,23 @@ final class SynSender implements AutoCloseable {
 
   private TcpFrame frame(End to, ProbedHost.Station station, int wave, int flags)
       throws IOException {
-    var from =
-        new End(
-            station.mac(), station.address().ip(), FIRST_PORT + Math.floorMod(round, PORTS) + wave);
-    muted.add(from);
-    return new TcpFrame(from, to, round + 2 * sent++, 0, flags);
+    List<End> free = sources.computeIfAbsent(station.address().ip(), _ -> new ArrayList<>());
+    while (free.size() <= wave) {
+      var from =
+          new End(
+              station.mac(),
+              station.address().ip(),
+              FIRST_PORT + Math.floorMod(round + triedPorts++, PORTS));
+      try {
+        muted.add(from);
+        free.add(from);
+      } catch (IOException e) {
+        if (triedPorts >= PORTS) {
+          throw e;
+        }
+      }
+    }
+    return new TcpFrame(free.get(wave), to, round + 2 * sent++, 0, flags);
   }
 
   private void collect(long pauseNanos) throws IOException {
@@ -131,19 +165,14 @@ final class SynSender implements AutoCloseable {
     }
   }
 
-  /** Whether a reply with this destination may belong to a probe. */
-  static boolean isProbe(End client) {
-    return client.port() >= FIRST_PORT;
-  }
-
   /**
    * Sends the three segments that {@link Sightings#forwarding} looks for. They must be the first of
    * the round.
    */
-  void testForwarding(Entry target, long token) throws IOException {
+  void testForwarding(Entry target, long token, ProbeRound.Kind kind) throws IOException {
     ProbedHost.Station station = host.beside(target.address(), target.port().ip());
     if (station != null) {
-      int wave = ProbeRound.Kind.COMPARE.count;
+      int wave = kind.count;
       var unused = new End(target.mac(), target.port().ip(), PathPacket.PORT);
       for (TcpFrame each :
           List.of(

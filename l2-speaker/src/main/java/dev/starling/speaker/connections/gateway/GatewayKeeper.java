@@ -1,23 +1,23 @@
 package dev.starling.speaker.connections.gateway;
 
-import dev.starling.netfilter.Footprint;
-import dev.starling.netfilter.GatewayLayout;
-import dev.starling.arpndp.link.LinkSettings;
-import dev.starling.arpndp.link.Sysctl;
 import dev.starling.arpndp.link.HostRouting;
 import dev.starling.arpndp.link.HostRouting.Card;
+import dev.starling.arpndp.link.LinkSettings;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.link.NetlinkRoutes;
 import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.arpndp.link.RouteTable;
+import dev.starling.arpndp.link.Sysctl;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.Family;
+import dev.starling.netfilter.Footprint;
+import dev.starling.netfilter.GatewayLayout;
+import dev.starling.netfilter.GatewayLayout.Hop;
 import dev.starling.netfilter.ReplyMarks;
 import dev.starling.netfilter.RoutingRules;
 import dev.starling.netfilter.wake.NextHops;
-import dev.starling.netfilter.GatewayLayout.Hop;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.host.HostFaults;
@@ -31,11 +31,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +45,7 @@ final class GatewayKeeper implements AutoCloseable {
 
   private final KernelWorker.Host host;
   private final Netlink network = new Netlink();
- private final LinkSettings settings = new LinkSettings(network);
+  private final LinkSettings settings = new LinkSettings(network);
   private final HostRouting routing = new NetlinkRouting();
   private final RouteTable routes = new NetlinkRoutes();
   private final RoutingRules rules = new RoutingRules();
@@ -56,7 +54,6 @@ final class GatewayKeeper implements AutoCloseable {
   private final Set<Problem> problems = new LinkedHashSet<>();
   private final Set<Hop> inUse = new HashSet<>();
   private final Map<Hop, Long> silentSinceNanos = new HashMap<>();
-
 
   private boolean marksRefused;
   private boolean reconciled;
@@ -117,7 +114,7 @@ final class GatewayKeeper implements AutoCloseable {
         rules.remove(family, rule);
       }
     }
-    
+
     for (RouteTable.Entry route : without(oldRoutes, layout.routes)) {
       if (layout.owns(route)) {
         routes.remove(route);
@@ -163,9 +160,8 @@ final class GatewayKeeper implements AutoCloseable {
         if (!host.kubernetes()) {
           layout.addBySource(slot, survey.ipsOf(hop), survey.routedSubnets(hop));
         }
- if (marking && !hop.gateway().isIpv6()) {
+        if (marking && !hop.gateway().isIpv6()) {
           loosenFilter(card);
-          
         }
         diagnose(survey, hop, card);
       }
@@ -225,8 +221,10 @@ final class GatewayKeeper implements AutoCloseable {
    */
   private void loosenFilter(Card card) throws IOException {
     if (HostFaults.isStrict(ReplyRoutes.filterOf(card.name(), Sysctls::ofThisHost))
-        && (host.kubernetes() ? host.ports().get().contains(card.name()) : Sysctls.ofThisHost("ipv4/conf/" + card.name() + "/forwarding") > 0)) {
- settings.raise(card.index(), Sysctl.RP_FILTER);
+        && (host.kubernetes()
+            ? host.ports().get().contains(card.name())
+            : Sysctls.ofThisHost("ipv4/conf/" + card.name() + "/forwarding") > 0)) {
+      settings.raise(card.index(), Sysctl.RP_FILTER);
       LOG.info("set rp_filter of {} to 2 for the clients behind its gateway", card.name());
     }
   }

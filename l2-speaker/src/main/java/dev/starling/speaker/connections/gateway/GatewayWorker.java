@@ -1,22 +1,18 @@
 package dev.starling.speaker.connections.gateway;
 
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostChanges;
-import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.RoutingRules;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.speaker.core.Event;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GatewayWorker implements Upkeep.Keeper {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayWorker.class);
-  
+
   private static final Duration EVENT_INTERVAL = Duration.ofMillis(50);
 
   /** Routes are polled, because on a router they change too often to follow their events. */
@@ -58,11 +54,16 @@ public final class GatewayWorker implements Upkeep.Keeper {
 
   public List<Problem> problems() {
     Exception failure = upkeep.failure();
-    return failure == null ? problems : List.of(ProblemCode.GATEWAY_RULES_REFUSED.of("The setting gateway fails with an internal error: " + failure + ".", "Report the error in the speaker's log."));
+    return failure == null
+        ? problems
+        : List.of(
+            ProblemCode.GATEWAY_RULES_REFUSED.of(
+                "The setting gateway fails with an internal error: " + failure + ".",
+                "Report the error in the speaker's log."));
   }
 
   @Override
- public long apply() {
+  public long apply() {
     Event.PlanChanged current = plan;
     if (current == null) {
       return Routine.UNTIL_WOKEN;
@@ -79,11 +80,10 @@ public final class GatewayWorker implements Upkeep.Keeper {
       }
       active = new GatewayKeeper(host);
       keeper = active;
-      
     }
     followHost(wanted);
     problems = active.reconcile(current);
-    
+
     turnNanos = System.nanoTime();
     return wanted || !problems.isEmpty() ? POLL_NANOS : Routine.UNTIL_WOKEN;
   }

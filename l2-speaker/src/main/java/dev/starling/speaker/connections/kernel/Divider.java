@@ -1,6 +1,5 @@
 package dev.starling.speaker.connections.kernel;
 
-import java.util.Objects;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -33,7 +33,6 @@ final class Divider implements Upkeep.Keeper {
 
   /** Copying the sessions takes a fiftieth of a core at most. */
   private static final int COST_FACTOR = 50;
-
 
   private record Wish(KernelRequest.Divide request, long madeNanos) {
     /** Whether sessions are still being found away from their buckets. */
@@ -98,9 +97,14 @@ final class Divider implements Upkeep.Keeper {
 
   List<Problem> problems() {
     Exception failure = upkeep.failure();
-    return failure == null || !refused ? List.of() : List.of(
+    return failure == null || !refused
+        ? List.of()
+        : List.of(
             ProblemCode.BALANCE_RULES_REFUSED.of(
-                "this node serves its balanced IPs alone: the kernel refuses the table " + table.name() + ": " + failure.getMessage(),
+                "this node serves its balanced IPs alone: the kernel refuses the table "
+                    + table.name()
+                    + ": "
+                    + failure.getMessage(),
                 "run 'modprobe nft_hash' on the host, and see whether another program changes that"
                     + " table: 'nft list ruleset'"));
   }
@@ -174,7 +178,7 @@ final class Divider implements Upkeep.Keeper {
 
   /* The last tables may lead to a node that has failed since. */
   private void removeStale() {
- written = null;
+    written = null;
     try {
       table.write(Map.of(), 0, Duration.ZERO);
     } catch (IOException e) {

@@ -46,12 +46,12 @@ final class Forwarder implements Upkeep.Keeper {
   private volatile int adoptions;
   private volatile @Nullable Setup wanted;
   private volatile @Nullable Wish wish;
-  
+
   private Runnable listener = () -> {};
   private @Nullable Setup written;
   private boolean unconfirmed;
   private boolean active;
- private boolean interrupted;
+  private boolean interrupted;
   private final AtomicInteger installations = new AtomicInteger();
   private long probeToken;
 
@@ -115,10 +115,15 @@ final class Forwarder implements Upkeep.Keeper {
 
   List<Problem> problems() {
     Exception failure = upkeep.failure();
-    return failure == null ? List.of() : List.of(
-              ProblemCode.CONNECTIONS_RULES_REFUSED.of(
-                  "connections are not kept: the kernel refuses the table " + table.name() + ": " + failure.getMessage(),
-                  "see whether another program changes that table: 'nft list ruleset'"));
+    return failure == null
+        ? List.of()
+        : List.of(
+            ProblemCode.CONNECTIONS_RULES_REFUSED.of(
+                "connections are not kept: the kernel refuses the table "
+                    + table.name()
+                    + ": "
+                    + failure.getMessage(),
+                "see whether another program changes that table: 'nft list ruleset'"));
   }
 
   @Override

@@ -1,11 +1,10 @@
 package dev.starling.speaker.connections.kernel;
 
-import java.util.stream.Stream;
-import dev.starling.membership.ProblemCode;
 import dev.starling.arpndp.link.HostChanges;
 import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
@@ -31,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,9 +139,10 @@ final class Inspector {
     if (aborts || counted.isEmpty()) {
       return problems;
     }
-    Problem hanging = ProblemCode.CONNECTIONS_NOT_ABORTED.of(
-        "the clients of a hung server wait for the end of the drain: the kernel cannot abort sockets",
-        "restart the server, and use a kernel with CONFIG_INET_DIAG_DESTROY");
+    Problem hanging =
+        ProblemCode.CONNECTIONS_NOT_ABORTED.of(
+            "the clients of a hung server wait for the end of the drain: the kernel cannot abort sockets",
+            "restart the server, and use a kernel with CONFIG_INET_DIAG_DESTROY");
     return Stream.concat(problems.stream(), Stream.of(hanging)).toList();
   }
 

@@ -1,24 +1,20 @@
 package dev.starling.speaker.connections.kernel;
 
-import dev.starling.netfilter.Footprint;
-import java.util.EnumSet;
-import java.util.stream.Collectors;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
-import dev.starling.netfilter.BalanceTable;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.netfilter.ConntrackSettings;
-import dev.starling.netfilter.ResetGuard;
+import dev.starling.netfilter.Footprint;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class KernelWorker {
   private static final Logger LOG = LoggerFactory.getLogger(KernelWorker.class);
-  
 
   /**
    * The speaker that the worker belongs to.
@@ -104,7 +99,8 @@ public final class KernelWorker {
 
   private void removeBuckets() {
     try {
-      Footprint.remove(List.of(Footprint.BUCKETS, Footprint.RESET_FILTERS), host.cluster, Set.of(), LOG::debug);
+      Footprint.remove(
+          List.of(Footprint.BUCKETS, Footprint.RESET_FILTERS), host.cluster, Set.of(), LOG::debug);
     } catch (IOException e) {
       LOG.debug("cannot look for an earlier speaker's bucket tables: {}", e.getMessage());
     }
@@ -225,12 +221,12 @@ public final class KernelWorker {
     closed = true;
     Parts running = parts;
     if (running != null) {
-      
+
       running.prober.routine.stop();
       running.paths.routine.stop();
       running.inspector.routine.stop();
       running.forwarder.upkeep.close();
-running.divider.upkeep.close();
+      running.divider.upkeep.close();
     }
   }
 }

@@ -23,7 +23,7 @@ final class RulesetWatch {
   final Routine routine = new Routine();
   private final Runnable changed;
   private volatile boolean needed;
- private boolean started;
+  private boolean started;
   private @Nullable RulesetEvents events;
 
   RulesetWatch(Runnable changed) {

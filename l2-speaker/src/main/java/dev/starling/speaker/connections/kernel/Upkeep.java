@@ -1,11 +1,12 @@
 package dev.starling.speaker.connections.kernel;
 
+import dev.starling.speaker.core.time.Instants;
 import java.io.IOException;
 import java.time.Duration;
-import dev.starling.speaker.core.time.Instants;
-import org.slf4j.Logger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * The thread that keeps one kind of change in the kernel. All tables share its repair, its retries
  * and its handling of errors. {@link dev.starling.netfilter.Footprint} removes them.

@@ -147,7 +147,8 @@ public final class StatusAssembler {
         BalanceReport.of(core.node(), diagnosis.balance()),
         probes.ports() == 0
             ? null
-            : new NodeStatus.Probes(probes.ports(), probes.passed(), probes.failed()),
+            : new NodeStatus.Probes(
+                probes.ports(), probes.passed(), probes.failed(), probes.notes()),
         bgp,
         assignment,
         applications,

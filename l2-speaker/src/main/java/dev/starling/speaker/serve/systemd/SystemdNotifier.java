@@ -2,6 +2,7 @@ package dev.starling.speaker.serve.systemd;
 
 import dev.starling.speaker.loop.SlowTimer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -79,9 +80,12 @@ public final class SystemdNotifier {
     }
   }
 
-  /** Reports that the shutdown has begun. Nothing is sent afterwards. */
-  public synchronized void stopping() {
-    send("STOPPING=1\nSTATUS=handing over and stopping\n");
+  /** Reports that the stop has begun, and how long it may take. Nothing is sent afterwards. */
+  public synchronized void stopping(Duration limit) {
+    send(
+        "STOPPING=1\nSTATUS=handing over and stopping\nEXTEND_TIMEOUT_USEC="
+            + limit.toNanos() / 1_000
+            + "\n");
     stopping = true;
   }
 

@@ -1,7 +1,5 @@
 package dev.starling.speaker.source.deadnode;
 
-import java.io.IOException;
-import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -10,7 +8,7 @@ import dev.starling.membership.View;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.kube.deadnode.rules.Action;
 import dev.starling.speaker.kube.deadnode.rules.AvoidedPods;
@@ -20,6 +18,7 @@ import dev.starling.speaker.kube.deadnode.rules.SilentHosts;
 import dev.starling.speaker.kube.inputs.CountedSlice;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.Snapshot;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -80,17 +78,18 @@ public final class DeadPods implements Membership.Listener {
 
   /** Supplies the probes. {@code connected} tests this node's own port, and may block briefly. */
   public synchronized void prepare(HostProber prober, BooleanSupplier connected) {
-    task = new Upkeep.Keeper() {
-  @Override
-  public long apply() throws IOException {
-    return TimeUnit.MILLISECONDS.toNanos(turn(prober, connected));
-  }
+    task =
+        new Upkeep.Keeper() {
+          @Override
+          public long apply() throws IOException {
+            return TimeUnit.MILLISECONDS.toNanos(turn(prober, connected));
+          }
 
-  @Override
-  public void close() {
-    rules.close();
-  }
-};
+          @Override
+          public void close() {
+            rules.close();
+          }
+        };
     enable(enabled);
   }
 
@@ -223,6 +222,6 @@ public final class DeadPods implements Membership.Listener {
 
   /** Leaves avoided addresses to expire, which bridges a restart. */
   public void close() throws InterruptedException {
- upkeep.close();
+    upkeep.close();
   }
 }

@@ -96,7 +96,8 @@ final class PodRules {
   }
 
   /** Returns the milliseconds until the next call is due. */
-  long apply(SilentHosts hosts, Supplier<List<CountedSlice>> slices, long nowNanos) throws IOException {
+  long apply(SilentHosts hosts, Supplier<List<CountedSlice>> slices, long nowNanos)
+      throws IOException {
     if (Instants.hasCome(inheritedNanos, nowNanos)) {
       // An earlier speaker's addresses have expired, so its table can go.
       inheritedNanos = Instants.NEVER;
@@ -109,15 +110,15 @@ final class PodRules {
           selection.select(
               stages.isEmpty() ? List.of() : slices.get(), hosts.addresses(), nowNanos);
       // A write that fails stays due.
-renewNanos = nowNanos;
-write(next.keySet());
-        log(next);
-        pods = next;
-        
-        Map<ServiceIp, String> replaceable = new HashMap<>(pods);
-        replaceable.keySet().removeIf(selection::isLast);
-        flows.clear(replaceable, stages);
-      
+      renewNanos = nowNanos;
+      write(next.keySet());
+      log(next);
+      pods = next;
+
+      Map<ServiceIp, String> replaceable = new HashMap<>(pods);
+      replaceable.keySet().removeIf(selection::isLast);
+      flows.clear(replaceable, stages);
+
       boolean over = stages.isEmpty() && installed.isEmpty();
       renewNanos = over ? Instants.NEVER : Instants.after(nowNanos, RENEW_MILLIS);
     }

@@ -1,6 +1,5 @@
 package dev.starling.speaker.source.kubernetes;
 
-import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.arpndp.netlink.NetlinkException;
 import dev.starling.arpndp.netlink.RefusedException;
 import dev.starling.election.ServiceIp;
@@ -10,6 +9,7 @@ import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.PingTable;
 import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.model.ObjectName;
@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,10 +39,9 @@ final class PingWorker implements Upkeep.Keeper {
   record Wanted(PingPlan plan, List<ServiceIp> node, Duration restartGrace) {}
 
   private final Upkeep upkeep = new Upkeep("ping");
- private List<Table> tables = List.of();
- private Supplier<List<ReservedAddresses.Withheld>> reserved = List::of;
+  private List<Table> tables = List.of();
+  private Supplier<List<ReservedAddresses.Withheld>> reserved = List::of;
   private volatile Wanted wanted = new Wanted(PingPlan.NONE, List.of(), Duration.ZERO);
-  
 
   void want(Wanted next) {
     if (!next.equals(wanted)) {
@@ -120,7 +118,6 @@ final class PingWorker implements Upkeep.Keeper {
     private List<Object> inputs = List.of();
     private boolean installed;
     private long dueNanos = Instants.NEVER;
-    
 
     Table(String cluster, Family family) {
       this.family = family;
@@ -129,7 +126,9 @@ final class PingWorker implements Upkeep.Keeper {
 
     void keep(Wanted now, List<ReservedAddresses.Withheld> reserved) throws IOException {
       List<Object> next = List.of(now, reserved);
-      if (!next.equals(inputs) || Instants.hasCome(dueNanos, System.nanoTime()) || (installed && !table.isIntact())) {
+      if (!next.equals(inputs)
+          || Instants.hasCome(dueNanos, System.nanoTime())
+          || (installed && !table.isIntact())) {
         inputs = List.of();
         write(now, reserved);
         inputs = next;

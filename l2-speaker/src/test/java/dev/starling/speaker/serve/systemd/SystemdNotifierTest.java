@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.loop.SlowTimer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ class SystemdNotifierTest {
   @Test
   void sendsNothingAfterStopping() {
     SystemdNotifier notifier = notifier(SECOND);
-    notifier.stopping();
+    notifier.stopping(Duration.ofSeconds(2));
     settled = true;
     notifier.tick();
     assertThat(sent).singleElement().asString().startsWith("STOPPING=1\n");

@@ -62,7 +62,10 @@ public record ServiceRoute(
 
   /** Returns the default route of which this is a half, or else this route. */
   public ServiceRoute whole() {
-    if (key.isIpv6() || key.to.length() != 1 || key.metric != HALVES_METRIC || key.table != MAIN_TABLE) {
+    if (key.isIpv6()
+        || key.to.length() != 1
+        || key.metric != HALVES_METRIC
+        || key.table != MAIN_TABLE) {
       return this;
     }
     var all = new Key(new Subnet(key.to.first(), 0), 0, MAIN_TABLE);

@@ -112,6 +112,10 @@ public record Demotion(
         offSegment);
   }
 
+  Demotion withSubnets(SortedSet<Subnet> others) {
+    return new Demotion(others, unanswerable, addressless, deadLinks, misrouted, offSegment);
+  }
+
   private static boolean isElsewhere(
       ServiceIp ip, List<ServiceLink> used, Collection<Subnet> foreign) {
     return AddressCheck.contains(foreign, ip)

@@ -37,6 +37,9 @@ public final class LinkChecks {
    */
   public record Group(int members, boolean alone, boolean reported, boolean settled) {}
 
+  /** If the peers are still there after this time, the bind address has moved to another link. */
+  private static final long UNHEARD_NANOS = 3_000_000_000L;
+
   private final String node;
   private final MemberTable members;
   private final OwnerTable owners;
@@ -56,6 +59,9 @@ public final class LinkChecks {
   private boolean stale = true;
   private long membersRevision = -1;
   private boolean alone;
+  private boolean unheard;
+  private boolean unbound;
+  private long unheardNanos = Instants.NEVER;
 
   private Set<String> silent = Set.of();
   private SortedSet<Subnet> foreign = Collections.emptySortedSet();
@@ -75,7 +81,7 @@ public final class LinkChecks {
   }
 
   /** Handles an event, and returns whether it is the reply of a witness. */
-  public boolean handle(Event event) {
+  public boolean handle(Event event, long nowNanos) {
     switch (event) {
       case Event.PlanChanged changed -> {
         policy = changed.linkPolicy();
@@ -88,7 +94,7 @@ public final class LinkChecks {
       case Event.LinkAddressed addressed -> {
         links
             .computeIfAbsent(addressed.link(), _ -> new ServiceLink(addressed))
-            .configure(addressed);
+            .configure(addressed, nowNanos);
         stale = true;
       }
       case Event.ReplyPathsChanged changed -> {
@@ -116,11 +122,21 @@ public final class LinkChecks {
 
   /** Sends the probes that are due, and judges the links. */
   public void update(Group group, long nowNanos, StepEffects out) {
+    for (ServiceLink link : links.values()) {
+      stale |= link.endGrace(group.alone(), nowNanos);
+    }
     boolean changed = refresh();
     if (group.alone() && !alone) {
       checked.forEach(link -> link.path.verify());
     }
     alone = group.alone();
+    // No peer hears of a demotion without the bind address. A release would run onRelease, and the
+    // speaker would take the IP back once it is alone.
+    unheardNanos =
+        unbound ? Instants.earlier(unheardNanos, nowNanos + UNHEARD_NANOS) : Instants.NEVER;
+    boolean nowUnheard = unbound && !alone && !Instants.hasCome(unheardNanos, nowNanos);
+    changed |= nowUnheard != unheard;
+    unheard = nowUnheard;
     Set<String> nowSilent = new HashSet<>();
     SortedMap<String, LinkEvidence> nowEvidence = new TreeMap<>();
     List<LinkReport> nowReports = new ArrayList<>();
@@ -146,7 +162,7 @@ public final class LinkChecks {
     if (changed || !nowSilent.equals(silent) || !nowEvidence.equals(evidence)) {
       silent = nowSilent;
       evidence = Collections.unmodifiableSortedMap(nowEvidence);
-      demotion = demote();
+      demotion = unheard ? demote().withSubnets(demotion.subnets()) : demote();
       problems =
           Stream.of(absent, LinkProblems.of(evidence, demotion), demotion.misrouted())
               .flatMap(List::stream)
@@ -198,6 +214,9 @@ public final class LinkChecks {
         link.refresh(state, named.contains(link.name), current, owners.rankings());
       }
     }
+    unbound =
+        links.values().stream().anyMatch(ServiceLink::hasLostBindAddress)
+            && links.values().stream().noneMatch(ServiceLink::isBound);
     List<ServiceLink> before = checked;
     checked =
         links.values().stream()
@@ -225,6 +244,11 @@ public final class LinkChecks {
   /** Returns the subnets of the peers' checked links. */
   public List<Subnet> peerSubnets() {
     return peerSubnets;
+  }
+
+  /** Whether the peers cannot hear this speaker, because its bind address has gone for good. */
+  public boolean isUnheard() {
+    return unheard;
   }
 
   public Demotion demotion() {
@@ -282,9 +306,9 @@ public final class LinkChecks {
   }
 
   public long deadlineNanos() {
-    long next = Instants.NEVER;
+    long next = unheard ? unheardNanos : Instants.NEVER;
     for (ServiceLink link : checked) {
-      next = Instants.earlier(next, link.path.deadlineNanos());
+      next = Instants.earlier(next, Instants.earlier(link.graceNanos(), link.path.deadlineNanos()));
     }
     return next;
   }

@@ -9,6 +9,8 @@ import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.link.LinkAddress;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
+import dev.starling.speaker.core.time.Instants;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +27,9 @@ final class ServiceLink {
   final AddressCheck addressing = new AddressCheck();
 
   private Event.LinkAddressed configured;
+  private Event.LinkAddressed latest;
+  private long lostUntilNanos = Instants.NEVER;
+  private long graceNanos = Instants.NEVER;
   private List<LinkAddress> addresses = List.of();
   private List<LinkAddress> reported = List.of();
   private List<ServiceIp> peerTargets = List.of();
@@ -36,6 +41,7 @@ final class ServiceLink {
   private Map<ServiceIp, SortedSet<String>> ipLinks = Map.of();
   private boolean named;
   private boolean bound;
+  private boolean wasBound;
   private boolean witnessIsFallback;
   private boolean checked;
   private boolean usable;
@@ -43,12 +49,45 @@ final class ServiceLink {
 
   ServiceLink(Event.LinkAddressed configured) {
     this.configured = configured;
+    latest = configured;
     name = configured.link();
     path = new PathCheck(name);
   }
 
-  void configure(Event.LinkAddressed next) {
-    configured = next;
+  /**
+   * Takes the link's addresses for {@link #endGrace}. A loss without a gain waits for the grace.
+   * Once it applies, it lasts as long, so that the peers finish the move before it ends.
+   */
+  void configure(Event.LinkAddressed next, long nowNanos) {
+    latest = next;
+    long dueNanos = lostUntilNanos == Instants.NEVER ? nowNanos : lostUntilNanos;
+    graceNanos =
+        Instants.earlier(graceNanos, isLoss() ? nowNanos + Delays.ADDRESS_GRACE_NANOS : dueNanos);
+  }
+
+  private boolean isLoss() {
+    return configured.addresses().containsAll(latest.addresses())
+        && !latest.addresses().containsAll(configured.addresses());
+  }
+
+  /**
+   * Applies the latest addresses once they are due, and returns whether it did. A speaker that is
+   * {@code alone} must not keep a peer from taking over.
+   */
+  boolean endGrace(boolean alone, long nowNanos) {
+    boolean due =
+        graceNanos != Instants.NEVER
+            && (!usable || alone || Instants.hasCome(graceNanos, nowNanos));
+    if (due) {
+      lostUntilNanos = usable && isLoss() ? nowNanos + Delays.ADDRESS_GRACE_NANOS : Instants.NEVER;
+      configured = latest;
+      graceNanos = Instants.NEVER;
+    }
+    return due;
+  }
+
+  long graceNanos() {
+    return graceNanos;
   }
 
   /** Whether the link is up and its path is checked. */
@@ -75,6 +114,10 @@ final class ServiceLink {
   /** Whether the link has the address that the speakers use among themselves. */
   boolean isBound() {
     return bound;
+  }
+
+  boolean hasLostBindAddress() {
+    return wasBound && !bound && usable;
   }
 
   /** Whether the link is checked against its gateway, while the settings name other witnesses. */
@@ -130,6 +173,7 @@ final class ServiceLink {
             && configured.witnesses().stream()
                 .noneMatch(ip -> policy.witnesses().contains(ip.address()));
     bound = addresses.stream().anyMatch(each -> each.ip().equals(bind));
+    wasBound |= bound;
     speakers =
         !bound
             ? List.of()

@@ -55,7 +55,8 @@ final class Connectivity implements Part, FieldSource {
   public void record(Event event, long nowNanos, StepEffects out) {
     // A witness's reply to a link check counts for the isolation detector too. The capture reports
     // only one reply of a witness in 100 ms, so the detector's own may be dropped.
-    if (linkChecks.handle(event) || event instanceof Event.WitnessHeard) {
+    if (linkChecks.handle(event, step.listening().at(nowNanos))
+        || event instanceof Event.WitnessHeard) {
       isolation.witnessHeard(step.listening().at(nowNanos));
     } else if (event instanceof Event.ViewInstalled) {
       ViewChange change = step.viewChange();

@@ -109,9 +109,7 @@ final class Parts {
     spread = new EvenSpread(step, local, placement, ownership, restarts, this::isCalm);
     stale = new StalePlans(node, members, local.exchange(), ownership);
     var graces = new Graces(restarts::isInGrace, restarts::revision);
-    probes =
-        new ServiceProbes(
-            step, local, table, placement.rank(), bgp::announces, restarts::isResuming);
+    probes = new ServiceProbes(step, local, table, placement, bgp::announces, restarts::isResuming);
     damping =
         new FailbackDamping(step, local, table, placement, restarts::isRestarting, this::shares);
     connections =

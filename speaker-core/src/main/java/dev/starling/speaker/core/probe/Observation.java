@@ -6,9 +6,25 @@ import org.jspecify.annotations.Nullable;
  * What one round has seen of one port.
  *
  * @param partner null if the partner was not probed
- * @param servesClients whether this node has accepted a real client meanwhile
+ * @param clients how this node has answered real clients meanwhile
  */
-public record Observation(Replies own, @Nullable Replies partner, boolean servesClients) {
+public record Observation(Replies own, @Nullable Replies partner, Clients clients) {
+  /** What has become of the SYNs of real clients. */
+  public enum Clients {
+    NONE,
+    /** The node has accepted at least one. */
+    ACCEPTED,
+    UNANSWERED
+  }
+
+  /** The result for a guessed port that no client can use. */
+  public static final Observation PRIVATE =
+      new Observation(new Replies(false, Listening.ONLY_ON_LOOPBACK, 0, 0), null, Clients.NONE);
+
+  /** Returns the result of a round without probes. */
+  public static Observation of(Clients clients) {
+    return new Observation(new Replies(true, Listening.UNKNOWN, 0, 0), null, clients);
+  }
 
   /** How a host's servers listen on the port. */
   public enum Listening {
@@ -19,7 +35,9 @@ public record Observation(Replies own, @Nullable Replies partner, boolean serves
     ON_ALL_ADDRESSES,
     ON_THE_IP,
     /** Its accept queue is full, so the kernel drops SYNs. */
-    BUSY
+    BUSY,
+    /** The port is not probed, so no message has this value. */
+    ONLY_ON_LOOPBACK
   }
 
   /**
@@ -35,6 +53,10 @@ public record Observation(Replies own, @Nullable Replies partner, boolean serves
       return answered(count) == count;
     }
 
+    private Replies times(int factor) {
+      return new Replies(hasIp, listening, factor * atIp, factor * atNode);
+    }
+
     private int answered(int count) {
       if (hasIp) {
         return atIp;
@@ -47,19 +69,30 @@ public record Observation(Replies own, @Nullable Replies partner, boolean serves
     }
   }
 
+  /** Scales the counts of a round with fewer SYNs to those of a {@link Trial}. */
+  Observation scaledFrom(int count) {
+    int factor = Trial.COUNT / count;
+    return new Observation(
+        own.times(factor), partner == null ? null : partner.times(factor), clients);
+  }
+
+  /** The user's check, with its thresholds, decides about a server that has stopped. */
+  boolean isLeftToCheck(ProbePlan.Target target) {
+    return own.listening == Listening.NOT_AT_ALL && target.checked();
+  }
+
   /** Compares like with like. Returns null if the round says nothing about this node. */
   Trial.@Nullable Score score(ProbePlan.Target target, boolean partnerServes) {
     if (own.passes(Trial.COUNT)) {
       return Trial.Score.PASSED;
     }
     int answered = own.answered(Trial.COUNT);
-    // The user's check, with its thresholds, decides about a server that has stopped.
-    boolean stopped = own.listening == Listening.NOT_AT_ALL && target.checked();
+
     // A server that accepts clients is busy or refuses only probes, unless each SYN draws a Pod of
     // any node.
     boolean draws = own.listening == Listening.UNKNOWN && target.nodes() == null;
-    boolean serves = servesClients && (answered == 0 || !draws);
-    if (partner == null || stopped || serves || own.listening == Listening.BUSY) {
+    boolean serves = clients == Clients.ACCEPTED && (answered == 0 || !draws);
+    if (partner == null || isLeftToCheck(target) || serves || own.listening == Listening.BUSY) {
       return null;
     }
     if (!partnerServes) {

@@ -74,7 +74,7 @@ final class Partners {
       remoteUntilNanos.put(member, Instants.after(nowNanos, REMOTE_MILLIS));
       revision = -1;
       return true;
-    } else if (round.kind() != ProbeRound.Kind.COMPARE) {
+    } else if (!round.kind().compares()) {
       // A trial counts its own attempts.
       misses++;
     }

@@ -30,17 +30,30 @@ final class PortVerdicts {
   /** The ports for which this node must gain no traffic before their trials end. */
   final Set<ServicePort> pending = new HashSet<>();
 
+  /** The ports whose last probe could not be sent, each with the reason. */
+  final Map<ServicePort, String> unprobed = new LinkedHashMap<>();
+
+  final RefusedPorts refused = new RefusedPorts();
+  Pace pace = Pace.KUBERNETES;
+
   private final Map<ServicePort, Trial> trials = new HashMap<>();
   private final Set<ServicePort> running = new LinkedHashSet<>();
   private long quietNanos = Instants.NEVER;
 
   void retain(Set<ServicePort> ports) {
-    List.of(passed, failed.keySet(), pending, trials.keySet(), running)
+    List.of(
+            passed,
+            failed.keySet(),
+            pending,
+            unprobed.keySet(),
+            refused.ports(),
+            trials.keySet(),
+            running)
         .forEach(each -> each.retainAll(ports));
   }
 
   Trial trial(ServicePort port) {
-    return trials.computeIfAbsent(port, _ -> new Trial());
+    return trials.computeIfAbsent(port, _ -> new Trial(pace));
   }
 
   void begin(ServicePort port, long nowNanos) {
@@ -69,6 +82,7 @@ final class PortVerdicts {
         (port, each) -> {
           if (each.own().passes(1)) {
             passed.add(port);
+            refused.ports().remove(port);
           } else if (passed.remove(port)) {
             begin(port, nowNanos);
           } else if (!quiet && !running.contains(port)) {

@@ -23,8 +23,14 @@ public record ProbePlan(
    * @param nodes those that should all answer a probe alike; null for any node. Without any, the
    *     port only serves to test the data plane
    * @param checked whether a health check notices when the server stops
+   * @param guessed whether the port is a check's, which clients may not use
    */
-  public record Target(String service, @Nullable Set<String> nodes, boolean checked) {
+  public record Target(
+      String service, @Nullable Set<String> nodes, boolean checked, boolean guessed) {
+    public Target(String service, @Nullable Set<String> nodes, boolean checked) {
+      this(service, nodes, checked, false);
+    }
+
     boolean isServedBy(String node) {
       return nodes == null || nodes.contains(node);
     }

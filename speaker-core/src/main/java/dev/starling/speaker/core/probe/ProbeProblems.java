@@ -1,9 +1,14 @@
 package dev.starling.speaker.core.probe;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Puts the failed probes into words. */
 final class ProbeProblems {
@@ -11,7 +16,8 @@ final class ProbeProblems {
 
   private ProbeProblems() {}
 
-  static List<Problem> of(Rounds rounds, boolean fromFile) {
+  static List<Problem> of(
+      Rounds rounds, Set<ServicePort> demoted, Predicate<ServiceIp> served, boolean fromFile) {
     List<Problem> problems = new ArrayList<>();
     if (rounds.proxy.hasFailed()) {
       problems.add(
@@ -21,6 +27,7 @@ final class ProbeProblems {
               "read the log of kube-proxy on this node, and restart it"));
     }
     rounds.verdicts.failed.entrySet().stream()
+        .filter(it -> demoted.contains(it.getKey()))
         .limit(PORTS_MAX)
         .forEach(
             it ->
@@ -32,7 +39,49 @@ final class ProbeProblems {
                         fromFile
                             ? remedy(it.getKey(), it.getValue())
                             : "check this node's network plugin, service proxy and firewall")));
+    RefusedPorts refused = rounds.verdicts.refused;
+    refused.ports().stream()
+        .filter(it -> refused.failsClients(it) && served.test(it.ip()) && !demoted.contains(it))
+        .limit(PORTS_MAX)
+        .forEach(
+            it ->
+                problems.add(
+                    ProblemCode.SERVICE_UNREACHABLE.of(
+                        "%s of %s answers neither its clients nor the probes, and no other node is known to be better"
+                            .formatted(it.text(), rounds.target(it).service()),
+                        "accept TCP port %s in each host's firewall, and check where the server listens; if clients do not use that port, correct probePorts"
+                            .formatted(it.port()))));
     return problems;
+  }
+
+  /** Returns why a round has not probed one of its ports, or null if it has. */
+  static @Nullable String obstacle(RoundResult result, ServicePort port) {
+    Observation seen = result.ports().get(port);
+    if (seen == null) {
+      return result.remote()
+          ? "the peer is in another subnet"
+          : "the peer could not send a probe, or it was lost";
+    }
+    return seen.equals(Observation.PRIVATE)
+        ? "it listens only on loopback; name the clients' ports in probePorts"
+        : null;
+  }
+
+  static List<String> notes(PortVerdicts verdicts, Set<ServicePort> demoted) {
+    return Stream.concat(
+            verdicts.refused.ports().stream()
+                .filter(it -> !demoted.contains(it))
+                .map(
+                    it ->
+                        it.text()
+                            + " refuses the probes"
+                            + (verdicts.failed.containsKey(it)
+                                ? ", but no client is seen to fail"
+                                : ", and no other node is known to be better")),
+            verdicts.unprobed.entrySet().stream()
+                .map(it -> it.getKey().text() + " is not probed: " + it.getValue()))
+        .limit(PORTS_MAX)
+        .toList();
   }
 
   private static String remedy(ServicePort port, Observation.Listening listening) {

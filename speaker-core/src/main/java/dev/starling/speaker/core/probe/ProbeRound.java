@@ -2,6 +2,7 @@ package dev.starling.speaker.core.probe;
 
 import dev.starling.membership.MemberId;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param forwarded the port at which to test the data plane too, or null
  * @param asksProxy whether to read kube-proxy's health too
+ * @param guessed the ports that get no SYN if their server listens only on loopback
  */
 public record ProbeRound(
     long number,
@@ -16,7 +18,8 @@ public record ProbeRound(
     Kind kind,
     List<ServicePort> ports,
     @Nullable ServicePort forwarded,
-    boolean asksProxy) {
+    boolean asksProxy,
+    Set<ServicePort> guessed) {
   public static final int PORTS_MAX = 16;
 
   /** How thorough a round is. */
@@ -26,7 +29,11 @@ public record ProbeRound(
     /** The round at rest. */
     SAMPLE(1, 400),
     /** Also probes the partner, at each port where this node has left a SYN unanswered. */
-    COMPARE(16, 400);
+    COMPARE(16, 400),
+    /** The comparison of hosts. They draw no Pod by chance, and may limit each source's rate. */
+    CONFIRM(1, 200),
+    /** Sends nothing, and reports how the node has answered its clients since the last one. */
+    WATCH(0, 0);
 
     /** The SYNs for each port. */
     public final int count;
@@ -36,6 +43,10 @@ public record ProbeRound(
     Kind(int count, int waitMillis) {
       this.count = count;
       this.waitMillis = waitMillis;
+    }
+
+    public boolean compares() {
+      return this == COMPARE || this == CONFIRM;
     }
   }
 }

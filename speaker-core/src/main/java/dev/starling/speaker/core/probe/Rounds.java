@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.probe;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -16,11 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one round at a time, and hands each result to what has waited for it. */
 final class Rounds {
-  private static final long REST_MILLIS = 5_000;
   private static final int PORTS_AT_REST = 8;
   private static final long PROXY_MILLIS = 10_000;
 
@@ -34,11 +36,12 @@ final class Rounds {
   final DataPlane dataPlane = new DataPlane();
   final RuleWaits waits = new RuleWaits();
   final Partners partners;
-  Trial proxy = new Trial();
+  Trial proxy = new Trial(Pace.KUBERNETES);
 
   private final String node;
   private final MemberTable members;
   private final OwnerTable table;
+  private final Predicate<ServiceIp> watched;
   private ProbePlan plan = ProbePlan.NONE;
   private List<ServicePort> ports = List.of();
   private Set<ServicePort> portSet = Set.of();
@@ -54,7 +57,8 @@ final class Rounds {
   private long proxyNanos;
   private long deadlineNanos = Instants.NEVER;
 
-  Rounds(String node, MemberTable members, OwnerTable table) {
+  Rounds(String node, MemberTable members, OwnerTable table, Predicate<ServiceIp> served) {
+    this.watched = ip -> !kubernetes && served.test(ip);
     this.node = node;
     this.members = members;
     this.table = table;
@@ -65,6 +69,7 @@ final class Rounds {
     ProbePlan before = plan;
     plan = changed.probes();
     kubernetes = !changed.fromFile();
+    verdicts.pace = kubernetes ? Pace.KUBERNETES : Pace.HOSTS;
     ports = plan.targets().keySet().stream().filter(it -> target(it).isServedBy(node)).toList();
     portSet = new HashSet<>(ports);
     verdicts.retain(portSet);
@@ -80,7 +85,7 @@ final class Rounds {
           ports.stream().filter(it -> !before.assigned().contains(it.ip())).toList(), nowNanos);
     }
     if (!plan.enabled()) {
-      proxy = new Trial();
+      proxy = new Trial(Pace.KUBERNETES);
       open = null;
       hasProxy = false;
     }
@@ -98,11 +103,20 @@ final class Rounds {
   /** Begins a trial, also after this step's {@link #advance}. */
   void begin(ServicePort port, long nowNanos) {
     verdicts.begin(port, nowNanos);
+    verdicts.trial(port).hurry(nowNanos);
     deadlineNanos = Instants.earlier(deadlineNanos, nowNanos);
   }
 
   /** Begins the trials of further ports, because one has failed. */
   void sweep(long nowNanos) {
+    if (!kubernetes) {
+      // A host's other services at the same port number are most likely broken too.
+      ports.stream()
+          .filter(
+              port -> verdicts.failed.keySet().stream().anyMatch(it -> it.port() == port.port()))
+          .forEach(port -> verdicts.begin(port, nowNanos));
+      return;
+    }
     for (int left = Math.min(ports.size(), PortVerdicts.TRIALS_MAX); left > 0; left--) {
       verdicts.begin(ports.get(Math.floorMod(cursor++, ports.size())), nowNanos);
     }
@@ -128,6 +142,8 @@ final class Rounds {
       // Nothing waits for a probe that no member can send.
       changed |= !verdicts.pending.isEmpty();
       verdicts.pending.clear();
+      changed |= !verdicts.refused.ports().isEmpty();
+      verdicts.refused.ports().clear();
       if (!waits.ips().isEmpty()) {
         waits.end(_ -> true);
       }
@@ -144,8 +160,9 @@ final class Rounds {
   }
 
   private long dueNanos() {
+    long trialNanos = Instants.earlier(verdicts.dueNanos(), verdicts.refused.watchNanos(watched));
     return waits.ips().isEmpty()
-        ? Instants.later(gapNanos, Instants.earlier(sampleNanos(), verdicts.dueNanos()))
+        ? Instants.later(gapNanos, Instants.earlier(sampleNanos(), trialNanos))
         : gapNanos;
   }
 
@@ -158,8 +175,15 @@ final class Rounds {
     // A stream of new Services must not keep the other rounds from running.
     boolean overdue = Instants.hasCome(Instants.after(restNanos, LIMIT_MILLIS), nowNanos);
     if (!waits.ips().isEmpty() && !overdue) {
-      return new ProbeRound(
-          ++numbers, partners.choose(_ -> true, 0), Kind.POLL, waits.next(), null, false);
+      return round(partners.choose(_ -> true, 0), Kind.POLL, waits.next(), null, false);
+    }
+    if (Instants.hasCome(verdicts.refused.watchNanos(watched), nowNanos)) {
+      return round(
+          partners.choose(_ -> true, 0),
+          Kind.WATCH,
+          verdicts.refused.toWatch(watched, nowNanos),
+          null,
+          false);
     }
     boolean asksProxy =
         kubernetes && Instants.hasCome(proxy.isRunning() ? proxy.dueNanos() : proxyNanos, nowNanos);
@@ -171,8 +195,19 @@ final class Rounds {
               .filter(it -> partnerOf(it).equals(partner))
               .limit(ProbeRound.PORTS_MAX)
               .toList();
-      return new ProbeRound(++numbers, partner, Kind.COMPARE, batch, forwarded, asksProxy);
+      return round(partner, verdicts.pace.comparison, batch, forwarded, asksProxy);
     }
+    List<ServicePort> sample = List.of();
+    if (kubernetes || Instants.hasCome(restNanos, nowNanos)) {
+      sample = kubernetes ? sampleOfServices(forwarded) : sampleOfHost(nowNanos);
+      restNanos =
+          Instants.after(nowNanos, ports.isEmpty() ? PROXY_MILLIS : verdicts.pace.restMillis);
+    }
+    return round(
+        partners.choose(_ -> true, proxy.attempts), Kind.SAMPLE, sample, forwarded, asksProxy);
+  }
+
+  private List<ServicePort> sampleOfServices(@Nullable ServicePort forwarded) {
     Set<ServicePort> sample = new LinkedHashSet<>();
     if (forwarded != null && portSet.contains(forwarded)) {
       sample.add(forwarded);
@@ -181,14 +216,35 @@ final class Rounds {
       sample.add(ports.get(Math.floorMod(cursor++, ports.size())));
     }
     sample.removeIf(verdicts::isOnTrial);
-    restNanos = Instants.after(nowNanos, ports.isEmpty() ? PROXY_MILLIS : REST_MILLIS);
-    return new ProbeRound(
-        ++numbers,
-        partners.choose(_ -> true, proxy.attempts),
-        Kind.SAMPLE,
-        List.copyOf(sample),
-        forwarded,
-        asksProxy);
+    return List.copyOf(sample);
+  }
+
+  /** Takes at most one port of each IP family, because a rate limit counts all of a source. */
+  private List<ServicePort> sampleOfHost(long nowNanos) {
+    Map<Boolean, ServicePort> sample = new LinkedHashMap<>();
+    for (int left = ports.size(); left > 0; left--) {
+      ServicePort port = ports.get(Math.floorMod(cursor, ports.size()));
+      if (!verdicts.isOnTrial(port)
+          && !verdicts.refused.isPaused(port, nowNanos)
+          && sample.putIfAbsent(port.ip().isIpv6(), port) != null) {
+        break;
+      }
+      cursor++;
+    }
+    return List.copyOf(sample.values());
+  }
+
+  private ProbeRound round(
+      MemberId partner,
+      Kind kind,
+      List<ServicePort> chosen,
+      @Nullable ServicePort forwarded,
+      boolean asksProxy) {
+    Set<ServicePort> guessed =
+        chosen.stream()
+            .filter(it -> portSet.contains(it) && target(it).guessed())
+            .collect(Collectors.toSet());
+    return new ProbeRound(++numbers, partner, kind, chosen, forwarded, asksProxy, guessed);
   }
 
   private MemberId partnerOf(ServicePort port) {
@@ -207,20 +263,38 @@ final class Rounds {
     }
     open = null;
     gapNanos = Instants.after(nowNanos, GAP_MILLIS);
+    if (round.kind() == Kind.WATCH) {
+      Observation none = Observation.of(Observation.Clients.NONE);
+      round
+          .ports()
+          .forEach(
+              it ->
+                  verdicts.refused.record(
+                      it, result.ports().getOrDefault(it, none).clients(), nowNanos));
+      return true;
+    }
     if (!round.ports().isEmpty() && partners.report(round, result, nowNanos)) {
       return false;
     }
     Map<ServicePort, Observation> seen = new LinkedHashMap<>(result.ports());
     seen.keySet().retainAll(portSet);
+    round.ports().stream()
+        .filter(portSet::contains)
+        .forEach(it -> verdicts.unprobed.compute(it, (_, _) -> ProbeProblems.obstacle(result, it)));
+    seen.values().removeIf(Observation.PRIVATE::equals);
+    result.ports().keySet().stream()
+        .filter(it -> !seen.containsKey(it))
+        .forEach(verdicts.passed::remove);
     switch (round.kind()) {
+      case WATCH -> {}
       case POLL ->
           seen.forEach(
               (port, each) -> waits.end(ip -> each.own().passes(1) && ip.equals(port.ip())));
       case SAMPLE -> verdicts.sampled(seen, nowNanos);
-      case COMPARE ->
+      case COMPARE, CONFIRM ->
           round.ports().stream()
               .filter(verdicts::isOnTrial)
-              .forEach(it -> compare(it, seen.get(it), round, nowNanos));
+              .forEach(it -> compare(it, result.ports().get(it), round, nowNanos));
     }
     hasProxy |= result.ownProxy() == ProxyHealth.HEALTHY || !verdicts.passed.isEmpty();
     ServicePort forwarded = round.forwarded();
@@ -243,7 +317,19 @@ final class Rounds {
     ProbePlan.Target target = target(port);
     String partner = members.nameOf(round.partner());
     Trial trial = verdicts.trial(port);
-    Trial.Score score = seen == null ? null : seen.score(target, target.isServedBy(partner));
+    Trial.Score score =
+        seen == null
+            ? null
+            : seen.scaledFrom(round.kind().count).score(target, target.isServedBy(partner));
+    if (seen != null
+        && (Trial.Score.PASSED.equals(score)
+            || seen.equals(Observation.PRIVATE)
+            || seen.isLeftToCheck(target)
+            || seen.own().listening() == Observation.Listening.BUSY)) {
+      verdicts.refused.ports().remove(port);
+    } else if (seen != null) {
+      verdicts.refused.add(port, nowNanos);
+    }
     if (!partners.any(peer -> serves(peer, port))) {
       trial.release(nowNanos);
     }

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.placement.LocalRank;
+import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.placement.Unfitness;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
@@ -19,6 +20,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +48,7 @@ public final class ServiceProbes implements Part {
   private final OwnerTable table;
   private final LocalRank rank;
   private final Predicate<ServiceIp> routes;
+  private final Predicate<ServiceIp> served;
   private final BooleanSupplier resuming;
   private final Rounds rounds;
   private final Set<ServicePort> proof = new HashSet<>();
@@ -56,11 +59,15 @@ public final class ServiceProbes implements Part {
   /** The ports that the running proof has taken. */
   private final Set<ServicePort> sampled = new HashSet<>();
 
+  /** The failed ports that lower this node's rank. */
+  private final Set<ServicePort> demoted = new LinkedHashSet<>();
+
   private Event.@Nullable PlanChanged plan;
   private Set<ServiceIp> unproven = Set.of();
   private Set<ServicePort> unfit = Set.of();
   private List<Object> published = List.of();
   private List<Problem> problems = List.of();
+  private List<String> notes = List.of();
   private Start start = Start.JOINING;
   private long proofNanos = Instants.NEVER;
   private long rankRevision = -1;
@@ -87,16 +94,18 @@ public final class ServiceProbes implements Part {
       StepContext step,
       LocalNode local,
       OwnerTable table,
-      LocalRank rank,
+      Placement placement,
       Predicate<ServiceIp> routes,
       BooleanSupplier resuming) {
     this.resuming = resuming;
     this.step = step;
     this.local = local;
     this.table = table;
-    this.rank = rank;
+    rank = placement.rank();
+    served =
+        ip -> placement.inherited().contains(ip) || (local.isCandidate() && !isServedElsewhere(ip));
     this.routes = routes;
-    rounds = new Rounds(step.node(), local.members(), table);
+    rounds = new Rounds(step.node(), local.members(), table, served);
   }
 
   @Override
@@ -208,10 +217,13 @@ public final class ServiceProbes implements Part {
 
   /** Begins the trials of some IPs. {@link #isProving} is true until they have ended. */
   public void prove(Predicate<ServiceIp> ips, long nowNanos) {
+    Set<Integer> numbers = new HashSet<>();
     List<ServicePort> ports =
         rounds.ports().stream()
             .filter(it -> ips.test(it.ip()))
             .sorted(Comparator.comparing(it -> !isLikelyOwn(it.ip())))
+            // On a host, one IP of each family stands for a port number.
+            .filter(it -> !isHost() || numbers.add(it.ip().isIpv6() ? -it.port() : it.port()))
             .limit(hasPartner ? PortVerdicts.TRIALS_MAX : 0)
             .toList();
     for (ServicePort port : ports) {
@@ -221,6 +233,10 @@ public final class ServiceProbes implements Part {
     }
 
     proofNanos = Instants.earlier(proofNanos, Instants.after(nowNanos, PROOF_MILLIS));
+  }
+
+  private boolean isHost() {
+    return rounds.verdicts.pace == Pace.HOSTS;
   }
 
   private boolean isLikelyOwn(ServiceIp ip) {
@@ -260,7 +276,17 @@ public final class ServiceProbes implements Part {
   }
 
   private void publish() {
-    Set<ServicePort> failed = Set.copyOf(rounds.verdicts.failed.keySet());
+    RefusedPorts refused = rounds.verdicts.refused;
+    demoted.retainAll(rounds.verdicts.failed.keySet());
+    for (ServicePort port : rounds.verdicts.failed.keySet()) {
+      // A host's firewall may refuse only the peer, so a move needs clients that fail too.
+      if (!isHost() || refused.failsClients(port) || !withCompanions(served).contains(port.ip())) {
+        demoted.add(port);
+      }
+    }
+    problems = ProbeProblems.of(rounds, demoted, served, isHost());
+    notes = ProbeProblems.notes(rounds.verdicts, demoted);
+    Set<ServicePort> failed = Set.copyOf(demoted);
     Set<ServicePort> pending = new HashSet<>(rounds.verdicts.pending);
     pending.addAll(unsampled);
     boolean all = rounds.proxy.hasFailed();
@@ -281,7 +307,6 @@ public final class ServiceProbes implements Part {
           .forEach(ip -> verdicts.put(ip, Unfitness.PROBE_FAILED));
     }
     rank.probed(verdicts);
-    problems = ProbeProblems.of(rounds, plan.fromFile());
   }
 
   /** Returns the chosen IPs, and all that share a service or an owner with one of them. */
@@ -334,7 +359,7 @@ public final class ServiceProbes implements Part {
   public ProbeStatus status() {
     PortVerdicts verdicts = rounds.verdicts;
     return new ProbeStatus(
-        rounds.ports().size(), verdicts.passed.size(), verdicts.failed.size(), checkedNanos);
+        rounds.ports().size(), verdicts.passed.size(), demoted.size(), notes, checkedNanos);
   }
 
   @Override

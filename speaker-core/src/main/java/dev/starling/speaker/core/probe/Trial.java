@@ -12,11 +12,6 @@ import org.jspecify.annotations.Nullable;
 final class Trial {
   static final int COUNT = ProbeRound.Kind.COMPARE.count;
 
-  /** They span three seconds or more, which outlasts a firewall's reload and kube-proxy's delay. */
-  private static final int ROUNDS = 4;
-
-  private static final long PAUSE_MILLIS = 1_000;
-
   /** In standard deviations. Equal nodes differ so much in fewer than one of a million trials. */
   private static final double FAILING = 5;
 
@@ -32,6 +27,8 @@ final class Trial {
   }
 
   private final Deque<Score> scores = new ArrayDeque<>();
+  private final Pace pace;
+  private int refusals;
   private boolean failed;
   private int failures;
   private int retries;
@@ -42,6 +39,10 @@ final class Trial {
 
   /** Selects the partner. It grows with each round that another partner might have decided. */
   int attempts;
+
+  Trial(Pace pace) {
+    this.pace = pace;
+  }
 
   void begin(long nowNanos) {
     dueNanos = isRunning() ? dueNanos : nowNanos;
@@ -73,24 +74,32 @@ final class Trial {
   void record(@Nullable Score score, long nowNanos) {
     boolean passedBefore = Score.PASSED.equals(scores.peekLast());
     attempts += score == null || score.partner == 0 ? 1 : 0;
-    dueNanos = Instants.after(nowNanos, PAUSE_MILLIS);
+    boolean passes = Score.PASSED.equals(score);
+    refusals = failed && !passes ? refusals + 1 : 0;
+    // A node that passes while it must stay out needs no further probes until then.
+    long pause =
+        passes && passedBefore
+            ? Math.clamp(
+                Instants.millisBetween(nowNanos, holdNanos), pace.pauseMillis, pace.pauseMillisMax)
+            : Instants.doubled(pace.pauseMillis, refusals, pace.pauseMillisMax);
+    dueNanos = Instants.after(nowNanos, pause);
     if (score != null) {
       scores.addLast(score);
       scoredNanos = nowNanos;
     }
-    if (scores.size() > ROUNDS) {
+    if (scores.size() > pace.rounds) {
       scores.removeFirst();
     }
     if (failed) {
       boolean alike = scores.stream().allMatch(it -> it.own > 0) && deviation() < ALIKE;
-      boolean recovered = alike || (passedBefore && Score.PASSED.equals(score));
+      boolean recovered = alike || (passedBefore && passes);
       if (recovered && Instants.hasCome(holdNanos, nowNanos)) {
         forgetNanos = Instants.after(nowNanos, HOLD_MILLIS_MAX);
         end();
       }
     } else if (score == null || score.own >= score.partner) {
       end();
-    } else if (scores.size() == ROUNDS) {
+    } else if (scores.size() == pace.rounds) {
       decide(nowNanos);
     }
   }
@@ -124,6 +133,15 @@ final class Trial {
     return partner <= own
         ? 0
         : (partner - own) / Math.sqrt((own + partner) * (1 - (own + partner) / sent));
+  }
+
+  /** Has a failed node probed again at once, because an operator may have repaired it. */
+  void hurry(long nowNanos) {
+    if (failed) {
+      dueNanos =
+          Instants.earlier(
+              dueNanos, Instants.later(nowNanos, Instants.after(scoredNanos, pace.pauseMillis)));
+    }
   }
 
   boolean hasFailed() {

@@ -13,25 +13,31 @@ final class CallSchedule {
   private static final long REPEAT_NANOS = SECOND_NANOS / 2;
 
   private static final long REFRESH_NANOS = 5 * SECOND_NANOS;
-  private static final long PAUSE_MAX_NANOS = 60 * SECOND_NANOS;
 
-  /** Most likely a quorum serves the IP, and each refresh takes the route from it. */
-  private static final long MINORITY_REFRESH_NANOS = 600 * SECOND_NANOS;
+  /** A provider may allow only 50 calls an hour, and the next failover needs some. */
+  private static final long RETRY_MAX_NANOS = 120 * SECOND_NANOS;
+
+  private static final long PAUSE_MAX_NANOS = 600 * SECOND_NANOS;
+
+  /** The number of refreshes after which the pause is at its longest. */
+  private static final int SLOWEST = 8;
 
   private String reason = "claim";
   private boolean owed = true;
   private boolean overtaken;
+  private boolean doubted;
+  private boolean missesNodes;
   private int failures;
   private int refreshes;
   private long owedNanos;
   private long quietSinceNanos;
-  private long leaseNanos;
+  private long doubtNanos;
   private long refreshUntilNanos = Instants.NEVER;
 
   CallSchedule(long nowNanos) {
     owedNanos = nowNanos;
     quietSinceNanos = nowNanos;
-    leaseNanos = nowNanos - PAUSE_MAX_NANOS;
+    doubtNanos = nowNanos - PAUSE_MAX_NANOS;
   }
 
   /** Owes a call at once, without the backoff of earlier failures. */
@@ -40,7 +46,7 @@ final class CallSchedule {
     reason = why;
     owedNanos = nowNanos;
     failures = 0;
-    refreshes = 0;
+    refreshes = missesNodes && refreshUntilNanos == Instants.NEVER ? SLOWEST : 0;
   }
 
   /** Owes a call, because another node's may have come later. A backoff stays in force. */
@@ -59,54 +65,68 @@ final class CallSchedule {
     owedNanos = Instants.earlier(owedNanos, nowNanos + REPEAT_NANOS);
   }
 
-  /** A lease that keeps lapsing on a busy host must not use up the API's rate limit. */
-  void leaseReturned(long nowNanos) {
-    if (nowNanos - leaseNanos >= PAUSE_MAX_NANOS) {
+  /**
+   * Takes a cause that has hardly changed the route. A lease that keeps lapsing, or a peer in a
+   * crash loop, must not use up the quota.
+   */
+  void doubt(long nowNanos) {
+    if (nowNanos - doubtNanos >= PAUSE_MAX_NANOS) {
       repeat(nowNanos);
-    } else if (refreshUntilNanos == Instants.NEVER) {
-      refreshUntil(nowNanos);
+    } else {
+      doubted = true;
     }
-    leaseNanos = nowNanos;
+    doubtNanos = nowNanos;
   }
 
-  /** Begins the refreshes with their shortest pause. */
+  /** Refreshes from the shortest pause on, until a call has begun at {@code untilNanos}. */
   void expectUnseenCall(long untilNanos, long nowNanos) {
     refreshes = 0;
     quietSinceNanos = refreshUntilNanos == Instants.NEVER ? nowNanos : quietSinceNanos;
-    refreshUntil(untilNanos);
+    refreshUntilNanos = untilNanos;
   }
 
-  /** Refreshes until a call has begun after this time. */
-  void refreshUntil(long untilNanos) {
-    refreshUntilNanos = untilNanos;
+  /** Sets whether a node outside the view could call, which keeps the refreshes going. */
+  void missNodes(boolean any, long nowNanos) {
+    if (any && !missesNodes && refreshUntilNanos == Instants.NEVER) {
+      refreshes = SLOWEST;
+      quietSinceNanos = nowNanos;
+    }
+    missesNodes = any;
   }
 
   boolean isOwed() {
     return owed;
   }
 
-  long dueNanos(boolean minority) {
+  /** The service IPs share the provider's quota, so their number extends the longest pause. */
+  long dueNanos(boolean minority, int ips) {
     if (owed) {
       return owedNanos;
     }
+    if (!doubted && !missesNodes && refreshUntilNanos == Instants.NEVER) {
+      return Instants.NEVER;
+    }
+    // Most likely a quorum serves the IP, and each refresh of a minority takes the route from it.
     long pauseNanos =
-        minority
-            ? MINORITY_REFRESH_NANOS
-            : Instants.doubled(REFRESH_NANOS, refreshes, PAUSE_MAX_NANOS);
-    return refreshUntilNanos == Instants.NEVER ? Instants.NEVER : quietSinceNanos + pauseNanos;
+        Instants.doubled(
+            REFRESH_NANOS, 2 * (minority ? SLOWEST : refreshes), ips * PAUSE_MAX_NANOS);
+    return Instants.earlier(
+        quietSinceNanos + pauseNanos, minority ? Instants.NEVER : refreshUntilNanos);
   }
 
   /** Records the start of a call, and returns its reason. */
   String start(long nowNanos) {
     overtaken = false;
-    refreshes += owed ? 0 : 1;
+    doubted = false;
+    refreshes = Math.min(refreshes + (owed ? 0 : 1), SLOWEST);
     if (Instants.hasCome(refreshUntilNanos, nowNanos)) {
       refreshUntilNanos = Instants.NEVER;
     }
     return owed ? reason : "refresh";
   }
 
-  void ended(boolean succeeded, long nowNanos) {
+  /** {@code routed} tells that an earlier call has succeeded, so that a retry is not urgent. */
+  void ended(boolean succeeded, boolean routed, long nowNanos) {
     owed = overtaken || !succeeded;
     reason = succeeded ? "repeat" : "retry";
     quietSinceNanos = nowNanos;
@@ -114,7 +134,8 @@ final class CallSchedule {
         nowNanos
             + (succeeded
                 ? REPEAT_NANOS
-                : Instants.doubled(SECOND_NANOS, failures, PAUSE_MAX_NANOS));
+                : Instants.doubled(
+                    SECOND_NANOS, failures, routed ? PAUSE_MAX_NANOS : RETRY_MAX_NANOS));
     failures = succeeded ? 0 : failures + 1;
   }
 }

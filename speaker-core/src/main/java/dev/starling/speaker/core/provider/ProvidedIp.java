@@ -11,6 +11,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -115,14 +116,27 @@ final class ProvidedIp {
     return report.calls() != seenCalls.getOrDefault(peer, 0);
   }
 
-  /** Takes the candidates outside the view. Unless the IP is unique, they may call at any time. */
-  void miss(Set<String> nodes, boolean unique, long nowNanos) {
-    if (!missing.containsAll(nodes) || (!unique && !missing.equals(nodes))) {
+  /**
+   * Takes the candidates outside the view. Unless the IP is unique, they may call at any time. A
+   * node that has {@code drained} does so only after it has started again behind a partition.
+   */
+  void miss(Set<String> nodes, Set<String> drained, boolean unique, long nowNanos) {
+    Set<String> lost = new HashSet<>(nodes);
+    lost.removeAll(drained);
+    if (!missing.containsAll(lost) || (!unique && !missing.equals(lost))) {
       expectUnseenCall(nowNanos);
-    } else if (!unique && !nodes.isEmpty()) {
-      schedule.refreshUntil(nowNanos + command.timeout().toNanos());
     }
-    missing = nodes;
+    missing = lost;
+    schedule.missNodes(!unique && !nodes.isEmpty(), nowNanos);
+  }
+
+  /** A new speaker cannot report what its predecessor did outside the view. */
+  void peerJoined(boolean merged, long nowNanos) {
+    if (merged || !missing.isEmpty()) {
+      schedule.peerJoined(nowNanos);
+    } else {
+      schedule.doubt(nowNanos);
+    }
   }
 
   private void expectUnseenCall(long nowNanos) {
@@ -173,7 +187,7 @@ final class ProvidedIp {
       error = failure;
       mayReceive = true;
       routedHere |= failure.isEmpty();
-      schedule.ended(failure.isEmpty(), nowNanos);
+      schedule.ended(failure.isEmpty(), routedHere, nowNanos);
     }
   }
 

@@ -18,7 +18,9 @@ import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  * loses an IP lets a running call end, because killing the command would not recall its request.
  */
 public final class ProviderRoutes implements Advertiser, FieldSource {
-  /** How long a stopping speaker serves on while the next owner's command has not succeeded. */
-  public static final Duration STOP_LIMIT = Duration.ofSeconds(25);
-
   /** No probe can find the quorum's owner, so a minority first waits for the partition to heal. */
   private static final long MINORITY_NANOS = 3_000_000_000L;
 
@@ -53,11 +52,16 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
       new PeerField<>(FieldCodec.PROVIDER_CALLS, CallReport::parse, null);
   private final SortedMap<ServiceIp, ProvidedIp> ips = new TreeMap<>();
   private final Set<ServiceIp> running = new HashSet<>();
+
+  /** The nodes that were drained when they last left the view. */
+  private final Set<String> drained = new HashSet<>();
+
   private SortedMap<ServiceIp, CallReport> reports = Collections.emptySortedMap();
   private @Nullable List<Byte> field;
   private List<PendingRoute> pending = List.of();
   private List<Problem> problems = List.of();
   private @Nullable List<ServiceIp> ownedBefore;
+  private Duration stopLimit = Duration.ZERO;
   private boolean hasSettled;
   private boolean minority;
   private long stopNanos = Instants.NEVER;
@@ -76,6 +80,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
   public void record(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.ProviderConfigured(var commands) -> {
+        stopLimit = stopLimit(commands.values());
         ips.keySet().retainAll(commands.keySet());
         commands.forEach(
             (ip, command) ->
@@ -87,17 +92,38 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
         running.remove(ip);
         Optional.ofNullable(ips.get(ip)).ifPresent(it -> it.ended(error, nowNanos));
       }
-      // A new speaker cannot report what its predecessor did outside the view.
-      case Event.ViewInstalled(View view) when !ips.isEmpty() && bringsPeers(view) ->
-          ips.values().forEach(it -> it.schedule.peerJoined(nowNanos));
+      case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos);
       case Event.PermitChanged _ when step.hasRegainedLease() ->
-          ips.values().forEach(it -> it.schedule.leaseReturned(nowNanos));
+          ips.values().forEach(it -> it.schedule.doubt(nowNanos));
       default -> {}
     }
   }
 
-  private boolean bringsPeers(View view) {
-    return view.isMerge() || !local.members().previous().members().containsAll(view.members());
+  private void viewInstalled(View view, long nowNanos) {
+    drained.retainAll(step.expected());
+    step.viewChange()
+        .leavers()
+        .forEach(
+            (node, last) -> {
+              if (last.draining()) {
+                drained.add(node);
+              } else {
+                drained.remove(node);
+              }
+            });
+    if (view.isMerge()
+        || (!ips.isEmpty() && !local.members().previous().members().containsAll(view.members()))) {
+      ips.values().forEach(it -> it.peerJoined(view.isMerge(), nowNanos));
+    }
+  }
+
+  /** Returns how long a stopping speaker serves on while the next owner's commands are pending. */
+  public static Duration stopLimit(Collection<RouteCommand> commands) {
+    return commands.stream()
+        .map(it -> it.timeout().multipliedBy(Math.ceilDiv(commands.size(), RUNNING_MAX)))
+        .map(it -> Duration.ofSeconds(Math.clamp(it.toSeconds(), 20, 600) + 5))
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   /** Records an election, and returns the lost IPs whose traffic may still arrive here. */
@@ -128,7 +154,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
       if (each.isOwned() && inputs.resuming()) {
         each.inherit();
       }
-      each.miss(missing(service, inputs), service.unique(), nowNanos);
+      each.miss(missing(service, inputs), drained, service.unique(), nowNanos);
       boolean merges = !settled || inputs.quorum().yields();
       boolean filesDiffer = assignment.refused().test(each.ip) && !inputs.draining();
       each.updateAddress(!service.unique() && (merges || filesDiffer), nowNanos);
@@ -159,7 +185,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
       return;
     }
     if (local.drain().isLeaving()) {
-      stopNanos = Instants.earlier(stopNanos, nowNanos + STOP_LIMIT.toNanos());
+      stopNanos = Instants.earlier(stopNanos, nowNanos + stopLimit.toNanos());
     }
     deadlineNanos = delaysDrain(nowNanos) ? stopNanos : Instants.NEVER;
     SortedMap<ServiceIp, CallReport> next = new TreeMap<>();
@@ -176,7 +202,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
   }
 
   private void callIfDue(ProvidedIp each, long nowNanos, StepEffects out) {
-    long dueNanos = each.schedule.dueNanos(minority);
+    long dueNanos = each.schedule.dueNanos(minority, ips.size());
     boolean entitled = each.isOwned() && step.hasLease() && !local.drain().isDraining();
     if (!entitled || dueNanos == Instants.NEVER || running.contains(each.ip)) {
       return;

@@ -421,7 +421,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
   }
 
   private void review(boolean draining, long nowNanos, StepEffects out) {
-    if (takeovers.values().stream().anyMatch(it -> showsEviction(it, draining, nowNanos))) {
+    if (linkChecks.isUnheard()
+        || takeovers.values().stream().anyMatch(it -> showsEviction(it, draining, nowNanos))) {
       evictedNanos = nowNanos;
     }
     // The peers fall silent one by one.

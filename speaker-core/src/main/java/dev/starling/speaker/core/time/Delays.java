@@ -11,5 +11,8 @@ public final class Delays {
    */
   public static final long RECLAIM_NANOS = 1_000_000_000L;
 
+  /** How long a host's own address may be away, as when a network manager applies it again. */
+  public static final long ADDRESS_GRACE_NANOS = 1_000_000_000L;
+
   private Delays() {}
 }

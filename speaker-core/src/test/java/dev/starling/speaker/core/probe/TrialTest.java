@@ -36,8 +36,12 @@ class TrialTest {
       """)
   void onlyADifferenceThatClientsWouldFeelFails(
       String what, String own, String partner, boolean clients, boolean fails) {
-    var seen = new Observation(replies(own), replies(partner), clients);
-    var trial = new Trial();
+    var seen =
+        new Observation(
+            replies(own),
+            replies(partner),
+            clients ? Observation.Clients.ACCEPTED : Observation.Clients.NONE);
+    var trial = new Trial(Pace.KUBERNETES);
     for (int round = 0; round < 4; round++) {
       assertThat(trial.hasFailed()).isFalse();
       trial.record(seen.score(new ProbePlan.Target("web", null, true), true), round * SECOND);
@@ -47,7 +51,11 @@ class TrialTest {
 
   @Test
   void aBusyPodOfALocalServiceIsNoEvidence() {
-    var seen = new Observation(replies("true 5 0 UNKNOWN"), replies("true 16 0 UNKNOWN"), true);
+    var seen =
+        new Observation(
+            replies("true 5 0 UNKNOWN"),
+            replies("true 16 0 UNKNOWN"),
+            Observation.Clients.ACCEPTED);
     assertThat(seen.score(new ProbePlan.Target("web", Set.of("n1", "n2"), false), true)).isNull();
   }
 
@@ -68,7 +76,7 @@ class TrialTest {
   @Test
   void aBrokenPodOnEqualNodesFailsNoneInADay() {
     var random = new SplittableRandom(1);
-    var trial = new Trial();
+    var trial = new Trial(Pace.KUBERNETES);
     for (int second = 0; second < 86_400; second++) {
       int own = (int) random.ints(Trial.COUNT, 0, 3).filter(it -> it > 0).count();
       int partner = (int) random.ints(Trial.COUNT, 0, 3).filter(it -> it > 0).count();
@@ -79,7 +87,7 @@ class TrialTest {
 
   @Test
   void eachRelapseKeepsTheNodeOutForLonger() {
-    var trial = new Trial();
+    var trial = new Trial(Pace.KUBERNETES);
     List<Long> seconds = new ArrayList<>();
     long now = 0;
     while (seconds.size() < 4) {

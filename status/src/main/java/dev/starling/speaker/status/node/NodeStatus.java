@@ -69,8 +69,8 @@ public record NodeStatus(
     }
   }
 
-  /** The service probes of this node. The other {@code ports} have no result. */
-  public record Probes(int ports, int passed, int failed) {}
+  /** The service probes of this node. The {@code notes} say why other ports have no result. */
+  public record Probes(int ports, int passed, int failed, @Json.OmitEmpty List<String> notes) {}
 
   /** The lease; {@code remainingMillis} is null if it has no end. */
   public record Permit(boolean held, @Nullable Long remainingMillis) {}
