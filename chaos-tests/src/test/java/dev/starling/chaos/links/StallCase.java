@@ -8,6 +8,7 @@ import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
+import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -114,6 +115,21 @@ abstract class StallCase extends ServedCase {
     assertHarmless(() -> lab.network().reloadFirewall(heir, time));
     assertHarmless(() -> lab.network().reloadFirewall(owner, time));
     assertHarmless(() -> lab.network().pauseSwitch(time));
+  }
+
+  @Test
+  void aShortLossOfTheOwnersOwnAddressChangesNothing() {
+    awaitCommands();
+    List<String> commands = nodes.stream().map(StallCase::commands).toList();
+    Watch watch = Watch.start(lab);
+    String script = "ip address del $0 dev eth0; sleep 0.5; ip address add $0 dev eth0";
+    Command.run(
+        lab.network()
+            .node(owner)
+            .command(List.of("sh", "-ec", script, Plan.ipv4Of(owner) + "/24")));
+    Steadiness.await(lab);
+    assertThat(nodes.stream().map(StallCase::commands)).isEqualTo(commands);
+    watch.noViewChange().onlyFrom(owner);
   }
 
   /** Stops some speakers for a while; no client, command or address may show it. */

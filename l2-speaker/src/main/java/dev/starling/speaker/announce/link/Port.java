@@ -43,7 +43,7 @@ public final class Port {
   private final LinkOpener opener;
   private final LinkListener listener;
   private final Answers answers;
-  private final LostAddresses lost = new LostAddresses();
+  final LostBindAddress lost = new LostBindAddress();
   private final LongAdder announced = new LongAdder();
   private final LongAdder pastDrops = new LongAdder();
   private long retryNanos;
@@ -162,7 +162,7 @@ public final class Port {
       close();
     }
     Link kept = link;
-    if (lost.update(before, next, addresses.ips(), router, nowNanos) && kept != null) {
+    if (lost.update(before, next, router, nowNanos) && kept != null) {
       opener.refilter(kept, named());
     }
     MacAddress mac = next.mac();
@@ -462,7 +462,7 @@ public final class Port {
 
   private List<InetAddress> named() {
     List<InetAddress> named = new ArrayList<>(witnesses);
-    named.addAll(lost.all());
+    named.addAll(lost.answered());
     addresses.ips().forEach(ip -> named.add(ip.address()));
     return named;
   }

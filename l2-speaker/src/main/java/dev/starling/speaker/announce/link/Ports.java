@@ -201,6 +201,7 @@ public final class Ports {
     port.configure(next, witnesses(port.name(), next));
     readForwarding(port);
     if (plan != null) {
+      port.lost.configure(plan.policy().bind());
       port.routers(plan.routers(routers(port.name()), next.ips()), routers(port.name()));
       List<LinkAddress> own = port.linkAddresses();
       List<ServiceIp> witnesses = plan.checkedWitnesses(routers(port.name()), next.ips(), own);
