@@ -196,6 +196,8 @@ class HostLifeIT {
   @Test
   @Order(4)
   void aRebootOfEachHostFailsNoRequest() throws IOException {
+    // A container may lack the capability for the unit's negative score.
+    on("n2").run("echo 1 >/proc/$1/oom_score_adj", on("n2").unit("MainPID"));
     reboot("n1");
     assertThat(on("n2").run("cat /root/commands")).as("with the OOM score").isEqualTo("claim 0");
     // Such a command waits for the unit that holds the shutdown.

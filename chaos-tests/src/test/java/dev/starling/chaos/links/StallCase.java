@@ -126,7 +126,7 @@ abstract class StallCase extends ServedCase {
     Command.run(
         lab.network()
             .node(owner)
-            .command(List.of("sh", "-ec", script, Plan.ipv4Of(owner) + "/24")));
+            .command(List.of("sh", "-ec", script, Plan.ipv4Of(owner) + "/16")));
     Steadiness.await(lab);
     assertThat(nodes.stream().map(StallCase::commands)).isEqualTo(commands);
     watch.noViewChange().onlyFrom(owner);

@@ -70,7 +70,7 @@ public final class SpeakerApplication {
         case FileSource.Outcome.Applied first ->
             isReachable(source.inForce()) ? runWhereLinksAreSeen(source, first) : EXIT_BAD_FILE;
         case FileSource.Outcome.Refused(List<String> faults, boolean unreadable) -> {
-          faults.forEach(System.err::println);
+          faults.forEach(Logging::printFault);
           yield unreadable ? EXIT_FAILED : EXIT_BAD_FILE;
         }
         case FileSource.Outcome other -> throw new IllegalStateException("at first: " + other);
@@ -97,7 +97,7 @@ public final class SpeakerApplication {
   private int runWhereLinksAreSeen(FileSource source, FileSource.Outcome.Applied first)
       throws InterruptedException {
     Optional<String> fault = Interfaces.fault(source.inForce().bind());
-    fault.ifPresent(System.err::println);
+    fault.ifPresent(Logging::printFault);
     return fault.isPresent() ? EXIT_FAILED : run(source, first);
   }
 

@@ -145,7 +145,8 @@ final class MixedHistory {
       return;
     }
     toggle(SimulatedKind.CLOSED_PORTS, host);
-    pass(6_000);
+    // A host is probed at one port every 20 s.
+    pass(6_000 + 20_000 * (settings.balanced() && settings.routed() ? 2 : 1));
     player.play(Mark.REST);
     toggle(SimulatedKind.CLOSED_PORTS, host);
   }

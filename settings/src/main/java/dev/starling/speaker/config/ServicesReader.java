@@ -149,8 +149,8 @@ final class ServicesReader {
           "cannot apply, because "
               + (service.announce().provider()
                   ? "a probe cannot reach an IP that a provider routes"
-                  : "commands or a check with 'when: owner' make the nodes differ on purpose"),
-          "remove it");
+                  : "with onClaim, onRelease or 'when: owner' the nodes may differ on purpose"),
+          "remove probePorts");
     }
     if (service.announce().provider()) {
       providerRules.check(section, service);

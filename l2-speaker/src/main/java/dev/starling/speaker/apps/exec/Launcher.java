@@ -86,13 +86,13 @@ public final class Launcher {
     return builder;
   }
 
-  /** A child inherits protection from the OOM killer, and might fork before a later change. */
+  /** A child inherits the score for the OOM killer, and might fork before a later change. */
   private static List<String> unprotected(List<String> line) throws IOException {
     if (!Files.isExecutable(Path.of(SHELL))
-        || !Files.readAllLines(Path.of(OOM_SCORE)).getFirst().startsWith("-")) {
+        || Files.readAllLines(Path.of(OOM_SCORE)).equals(List.of("0"))) {
       return line;
     }
-    String script = "echo 0 >" + OOM_SCORE + "; exec \"$@\"";
+    String script = "echo 0 2>/dev/null >" + OOM_SCORE + "; exec \"$@\"";
     return Stream.concat(Stream.of(SHELL, "-c", script, "starling"), line.stream()).toList();
   }
 

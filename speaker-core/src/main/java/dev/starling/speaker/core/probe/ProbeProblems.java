@@ -41,7 +41,11 @@ final class ProbeProblems {
                             : "check this node's network plugin, service proxy and firewall")));
     RefusedPorts refused = rounds.verdicts.refused;
     refused.ports().stream()
-        .filter(it -> refused.failsClients(it) && served.test(it.ip()) && !demoted.contains(it))
+        .filter(
+            it ->
+                refused.failsClients(it)
+                    && served.test(it.ip())
+                    && !rounds.verdicts.trial(it).isBehind())
         .limit(PORTS_MAX)
         .forEach(
             it ->
@@ -77,7 +81,7 @@ final class ProbeProblems {
                             + " refuses the probes"
                             + (verdicts.failed.containsKey(it)
                                 ? ", but no client is seen to fail"
-                                : ", and no other node is known to be better")),
+                                : "; check the port, its server and the firewall")),
             verdicts.unprobed.entrySet().stream()
                 .map(it -> it.getKey().text() + " is not probed: " + it.getValue()))
         .limit(PORTS_MAX)

@@ -324,7 +324,7 @@ final class Rounds {
     if (seen != null
         && (Trial.Score.PASSED.equals(score)
             || seen.equals(Observation.PRIVATE)
-            || seen.isLeftToCheck(target)
+            || (target.guessed() && seen.isLeftToCheck(target))
             || seen.own().listening() == Observation.Listening.BUSY)) {
       verdicts.refused.ports().remove(port);
     } else if (seen != null) {

@@ -144,6 +144,11 @@ final class Trial {
     }
   }
 
+  /** Whether the partner has been better in each round so far. */
+  boolean isBehind() {
+    return !scores.isEmpty();
+  }
+
   boolean hasFailed() {
     return failed;
   }
