@@ -304,7 +304,9 @@ class ManagedAddressIT extends ServedCase {
   /** The kernel lists an expired IPv6 route for a while, but does not use it. */
   private void awaitRoutes(String node, int count, Duration limit) {
     Supplier<String> routes =
-        () -> run(node, "ip", "route", "show", "table", "all", "proto", "146");
+        () ->
+            run(node, "ip", "route", "show", "table", "all", "proto", "146")
+                .replaceAll("throw .*\n?", "");
     Patience.await(
         node + " has " + count + " routes",
         limit,
