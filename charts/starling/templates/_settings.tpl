@@ -91,8 +91,8 @@
 
 {{/*
 A digest of the settings that need a restart. It leaves out the settings that a running speaker
-reloads, because a rollout takes minutes. An unknown setting causes a rollout. So does
-loadBalancerClass, which needs a restart while the speakers assign IPs.
+reloads, because a rollout takes minutes. A change of loadBalancerClass causes one,
+because it needs a restart while the speakers assign IPs.
 */}}
 {{- define "starling.restartDigest" -}}
 {{- $settings := include "starling.settings" . | fromYaml }}

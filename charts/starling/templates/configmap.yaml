@@ -1,3 +1,4 @@
+{{- include "starling.checkForms" . -}}
 apiVersion: v1
 kind: ConfigMap
 {{ include "starling.metadata" (dict "root" . "name" (include "starling.name" .)) }}

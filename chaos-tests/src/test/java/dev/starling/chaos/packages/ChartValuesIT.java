@@ -153,6 +153,12 @@ final class ChartValuesIT {
           {global: {imageRegistry: "https://m.example"}}       | without a scheme
           {monitoring: {relabelings: [{target_label: a}]}}     | target_label
           {settings: {kubernetes.metallbNamespace: MetalLB}}   | not the name of a namespace
+          {settings: {failback: 30}}                           | settings.failback is 30. Expected
+          {settings: {failbak: 30s}}                           | settings.failbak is not a setting
+          {settings: {avoidDeadPods: false}}                   | settings.kubernetes.avoidDeadPods?
+          {settings: {kubernetes.cordonned: true}}             | cordoned, cordonedLast
+          {settings: {witness: [192.0.2.256]}}                 | settings.witness is "192.0.2.256"
+          {bgp: {enabled: true}, settings: {bgp.peers: [{port: 1}]}} | lacks the key as
           """)
   void anInvalidValueIsRefusedWithItsCause(String values, String cause, @TempDir Path folder)
       throws IOException {

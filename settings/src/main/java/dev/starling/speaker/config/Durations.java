@@ -1,9 +1,12 @@
 package dev.starling.speaker.config;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,21 @@ public final class Durations {
   private static final long SECOND_MILLIS = 1_000;
   private static final long MINUTE_MILLIS = 60_000;
   private static final long HOUR_MILLIS = 3_600_000;
+
+  static final Map<String, Duration> UNITS =
+      Map.of(
+              Duration.ofNanos(1_000), List.of("us", "µs", "μs", "usec"),
+              Duration.ofMillis(1),
+                  List.of("ms", "msec", "msecs", "millis", "millisecond", "milliseconds"),
+              Duration.ofSeconds(1), List.of("s", "sec", "secs", "second", "seconds"),
+              Duration.ofMinutes(1), List.of("m", "min", "mins", "minute", "minutes"),
+              Duration.ofHours(1), List.of("h", "hr", "hrs", "hour", "hours"),
+              Duration.ofDays(1), List.of("d", "day", "days"),
+              Duration.ofDays(7), List.of("w", "week", "weeks"))
+          .entrySet()
+          .stream()
+          .flatMap(unit -> unit.getValue().stream().map(word -> Map.entry(word, unit.getKey())))
+          .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
   private Durations() {}
 
@@ -51,16 +69,7 @@ public final class Durations {
     if (word.equals("M")) {
       return null; // A month in systemd, a minute elsewhere.
     }
-    return switch (word.toLowerCase(Locale.ROOT)) {
-      case "us", "µs", "μs", "usec" -> Duration.ofNanos(1_000);
-      case "ms", "msec", "msecs", "millis", "millisecond", "milliseconds" -> Duration.ofMillis(1);
-      case "s", "sec", "secs", "second", "seconds" -> Duration.ofSeconds(1);
-      case "m", "min", "mins", "minute", "minutes" -> Duration.ofMinutes(1);
-      case "h", "hr", "hrs", "hour", "hours" -> Duration.ofHours(1);
-      case "d", "day", "days" -> Duration.ofDays(1);
-      case "w", "week", "weeks" -> Duration.ofDays(7);
-      default -> null;
-    };
+    return UNITS.get(word.toLowerCase(Locale.ROOT));
   }
 
   /** As short as the units allow. */

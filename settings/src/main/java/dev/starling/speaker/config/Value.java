@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class Value {
   private static final int MAX_LINK_NAME = 15;
-  private static final Set<String> TRUE = Set.of("true", "yes", "on", "y", "1");
-  private static final Set<String> FALSE = Set.of("false", "no", "off", "n", "0");
+  static final Set<String> TRUE = Set.of("true", "yes", "on", "y", "1");
+  static final Set<String> FALSE = Set.of("false", "no", "off", "n", "0");
 
   /** Helm writes whole numbers as 4.0 at times. No leading zero: YAML 1.1 reads that as octal. */
   private static final Pattern INTEGER =
