@@ -322,6 +322,8 @@ public enum ProblemCode {
   DEAD_NODE_MARKING_ENDED(Topic.SPEAKER, Severity.FAILURE),
   /** The message says what this node lacks. */
   DEAD_PODS_NOT_AVOIDED(Topic.SPEAKER, Severity.FAILURE),
+  /** New requests avoid the named node's Pods. The message says what may still fail. */
+  DEAD_PODS_AVOIDED(Topic.SPEAKER, Severity.WARNING, Blame.NO_NODE),
 
   // The defaults for the codes of a newer speaker.
   UNKNOWN_KEY(Topic.PEER_KEY, Severity.FAILURE),

@@ -126,6 +126,16 @@ public final class Obstacles {
         : ofDataPlane().map(Obstacle::cause);
   }
 
+  /** Returns why the requests of this node's own Pods may escape a new draw, as a clause. */
+  public static Optional<String> ofPodsAsClients() throws IOException {
+    if (new Netlink().devices().stream().anyMatch(it -> it.name().equals("cilium_host"))) {
+      return Optional.of("Cilium picks their backends itself");
+    }
+    return System.getProperty("os.version", "").matches(".*\\.el9_[012]\\..*")
+        ? Optional.of("a kernel before Enterprise Linux 9.3 cannot draw again for Pods on a bridge")
+        : Optional.empty();
+  }
+
   /** OVN-Kubernetes has this chain only in its local gateway mode. */
   private static boolean hasLocalGateway() throws IOException {
     try (var netlink = NetlinkChannel.netfilter()) {

@@ -3,11 +3,14 @@ package dev.starling.netfilter;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.probe.HalfOpenProbe;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table that makes kube-proxy draw again when it has picked an avoided Pod
@@ -22,6 +25,10 @@ public final class RedrawTable implements AutoCloseable {
   private static final String FORWARD = "forward";
   private static final String OUTPUT = "output";
   private static final String TRANSLATED = "translated";
+  private static final String DISGUISE = "disguise";
+  private static final String REVEAL = "reveal";
+  private static final String AVOIDED = "pods-";
+  private static final String REFUSED = "refused-";
   private static final String STRAYS = "strays";
 
   /** The priority that identifies a copy. Network plugins use all bits of the mark. */
@@ -56,20 +63,46 @@ public final class RedrawTable implements AutoCloseable {
     batch.check();
   }
 
-  /** Replaces the avoided addresses of a family. They expire after {@code lifetime}. */
-  public void write(Family family, Set<ServiceIp> pods, Duration lifetime) throws IOException {
+  /**
+   * Replaces the avoided addresses of a family, and those that get no direct connection. They
+   * expire after {@code lifetime}.
+   */
+  public void write(Family family, Set<ServiceIp> pods, Set<ServiceIp> refused, Duration lifetime)
+      throws IOException {
     if (family == Family.IPV4 && !pods.isEmpty()) {
       host.forwardFromLoopback();
     }
     Set<String> former = listing.sets(family);
-    String set = "pods-" + Long.toHexString(System.nanoTime());
+    String set = AVOIDED + Long.toHexString(System.nanoTime());
     var batch = new Batch(netlink, listing.name());
     batch.add(Batch.NEW_TABLE, family);
     Sets.addIps(batch, family, set, pods, lifetime);
+    Sets.addIps(batch, family, REFUSED + set, refused, lifetime);
     addRules(batch, family, set);
+    if (!refused.isEmpty()) {
+      refuse(batch, family, REFUSED + set);
+    }
     batch.commit();
     former.forEach(old -> batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, old));
     batch.commit();
+  }
+
+  /** Returns the addresses that any speaker has left in the table; null without a table. */
+  public @Nullable Set<ServiceIp> read(Family family) throws IOException {
+    Set<String> sets = listing.sets(family);
+    Set<ServiceIp> pods = new HashSet<>();
+    for (String set : sets) {
+      listing.keys(family, set).forEach(key -> pods.add(ServiceIp.ofBytes(key)));
+    }
+    return sets.isEmpty() ? null : pods;
+  }
+
+  /** A connection that names a Pod is never redirected. Its proxy tries the next Pod instead. */
+  private static void refuse(Batch batch, Family family, String pods) {
+    Function<String, Rule> direct =
+        chain -> new Rule(batch, family, chain).opensConnection().destinationIn(pods).withoutNat();
+    direct.apply(FORWARD).rejectWithReset();
+    direct.apply(OUTPUT).ttlAtMost(HalfOpenProbe.TTL - 1).rejectWithReset();
   }
 
   private static void addRules(Batch batch, Family family, String pods) {
@@ -92,6 +125,13 @@ public final class RedrawTable implements AutoCloseable {
     // A drop would fail the sender's system call. The copy is first to get its conntrack entry.
     Rule datagram = avoided.apply(OUTPUT).transport(true).setTtl(FIRST_TTL).undoDnat(true);
     copy.apply(datagram).setPriority(0).redoDnat(true).proceed();
+
+    // kube-router applies a Pod's egress policy in the output hook too, where a copy has the
+    // Service's address. It selects by the source.
+    batch.emptyHook(family, DISGUISE, Batch.OUTPUT, BEFORE_RAW);
+    in.apply(DISGUISE).priority(TAG).invertSource().proceed();
+    batch.emptyHook(family, REVEAL, Batch.OUTPUT, AFTER_FIREWALLS - 1);
+    in.apply(REVEAL).priority(TAG).invertSource().proceed();
 
     batch.emptyHook(family, COPIES, Batch.PREROUTING, BEFORE_RAW);
     in.apply(COPIES).priority(TAG).track().proceed();

@@ -403,6 +403,14 @@ final class Rule {
     return end(expression("counter"));
   }
 
+  /** Inverts the source address. A second inversion restores it. */
+  Rule invertSource() {
+    byte[] ones = new byte[family.addressBytes];
+    Arrays.fill(ones, (byte) -1);
+    load(NETWORK_HEADER, family.source, ones.length).bitwise(ones, ones);
+    return end(storeInIpHeader(family.source, ones.length));
+  }
+
   Rule setTtl(int ttl) {
     immediate(REGISTER, (byte) ttl);
     return end(storeInIpHeader(family.ttl, 1));
@@ -515,6 +523,10 @@ final class Rule {
 
   void accept() {
     end(verdict(ACCEPT).end().end()).proceed();
+  }
+
+  void rejectWithReset() {
+    end(expression("reject").u32(1, 1)).proceed();
   }
 
   void drop() {

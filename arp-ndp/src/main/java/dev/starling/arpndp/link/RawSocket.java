@@ -10,11 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** A raw IP, packet or listening socket that never blocks. For one thread. */
+/** A raw IP, packet or TCP socket that never blocks. For one thread. */
 @Internal
 public final class RawSocket implements AutoCloseable {
   public static final int SOL_SOCKET = 1;
   private static final int NONBLOCK_CLOEXEC = 0x800 | 0x80000;
+  private static final int SO_LINGER = 13;
   private static final int SO_ATTACH_FILTER = 26;
 
   private final int descriptor;
@@ -36,6 +37,8 @@ public final class RawSocket implements AutoCloseable {
         int socket, byte[] data, NativeLong length, int flags, byte[] to, int toLength);
 
     static native NativeLong recv(int socket, byte[] data, NativeLong length, int flags);
+
+    static native int connect(int socket, byte[] address, int length);
 
     static native int listen(int socket, int backlog);
 
@@ -89,6 +92,16 @@ public final class RawSocket implements AutoCloseable {
 
   public void bind(byte[] address) throws IOException {
     check(Libc.bind(descriptor, address, address.length));
+  }
+
+  /** Begins or polls a connection, and returns the error number, or 0 once it is open. */
+  public int connect(byte[] address) {
+    return Libc.connect(descriptor, address, address.length) == 0 ? 0 : Native.getLastError();
+  }
+
+  /** Has {@link #close} send a RST. */
+  public void resetAtClose() throws IOException {
+    check(Libc.setsockopt(descriptor, SOL_SOCKET, SO_LINGER, struct(8).putInt(1).array(), 8));
   }
 
   public void listen() throws IOException {

@@ -127,7 +127,9 @@ public final class KubeCluster implements AutoCloseable {
   /** Takes the power from a node and its cable from the switch; returns the moment before. */
   public long powerOff(String name) {
     long nanos = network.onSwitch(Network.cut(name));
-    node(name).powerOff();
+    if (node(name).isRunning()) {
+      node(name).powerOff();
+    }
     if (stacked != null) {
       stacked.powerOff(name);
     }

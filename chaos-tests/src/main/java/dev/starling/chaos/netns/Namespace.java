@@ -15,6 +15,11 @@ import java.util.concurrent.TimeoutException;
 public record Namespace(String name) {
   private static final long LIMIT_SECONDS = 20;
 
+  /** Returns the namespace of a process, for {@link #call} and {@link #start} only. */
+  public static Namespace ofProcess(long pid) {
+    return new Namespace("/proc/" + pid + "/ns/net");
+  }
+
   /** Words to put before a program's own to run it here; keeps the process id. */
   public List<String> command(List<String> words) {
     List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", name));
@@ -70,6 +75,6 @@ public record Namespace(String name) {
   }
 
   private Path file() {
-    return Path.of("/run/netns", name);
+    return Path.of("/run/netns").resolve(name);
   }
 }

@@ -88,9 +88,10 @@ public final class RequestClient implements AutoCloseable {
   }
 
   /** Starts requests of the style {@link #NAME} whose source ports the kernel chooses. */
-  public static RequestClient withKernelPorts(Namespace namespace, String ip) {
+  public static RequestClient withKernelPorts(Namespace namespace, String ip, int perSecond) {
+    var style = new Style(1_000 / perSecond, NAME.connectMillis, NAME.replyMillis, 0);
     return new RequestClient(
-        namespace, List.of(ip), EchoServer.PORT, NAME, /* reusesPorts= */ true);
+        namespace, List.of(ip), EchoServer.PORT, style, /* reusesPorts= */ true);
   }
 
   private RequestClient(

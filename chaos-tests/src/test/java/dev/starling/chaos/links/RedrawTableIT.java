@@ -16,10 +16,12 @@ import dev.starling.netfilter.Family;
 import dev.starling.netfilter.Footprint;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
+import dev.starling.netfilter.probe.HalfOpenProbe;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -167,6 +169,31 @@ class RedrawTableIT extends KernelCase {
   }
 
   @Test
+  void anEgressPolicyInTheOutputHookDoesNotSeeTheCopy() {
+    nft(
+        "table inet wall { chain o { type filter hook output priority 0;"
+            + " ip saddr %s drop; ip6 saddr %s drop; }; }"
+                .formatted(Plan.CLIENT_IPV4, Plan.ipv6Of(Plan.CLIENT)));
+    avoid(Duration.ofMinutes(5));
+    assertThat(servers(client, 80)).containsOnly("n2");
+  }
+
+  @Test
+  void aDirectConnectionIsRefusedAndAProbePassesUnseen() throws IOException {
+    avoid(Duration.ofMinutes(5));
+    try (var server = lab.network().node("n3").call(() -> new ServerSocket(90))) {
+      for (ServiceIp pod : AVOIDED) {
+        assertThatThrownBy(() -> proxy.namespace.call(() -> new Socket(pod.address(), 90)))
+            .hasStackTraceContaining("refused");
+        KernelHost.soon().until(() -> proxy.namespace.call(() -> HalfOpenProbe.accepts(pod, 90)));
+        assertThat(proxy.namespace.call(() -> HalfOpenProbe.accepts(pod, 91))).isFalse();
+      }
+      server.setSoTimeout(300);
+      assertThatThrownBy(server::accept).isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @Test
   void ipvsIsAnObstacle() {
     assertThat(proxy.namespace.call(Obstacles::ofRedrawing)).isEmpty();
     proxy.namespace.ip("link add kube-ipvs0 type bridge");
@@ -186,7 +213,8 @@ class RedrawTableIT extends KernelCase {
           try (var table = new RedrawTable("lab")) {
             for (ServiceIp pod : AVOIDED) {
               table.check(Family.of(pod));
-              table.write(Family.of(pod), Set.of(pod), lifetime);
+              table.write(Family.of(pod), Set.of(pod), Set.of(pod), lifetime);
+              assertThat(table.read(Family.of(pod))).isSubsetOf(pod);
             }
           }
           return lifetime;

@@ -1,6 +1,7 @@
 package dev.starling.netfilter.probe;
 
 import dev.starling.arpndp.link.RawSocket;
+import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -22,25 +23,32 @@ public final class MutedPorts implements AutoCloseable {
   private final Map<TcpFrame.End, RawSocket> sockets = new HashMap<>();
 
   /** Mutes a port of an own address, and fails if it is in use, even in TIME_WAIT. */
-  @SuppressWarnings("ByteBufferBackingArray") // struct() allocates it.
   public void add(TcpFrame.End own) throws IOException {
     if (sockets.containsKey(own)) {
       return;
     }
     boolean ipv6 = own.ip().isIpv6();
-    short family = ipv6 ? AF_INET6 : AF_INET;
-    var socket = new RawSocket(family, SOCK_STREAM, 0);
+    var socket = new RawSocket(familyOf(own.ip()), SOCK_STREAM, 0);
     socket.prefer(ipv6 ? IPPROTO_IPV6 : 0, ipv6 ? IPV6_MINHOPCOUNT : IP_MINTTL, 255);
-    ByteBuffer address =
-        RawSocket.struct(28).putShort(family).put((byte) (own.port() >> 8)).put((byte) own.port());
     try {
-      socket.bind(address.put(ipv6 ? 8 : 4, own.ip().toBytes()).array());
+      socket.bind(addressOf(own.ip(), own.port()));
       socket.listen();
     } catch (IOException e) {
       socket.close();
       throw e;
     }
     sockets.put(own, socket);
+  }
+
+  static short familyOf(ServiceIp ip) {
+    return ip.isIpv6() ? AF_INET6 : AF_INET;
+  }
+
+  @SuppressWarnings("ByteBufferBackingArray") // struct() allocates it.
+  static byte[] addressOf(ServiceIp ip, int port) {
+    ByteBuffer address =
+        RawSocket.struct(28).putShort(familyOf(ip)).put((byte) (port >> 8)).put((byte) port);
+    return address.put(ip.isIpv6() ? 8 : 4, ip.toBytes()).array();
   }
 
   @Override

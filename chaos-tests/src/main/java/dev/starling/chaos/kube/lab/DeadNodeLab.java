@@ -59,6 +59,7 @@ final class DeadNodeLab {
 
   private final KubeLab lab;
   private final Set<Layout> layout;
+  private int perSecond = 50;
 
   DeadNodeLab(KubeLab lab, Set<Layout> layout) {
     this.lab = lab;
@@ -128,15 +129,21 @@ final class DeadNodeLab {
    */
   Cut cut(String victim, Duration watch) {
     Network network = lab.cluster().network();
-    try (var client = RequestClient.withKernelPorts(network.client(), lab.balancedIp());
+    try (var client = RequestClient.withKernelPorts(network.client(), lab.balancedIp(), perSecond);
         Command cable = network.armPorts()) {
+      Patience.pause(ARMED_MILLIS);
+      long stopped = System.nanoTime();
       if (layout.contains(Layout.REBOOT)) {
         // The kubelet stops first, and so does not restart the speaker.
         Posix.signal(processId(victim, "/kubelet --config"), Posix.SIGSTOP);
         Posix.signal(speakerId(victim), Posix.SIGTERM);
+        Patience.pause(ARMED_MILLIS);
+        // The Pods end, while the host still answers.
+        stopped = lab.cluster().node(victim).powerOff();
+        Patience.pause(2 * ARMED_MILLIS);
       }
-      Patience.pause(ARMED_MILLIS);
-      long fault = cable.fire(Network.cut(victim));
+      long unplugged = cable.fire(Network.cut(victim));
+      long fault = layout.contains(Layout.REBOOT) ? stopped : unplugged;
       lab.cluster().powerOff(victim);
       cable.finish();
       Patience.pause(watch.toMillis());
@@ -216,6 +223,7 @@ final class DeadNodeLab {
 
   /** Runs {@code bin/lab --kubernetes --dead-node}. */
   void measure(boolean metalLb, int runs, Consumer<String> say) {
+    perSecond = 200;
     if (metalLb) {
       measureMetalLb(runs, say);
     } else {
@@ -229,12 +237,14 @@ final class DeadNodeLab {
     for (int run = 1; run <= runs; run++) {
       lab.awaitWarmUp();
       Instant before = Instant.now();
-      String victim = cutOwner("Starling", say);
-      if (!layout.contains(Layout.ONE_SERVER)) {
-        log(others(victim), before).forEach(line -> say.accept("  " + line));
-      }
-      if (run < runs) {
-        boot(victim);
+      awaitServed();
+      try (var open = new PodConnections(lab, others(lab.plan().firstOwner()))) {
+        String victim = cutOwner("Starling", say);
+        if (!layout.contains(Layout.ONE_SERVER)) {
+          log(others(victim), before).forEach(line -> say.accept("  " + line));
+        }
+        boot(victim, lab::awaitWarmUp, say);
+        say.accept("  " + open.summary());
       }
     }
   }
@@ -247,11 +257,7 @@ final class DeadNodeLab {
     deployIngress();
     for (int run = 1; run <= runs; run++) {
       String victim = cutOwner("MetalLB", say);
-      if (run < runs) {
-        boot(victim);
-        metalLb.awaitSpeakers();
-        Patience.pause(REJOIN_MILLIS);
-      }
+      boot(victim, metalLb::awaitSpeakers, say);
     }
   }
 
@@ -272,15 +278,30 @@ final class DeadNodeLab {
             cut.failed(),
             cut.lastFailed(),
             cut.recovered() ? "" : " They had not stopped failing when the lab gave up."));
-    int perSecond = 1_000 / RequestClient.NAME.intervalMillis();
+
     say.accept("  failed in each second, of " + perSecond + ": " + cut.failedBySecond());
     say.accept("  the last error: " + cut.lastError());
     return cut.victim();
   }
 
-  private void boot(String node) {
-    lab.cluster().boot(node);
-    lab.cluster().node(node).awaitReady();
+  /** Watches a node's boot until the IP is back there. */
+  private void boot(String node, Runnable awaitSpeakers, Consumer<String> say) {
+    try (var client =
+        RequestClient.withKernelPorts(
+            lab.cluster().network().client(), lab.balancedIp(), perSecond)) {
+      long since = System.nanoTime();
+      lab.cluster().boot(node);
+      lab.cluster().node(node).awaitReady();
+      awaitSpeakers.run();
+      Patience.pause(REJOIN_MILLIS);
+      Patience.await(node + " owns the IP", OWNER_LIMIT, () -> owner().equals(node), lab::describe);
+      List<Double> failed =
+          failures(client, since).stream()
+              .map(it -> Millis.between(since, it.sentNanos()))
+              .toList();
+      say.accept(
+          "  in the boot and the failback, " + failed.size() + " failed: " + bySecond(failed));
+    }
   }
 
   /** Returns the node to which the client sends its frames for the IP, or an empty text. */

@@ -14,7 +14,7 @@ enum Layout {
   /** Each node has a control plane, and the one that dies has the active controllers. */
   THREE_SERVERS,
   INGRESS,
-  /** The speaker stops in order, two seconds before its host goes. */
+  /** The speaker stops in order, then the Pods end, and the network goes last. */
   REBOOT,
   IPTABLES,
   VXLAN;

@@ -21,6 +21,7 @@ import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -271,7 +272,7 @@ class DeadNodesIT {
   /** Without the controllers no slice changes, so only the avoidance can end the failures. */
   @Test
   @Order(7)
-  void theOtherNodesAvoidADeadNodesPodsAndEndTheirConnections() throws IOException {
+  void theOtherNodesAvoidADeadNodesPodsAndResetOnlyOutsideClients() throws IOException {
     String victim = lab.plan().firstOwner();
     awaitSteady();
     String clusterIp =
@@ -286,9 +287,9 @@ class DeadNodesIT {
 
       System.out.println(cut);
       assertThat(cut.lastFailed()).as("%s", cut).isLessThan(15_000);
-      for (Socket idle : List.of(doomed, own)) {
-        assertThatThrownBy(idle.getInputStream()::read).hasMessageContaining("reset");
-      }
+      assertThatThrownBy(doomed.getInputStream()::read).hasMessageContaining("reset");
+      own.setSoTimeout(500);
+      assertThatThrownBy(own.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
       assertThat(TcpServer.exchange(spared)).containsExactly("");
     }
   }

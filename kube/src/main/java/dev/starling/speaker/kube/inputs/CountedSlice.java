@@ -29,6 +29,7 @@ public final class CountedSlice {
 
   private final KubeEndpoints endpoints;
   private final boolean ipv6;
+  private final char tcpPort;
 
   /** For each Pod, in order: its node's index in the endpoints, and its address. */
   private final byte[] pods;
@@ -37,7 +38,8 @@ public final class CountedSlice {
   public record Pod(@Nullable String node, ServiceIp address) {}
 
   /** Each Pod's node must have one of the {@code endpoints}. */
-  CountedSlice(KubeEndpoints endpoints, boolean ipv6, List<Pod> ready) {
+  CountedSlice(KubeEndpoints endpoints, boolean ipv6, int tcpPort, List<Pod> ready) {
+    this.tcpPort = (char) tcpPort;
     this.endpoints = endpoints;
     this.ipv6 = ipv6;
     Map<@Nullable String, Integer> indexes = new HashMap<>();
@@ -63,6 +65,11 @@ public final class CountedSlice {
       all.add(new Pod(node, ServiceIp.ofBytes(address)));
     }
     return all;
+  }
+
+  /** Returns the Pods' first TCP port, or 0. */
+  public int tcpPort() {
+    return tcpPort;
   }
 
   public KubeEndpoints endpoints() {
@@ -120,6 +127,7 @@ public final class CountedSlice {
     return other instanceof CountedSlice slice
         && endpoints.equals(slice.endpoints)
         && ipv6 == slice.ipv6
+        && tcpPort == slice.tcpPort
         && Arrays.equals(pods, slice.pods);
   }
 

@@ -60,7 +60,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     }
     // kube-proxy ignores a slice of host names.
     List<CountedSlice.Pod> pods = draft.addressType.equals("FQDN") ? List.of() : draft.pods;
-    var slice = new CountedSlice(kept, draft.addressType.equals("IPv6"), pods);
+    var slice = new CountedSlice(kept, draft.addressType.equals("IPv6"), draft.tcpPort, pods);
     return draft.metadata.with(slice, draft.metadata.bytes() + bytes(kept) + slice.bytes());
   }
 
@@ -129,11 +129,31 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     }
   }
 
+  private static final class Port {
+    private int number;
+    private boolean tcp = true;
+
+    /** Returns the number of a TCP port, or else null. */
+    @Nullable Integer read(JsonParser json) throws IOException {
+      Json.object(json, this::field);
+      return tcp && number > 0 && number <= Character.MAX_VALUE ? number : null;
+    }
+
+    private void field(String name, JsonParser json) throws IOException {
+      if (name.equals("port")) {
+        number = Json.number(json, 0);
+      } else if (name.equals("protocol")) {
+        tcp = Json.textOrEmpty(json).equals("TCP");
+      }
+    }
+  }
+
   private final class Draft {
     private final Metadata metadata = Metadata.withLabel(SERVICE_LABEL::equals);
     private final List<CountedSlice.Pod> pods = new ArrayList<>();
     private List<Endpoint> endpoints = List.of();
     private String addressType = "";
+    private int tcpPort;
 
     void field(String name, JsonParser json) throws IOException {
       if (name.equals("endpoints")) {
@@ -141,6 +161,8 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
         endpoints = Json.list(json, element -> endpoint(element, pods));
       } else if (name.equals("addressType")) {
         addressType = Json.textOrEmpty(json);
+      } else if (name.equals("ports")) {
+        tcpPort = Json.list(json, it -> new Port().read(it)).stream().findFirst().orElse(0);
       }
     }
 

@@ -2,10 +2,12 @@ package dev.starling.speaker.source.deadnode;
 
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
+import dev.starling.speaker.kube.deadnode.rules.Avoidance;
 import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Diagnoses what would keep the Pods of a dead node from being avoided or marked. */
 final class DeadNodeProblems {
@@ -33,6 +35,30 @@ final class DeadNodeProblems {
     }
     String probes = "no probe of TCP port " + HostProber.KUBELET_PORT + " is answered by ";
     return unprobed.isEmpty() ? List.of() : List.of(notAvoided(probes + listed(unprobed)));
+  }
+
+  /** Says whose Pods are avoided, and what still fails. */
+  static Optional<Problem> avoided(Avoidance.Rules rules, String gap) {
+    List<String> nodes =
+        rules.avoided().values().stream()
+            .map(it -> it.isEmpty() ? "a node that the previous speaker found dead" : it)
+            .distinct()
+            .sorted()
+            .toList();
+    return nodes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            ProblemCode.DEAD_PODS_AVOIDED.of(
+                "New requests avoid the Pods of "
+                    + listed(nodes)
+                    + ", except a Service's last. Direct connections, as from an ingress controller, "
+                    + (rules.refused().isEmpty()
+                        ? "may hang while Kubernetes lists those Pods as ready."
+                        : "are refused, because no API server can take a mark.")
+                    + (gap.isEmpty()
+                        ? ""
+                        : " Requests of Pods may still fail, because " + gap + "."),
+                "Repair that node. A Pod gets requests again when it serves."));
   }
 
   static List<Problem> of(

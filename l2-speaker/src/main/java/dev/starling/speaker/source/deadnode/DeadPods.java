@@ -6,20 +6,24 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.netfilter.Conntrack;
+import dev.starling.netfilter.probe.HalfOpenProbe;
+import dev.starling.speaker.config.DeadNodeMode;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.connections.kernel.Upkeep;
 import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.kube.deadnode.rules.Action;
-import dev.starling.speaker.kube.deadnode.rules.AvoidedPods;
+import dev.starling.speaker.kube.deadnode.rules.Avoidance;
+import dev.starling.speaker.kube.deadnode.rules.PodProbe;
 import dev.starling.speaker.kube.deadnode.rules.ProbeResult;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
-import dev.starling.speaker.kube.deadnode.rules.SilentHosts;
 import dev.starling.speaker.kube.inputs.CountedSlice;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.Snapshot;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's flows away from the Pods of silent hosts. It drives {@link SilentHosts} on a
- * thread that starts when connections are kept. Other threads only leave their latest state.
+ * Keeps this node's flows away from Pods that may be gone. It drives {@link Avoidance} on a thread
+ * that starts when connections are kept. Other threads only leave their latest state.
  */
 public final class DeadPods implements Membership.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(DeadPods.class);
@@ -49,11 +53,15 @@ public final class DeadPods implements Membership.Listener {
 
   private final String node;
   private final Upkeep upkeep = new Upkeep("dead-pods");
-  private final SilentHosts hosts = new SilentHosts();
+  private final Map<String, Long> hashes = new HashMap<>();
+  private final Queue<Map.Entry<PodProbe, Boolean>> podResults = new ConcurrentLinkedQueue<>();
   private final PodRules rules;
   private final Set<Long> suspected = ConcurrentHashMap.newKeySet();
   private final Queue<Result> results = new ConcurrentLinkedQueue<>();
-  private volatile Set<Long> members = Set.of();
+  private volatile Map<Long, Long> members = Map.of();
+  private volatile Set<String> speakers = Set.of();
+  private volatile BooleanSupplier hasApi = () -> false;
+  private volatile boolean refuses;
   private volatile Map<String, List<ServiceIp>> expected = Map.of();
   private volatile Supplier<List<CountedSlice>> slices = List::of;
   private volatile List<Problem> problems = List.of();
@@ -63,7 +71,7 @@ public final class DeadPods implements Membership.Listener {
   private volatile boolean enabled;
   private Upkeep.@Nullable Keeper task;
   private boolean started;
-  private boolean warm;
+  private @Nullable Avoidance avoidance;
 
   /**
    * Starts nothing yet.
@@ -98,23 +106,34 @@ public final class DeadPods implements Membership.Listener {
     planned = connections;
     resetsByDefault = config.connections().reset();
     KubernetesSection kubernetes = config.kubernetes();
+    refuses =
+        kubernetes != null
+            && kubernetes.deadNodesBackends()
+            && config.deadNodes() == DeadNodeMode.MARK;
     enable(
         kubernetes != null
             && kubernetes.avoidDeadPods()
             && (config.keepsConnections() || !connections.isEmpty()));
   }
 
-  /** A load balancer's IP follows its own rule, and has none if its annotations turn all off. */
-  private Predicate<ServiceIp> resets() {
+  /**
+   * Silence is no proof of death, so no connection inside the cluster ends. A load balancer's IP
+   * follows its own rule, and has none if its annotations turn all off.
+   */
+  private Predicate<Conntrack.Connection> resets() {
     Set<ServiceIp> balancers =
         services.stream()
             .flatMap(it -> it.ingress().stream())
             .flatMap(it -> Stream.ofNullable(ServiceIp.parse(it)))
             .collect(Collectors.toSet());
-    return ip ->
-        Optional.ofNullable(planned.get(ip))
-            .map(ConnectionRule::reset)
-            .orElse(resetsByDefault && !balancers.contains(ip));
+    var outside =
+        new OutsideClients(
+            expected.values().stream().flatMap(List::stream).collect(Collectors.toSet()));
+    return it ->
+        Optional.ofNullable(planned.get(it.service()))
+                .map(ConnectionRule::reset)
+                .orElse(resetsByDefault && !balancers.contains(it.service()))
+            && outside.test(it);
   }
 
   private synchronized void enable(boolean on) {
@@ -129,10 +148,13 @@ public final class DeadPods implements Membership.Listener {
   }
 
   /** Takes a snapshot from the API server, and the source of the slices that it leaves out. */
-  public void snapshot(Snapshot snapshot, Supplier<List<CountedSlice>> allSlices) {
+  public void snapshot(
+      Snapshot snapshot, Supplier<List<CountedSlice>> allSlices, BooleanSupplier watching) {
+    hasApi = watching;
+    speakers = Scope.nodesOf(snapshot).keySet();
     slices = allSlices;
     services = snapshot.services().values();
-    Map<String, List<ServiceIp>> next = Scope.nodesOf(snapshot);
+    Map<String, List<ServiceIp>> next = Scope.hostsOf(snapshot);
     next.remove(node);
     if (!next.equals(expected)) {
       expected = next;
@@ -142,7 +164,9 @@ public final class DeadPods implements Membership.Listener {
 
   @Override
   public void viewInstalled(View view, long nanos) {
-    members = view.members().stream().map(MemberId::node).collect(Collectors.toSet());
+    members =
+        view.members().stream()
+            .collect(Collectors.toMap(MemberId::node, MemberId::incarnation, (_, later) -> later));
     suspected.clear();
     upkeep.wake();
   }
@@ -174,36 +198,74 @@ public final class DeadPods implements Membership.Listener {
   }
 
   private long turn(HostProber prober, BooleanSupplier connected) throws IOException {
-    Set<Long> doubted = Set.copyOf(suspected);
-    Set<Long> view = members;
     // Without a view this may be a second speaker, and the host belongs to the first.
-    if (view.isEmpty()) {
+    if (members.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    boolean works = enabled && rules.isPossible(expected.values(), System.nanoTime());
-    hosts.expect(expected, System.nanoTime());
-    hosts.observe(
-        it -> !works || view.contains(MemberId.hash(it)),
-        it -> works && doubted.contains(MemberId.hash(it)));
+    if (!enabled || !rules.isPossible(expected.values(), System.nanoTime())) {
+      avoidance = null;
+      problems = enabled ? DeadNodeProblems.ofAvoidance(rules.obstacle(), List.of()) : List.of();
+      return rules.apply(Avoidance.Rules.NONE, System.nanoTime());
+    }
+    Avoidance decisions = avoidance == null ? new Avoidance() : avoidance;
+    if (avoidance == null) {
+      avoidance = decisions;
+      decisions.inherit(rules.adopt());
+    }
+    Avoidance.Cluster cluster = cluster();
     for (Result each = results.poll(); each != null; each = results.poll()) {
       boolean trusted =
-          view.stream().filter(it -> !doubted.contains(it)).count() > 1
+          !cluster.suspected().containsAll(cluster.members().keySet())
               || each.result.answered() != null
               || connected.getAsBoolean();
-      hosts.probed(each.probe, each.result, trusted, System.nanoTime());
+      decisions.hosts.probed(each.probe, each.result, trusted, System.nanoTime());
     }
-    if (works && !warm) {
-      warm = true;
-      // The first death is not to wait for the JVM to load this code.
-      var _ = new AvoidedPods().select(slices.get(), expected, System.nanoTime());
+    for (var each = podResults.poll(); each != null; each = podResults.poll()) {
+      decisions.probed(each.getKey(), each.getValue());
     }
-    if (works) {
-      hosts.nextProbe(System.nanoTime()).ifPresent(probe -> send(probe, prober));
-    }
-    long restMillis = rules.apply(hosts, slices, System.nanoTime());
+    Avoidance.Rules next = decisions.update(cluster, slices, System.nanoTime());
+    decisions.hosts.nextProbe(System.nanoTime()).ifPresent(probe -> send(probe, prober));
+    long restMillis = rules.apply(next, System.nanoTime());
+    decisions.nextProbe(System.nanoTime()).ifPresent(this::send);
     problems =
-        enabled ? DeadNodeProblems.ofAvoidance(rules.obstacle(), hosts.unprobed()) : List.of();
-    return works ? Math.min(restMillis, hosts.restMillis(System.nanoTime())) : restMillis;
+        Stream.concat(
+                DeadNodeProblems.ofAvoidance("", decisions.hosts.unprobed()).stream(),
+                DeadNodeProblems.avoided(next, rules.gap()).stream())
+            .toList();
+    return Math.min(restMillis, decisions.restMillis(System.nanoTime()));
+  }
+
+  private Avoidance.Cluster cluster() {
+    Set<Long> doubted = Set.copyOf(suspected);
+    Map<Long, Long> view = members;
+    Map<String, List<ServiceIp>> hosts = expected;
+    hashes.keySet().retainAll(hosts.keySet());
+    var cluster =
+        new Avoidance.Cluster(
+            hosts, speakers, new HashMap<>(), new HashSet<>(), hasApi.getAsBoolean(), refuses);
+    for (String name : hosts.keySet()) {
+      Long hash = hashes.computeIfAbsent(name, MemberId::hash);
+      cluster.members().compute(name, (_, _) -> view.get(hash));
+      if (doubted.contains(hash)) {
+        cluster.suspected().add(name);
+      }
+    }
+    return cluster;
+  }
+
+  private void send(PodProbe probe) {
+    Runnable work =
+        () -> {
+          boolean accepted = false;
+          try {
+            accepted = HalfOpenProbe.accepts(probe.pod(), probe.port());
+          } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot probe the Pod {}", probe.pod(), e);
+          }
+          podResults.add(Map.entry(probe, accepted));
+          upkeep.wake();
+        };
+    Thread.ofVirtual().name("dead-pods-probe").start(work);
   }
 
   private void send(Action.Probe probe, HostProber prober) {

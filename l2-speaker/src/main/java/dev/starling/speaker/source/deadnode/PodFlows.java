@@ -3,6 +3,7 @@ package dev.starling.speaker.source.deadnode;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.kube.deadnode.rules.Avoidance;
 import dev.starling.speaker.kube.deadnode.rules.SilentHosts;
 import java.io.IOException;
 import java.util.HashMap;
@@ -28,29 +29,33 @@ final class PodFlows {
   private record Job(String node, SilentHosts.Stage stage, Set<ServiceIp> pods) {}
 
   private final Routine routine = new Routine();
-  private final Supplier<Predicate<ServiceIp>> resets;
+  private final Supplier<Predicate<Conntrack.Connection>> resets;
   private final BiConsumer<String, List<Conntrack.Connection>> prompt;
   private final Map<String, Job> due = new ConcurrentHashMap<>();
   private Map<String, Job> last = Map.of();
   private boolean started;
 
   PodFlows(
-      Supplier<Predicate<ServiceIp>> resets,
+      Supplier<Predicate<Conntrack.Connection>> resets,
       BiConsumer<String, List<Conntrack.Connection>> prompt) {
     this.resets = resets;
     this.prompt = prompt;
   }
 
   /** Clears a node's flows once for each stage and each set of Pods. For one thread. */
-  void clear(Map<ServiceIp, String> pods, Map<String, SilentHosts.Stage> stages) {
+  void clear(Avoidance.Rules rules) {
     Map<String, Job> next = new HashMap<>();
-    pods.forEach(
-        (pod, node) -> {
-          SilentHosts.Stage stage = stages.getOrDefault(node, SilentHosts.Stage.AVOID);
-          if (stage != SilentHosts.Stage.AVOID) {
-            next.computeIfAbsent(node, _ -> new Job(node, stage, new HashSet<>())).pods.add(pod);
-          }
-        });
+    rules
+        .avoided()
+        .forEach(
+            (pod, node) -> {
+              SilentHosts.Stage stage = rules.cleared().getOrDefault(pod, SilentHosts.Stage.AVOID);
+              if (stage != SilentHosts.Stage.AVOID) {
+                next.computeIfAbsent(node, _ -> new Job(node, stage, new HashSet<>()))
+                    .pods
+                    .add(pod);
+              }
+            });
     due.keySet().retainAll(next.keySet());
     next.values().stream()
         .filter(it -> !it.equals(last.get(it.node)))
@@ -70,8 +75,9 @@ final class PodFlows {
 
   private void run(Job job) {
     try (var conntrack = new Conntrack()) {
-      Predicate<ServiceIp> ends = job.stage == SilentHosts.Stage.RESET ? resets.get() : _ -> false;
-      var ended = conntrack.deleteLeadingTo(job.pods, it -> ends.test(it.service()));
+      Predicate<Conntrack.Connection> ends =
+          job.stage == SilentHosts.Stage.RESET ? resets.get() : _ -> false;
+      var ended = conntrack.deleteLeadingTo(job.pods, ends);
       if (!ended.isEmpty()) {
         prompt.accept(job.node, ended);
       }

@@ -5,48 +5,45 @@ import dev.starling.netfilter.Family;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.kube.deadnode.rules.AvoidedPods;
-import dev.starling.speaker.kube.deadnode.rules.SilentHosts;
-import dev.starling.speaker.kube.inputs.CountedSlice;
+import dev.starling.speaker.kube.deadnode.rules.Avoidance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the {@link RedrawTable} in step with the silent hosts. For one thread. */
+/** Keeps the {@link RedrawTable} in step with the {@link Avoidance}. For one thread. */
 final class PodRules {
   private static final Logger LOG = LoggerFactory.getLogger(PodRules.class);
-  private static final Duration LIFETIME = Duration.ofSeconds(15);
 
-  /** A renewal also follows the slices, and repairs a flushed ruleset. */
+  /** Outlasts a speaker's crash, its restart grace and the kubelet's first delays. */
+  private static final Duration LIFETIME = Duration.ofMinutes(2);
+
+  /** A renewal also repairs a flushed ruleset. */
   private static final long RENEW_MILLIS = 1_000;
 
   private static final long INSPECT_MILLIS = 60_000;
 
   private final String cluster;
   private final PodFlows flows;
-  private final AvoidedPods selection = new AvoidedPods();
   private final Set<Family> checked = EnumSet.noneOf(Family.class);
   private final Set<Family> installed = EnumSet.noneOf(Family.class);
-  private Map<String, SilentHosts.Stage> stages = Map.of();
-  private Map<ServiceIp, String> pods = Map.of();
+  private Avoidance.Rules written = Avoidance.Rules.NONE;
   private @Nullable RedrawTable table;
   private long renewNanos = Instants.NEVER;
   private long inspectNanos = System.nanoTime();
-  private long inheritedNanos = Instants.NEVER;
   private String dataPlane = "";
   private String obstacle = "";
+  private String gap = "";
 
   PodRules(String cluster, PodFlows flows) {
     this.cluster = cluster;
@@ -66,6 +63,7 @@ final class PodRules {
       inspectNanos = Instants.after(nowNanos, INSPECT_MILLIS);
       try {
         dataPlane = Obstacles.ofRedrawing().orElse("");
+        gap = Obstacles.ofPodsAsClients().orElse("");
       } catch (IOException e) {
         LOG.debug("cannot inspect the data plane: {}", e.getMessage());
       }
@@ -75,7 +73,6 @@ final class PodRules {
           if (!checked.contains(family)) {
             table().check(family);
             checked.add(family);
-            inheritedNanos = nowNanos + LIFETIME.toNanos();
           }
         }
       } catch (IOException e) {
@@ -86,7 +83,8 @@ final class PodRules {
   }
 
   static String refusal(IOException e) {
-    return "the kernel refuses the rules, which need NET_ADMIN, nft_dup and conntrack zones: "
+    return "the kernel refuses the rules, which need NET_ADMIN, nft_dup, nft_reject and"
+        + " conntrack zones: "
         + e.getMessage();
   }
 
@@ -95,45 +93,57 @@ final class PodRules {
     return obstacle;
   }
 
+  /** Returns why the requests of Pods may not be steered, as a clause, or an empty text. */
+  String gap() {
+    return gap;
+  }
+
+  /** Takes over the table of an earlier speaker, and returns its addresses. */
+  Set<ServiceIp> adopt() {
+    Set<ServiceIp> all = new HashSet<>();
+    for (Family family : Family.values()) {
+      try {
+        Set<ServiceIp> left = table().read(family);
+        if (left != null) {
+          installed.add(family);
+          all.addAll(left);
+          renewNanos = System.nanoTime();
+        }
+      } catch (IOException e) {
+        LOG.debug("cannot read an earlier speaker's table: {}", e.getMessage());
+      }
+    }
+    return all;
+  }
+
   /** Returns the milliseconds until the next call is due. */
-  long apply(SilentHosts hosts, Supplier<List<CountedSlice>> slices, long nowNanos)
-      throws IOException {
-    if (Instants.hasCome(inheritedNanos, nowNanos)) {
-      // An earlier speaker's addresses have expired, so its table can go.
-      inheritedNanos = Instants.NEVER;
-      installed.addAll(checked);
-      renewNanos = nowNanos;
+  long apply(Avoidance.Rules next, long nowNanos) throws IOException {
+    if (!next.equals(written) || Instants.hasCome(renewNanos, nowNanos)) {
+      write(next);
+      log(next.avoided());
+      written = next;
+      flows.clear(next);
+      renewNanos = installed.isEmpty() ? Instants.NEVER : Instants.after(nowNanos, RENEW_MILLIS);
     }
-    if (!hosts.stages().equals(stages) || Instants.hasCome(renewNanos, nowNanos)) {
-      stages = hosts.stages();
-      var next =
-          selection.select(
-              stages.isEmpty() ? List.of() : slices.get(), hosts.addresses(), nowNanos);
-      // A write that fails stays due.
-      renewNanos = nowNanos;
-      write(next.keySet());
-      log(next);
-      pods = next;
-
-      Map<ServiceIp, String> replaceable = new HashMap<>(pods);
-      replaceable.keySet().removeIf(selection::isLast);
-      flows.clear(replaceable, stages);
-
-      boolean over = stages.isEmpty() && installed.isEmpty();
-      renewNanos = over ? Instants.NEVER : Instants.after(nowNanos, RENEW_MILLIS);
-    }
-    long dueNanos = Instants.earlier(renewNanos, inheritedNanos);
-    return dueNanos == Instants.NEVER
+    return renewNanos == Instants.NEVER
         ? INSPECT_MILLIS
-        : Instants.millisBetween(nowNanos, dueNanos) + 1;
+        : Instants.millisBetween(nowNanos, renewNanos) + 1;
   }
 
   /** An empty table stays for one more turn, because copies may be on their way. */
-  private void write(Set<ServiceIp> next) throws IOException {
+  private void write(Avoidance.Rules next) throws IOException {
     for (Family family : Family.values()) {
-      Predicate<ServiceIp> own = it -> Family.of(it) == family;
-      if (next.stream().anyMatch(own) || pods.keySet().stream().anyMatch(own)) {
-        table().write(family, next.stream().filter(own).collect(Collectors.toSet()), LIFETIME);
+      UnaryOperator<Set<ServiceIp>> own =
+          all -> all.stream().filter(it -> Family.of(it) == family).collect(Collectors.toSet());
+      Set<ServiceIp> avoided = own.apply(next.avoided().keySet());
+      if (!avoided.isEmpty() || !own.apply(written.avoided().keySet()).isEmpty()) {
+        try {
+          table().write(family, avoided, own.apply(next.refused()), LIFETIME);
+        } catch (IOException e) {
+          // A kernel without nft_reject must still steer.
+          table().write(family, avoided, Set.of(), LIFETIME);
+          throw e;
+        }
         installed.add(family);
       } else if (installed.remove(family)) {
         table().remove(family);
@@ -142,24 +152,23 @@ final class PodRules {
   }
 
   private void log(Map<ServiceIp, String> next) {
-    Set<String> before = Set.copyOf(pods.values());
+    Set<String> before = Set.copyOf(written.avoided().values());
     Set<String> after = Set.copyOf(next.values());
-    for (String node : after.stream().filter(it -> !before.contains(it)).toList()) {
+    for (String node :
+        after.stream().filter(it -> !it.isEmpty() && !before.contains(it)).toList()) {
       int count = Collections.frequency(next.values(), node);
       LOG.atWarn()
           .addKeyValue("event", "dead-pods-avoided")
           .addKeyValue("peer", node)
           .addKeyValue("addresses", count)
-          .log("the host of {} is silent; avoiding {} of its Pods' addresses", node, count);
+          .log("{} may have lost its Pods; avoiding {} of their addresses", node, count);
     }
-    for (String node : before.stream().filter(it -> !after.contains(it)).toList()) {
+    for (String node :
+        before.stream().filter(it -> !it.isEmpty() && !after.contains(it)).toList()) {
       LOG.atInfo()
           .addKeyValue("event", "dead-pods-released")
           .addKeyValue("peer", node)
-          .log(
-              "stopped avoiding the Pods of {}{}",
-              node,
-              stages.containsKey(node) ? ": no Service has both them and another Pod" : "");
+          .log("stopped avoiding the Pods of {}", node);
     }
   }
 

@@ -218,8 +218,12 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private void poll() {
     Parts running = parts;
     monitor.poll(
-        () -> running != null && running.source.status().connected(),
-        () -> running == null ? OptionalLong.empty() : running.api.heardNanos());
+        this::isWatching, () -> running == null ? OptionalLong.empty() : running.api.heardNanos());
+  }
+
+  boolean isWatching() {
+    Parts running = parts;
+    return running != null && running.source.status().connected();
   }
 
   List<CountedSlice> slices() {

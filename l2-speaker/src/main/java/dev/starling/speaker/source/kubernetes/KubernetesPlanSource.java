@@ -177,7 +177,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private void plan(Snapshot snapshot) {
     ClusterConnection open = connection;
     if (deadPods != null && open != null) {
-      deadPods.snapshot(snapshot, open::slices);
+      deadPods.snapshot(snapshot, open::slices, open::isWatching);
     }
     planner.accept(snapshot);
     var planned = new CountDownLatch(1);

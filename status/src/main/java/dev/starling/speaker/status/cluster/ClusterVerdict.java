@@ -311,7 +311,7 @@ final class ClusterVerdict {
           ProblemCode.API_SERVER.word(),
           nodes,
           "The speaker cannot follow the cluster: " + report.apiServer(),
-          "Run `starling doctor` there. Failover works meanwhile, but that node learns of no change.");
+          "Run `starling doctor` there. IPs still move, but that node learns of no change and marks no dead Pod.");
     }
   }
 

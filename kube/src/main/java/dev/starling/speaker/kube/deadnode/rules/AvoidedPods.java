@@ -9,10 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Selects the addresses that get no new flows while their hosts are silent. The addresses come from
- * the EndpointSlices, because Calico ignores a Node's podCIDRs.
+ * Selects the addresses that get no new flows while their Pods are in doubt. The addresses come
+ * from the EndpointSlices, because Calico ignores a Node's podCIDRs.
  */
 public final class AvoidedPods {
   /** A mark removes a Pod from its slices before kube-proxy and conntrack have forgotten it. */
@@ -31,10 +32,14 @@ public final class AvoidedPods {
    * Returns the node of each address to avoid. A Pod is left alone if none of its Services has
    * another, or if a slice shows its address on a living node.
    *
-   * @param silent the addresses of the silent hosts, by node
+   * @param silent the addresses of the hosts in trouble, by node
+   * @param doubted tests whether a Pod of such a host has yet to show that it serves
    */
   public Map<ServiceIp, String> select(
-      List<CountedSlice> slices, Map<String, List<ServiceIp>> silent, long nowNanos) {
+      List<CountedSlice> slices,
+      Map<String, List<ServiceIp>> silent,
+      Predicate<ServiceIp> doubted,
+      long nowNanos) {
     avoided
         .values()
         .removeIf(
@@ -50,7 +55,7 @@ public final class AvoidedPods {
         var pool = new Pool(slice.endpoints().service(), pod.address().isIpv6());
         String node = pod.node() == null ? hosts.get(pod.address()) : pod.node();
         avoided.remove(pod.address());
-        if (node != null && silent.containsKey(node)) {
+        if (node != null && silent.containsKey(node) && doubted.test(pod.address())) {
           dead.computeIfAbsent(pool, _ -> new HashMap<>())
               .put(pod.address(), new Entry(node, nowNanos));
         } else {

@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube.deadnode.rules;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.kube.model.KubeNode;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
@@ -110,6 +111,22 @@ public record Scope(
       }
     }
     return nodes;
+  }
+
+  /** Returns the addresses of all nodes, also of those without a speaker. */
+  public static SortedMap<String, List<ServiceIp>> hostsOf(Snapshot snapshot) {
+    SortedMap<String, List<ServiceIp>> hosts = nodesOf(snapshot);
+    for (KubeNode node : snapshot.nodes().values()) {
+      hosts.computeIfAbsent(
+          node.name(),
+          _ ->
+              node.addresses().stream()
+                  .filter(KubeNode.Address::isInternal)
+                  .flatMap(it -> Stream.ofNullable(ServiceIp.parse(it.text())))
+                  .limit(ADDRESSES_MAX)
+                  .toList());
+    }
+    return hosts;
   }
 
   public static boolean optsIn(KubeService service) {

@@ -33,6 +33,7 @@ public final class SilentHosts {
 
   private static final long PAUSE_MAX_MILLIS = 5_000;
   private static final long LONG_SILENCE_MILLIS = 60_000;
+  private static final long BARE_MILLIS = 500;
   private static final long SLOW_MILLIS = 1_000;
   private static final long BASELINE_RETRY_MILLIS = 30_000;
 
@@ -51,7 +52,7 @@ public final class SilentHosts {
     AVOID,
     /** UDP flows and unanswered SYNs get a new backend. */
     REDRAW,
-    /** Open connections end. */
+    /** The connections of outside clients end. */
     RESET
   }
 
@@ -64,6 +65,11 @@ public final class SilentHosts {
     @Nullable Stage stage;
     boolean expected;
     boolean heard;
+
+    /** The node has no speaker, so only probes tell of its death. */
+    boolean bare;
+
+    boolean missedOnce;
     int unanswered;
     int answers;
     int misses;
@@ -80,15 +86,16 @@ public final class SilentHosts {
   private final Timer gap = new Timer();
   private Set<String> members = Set.of();
 
-  /** Takes the addresses of the other nodes that have a speaker's Pod. */
-  public void expect(Map<String, List<ServiceIp>> hosts, long nowNanos) {
+  /** Takes the addresses of the other nodes, and the names of those with a speaker's Pod. */
+  public void expect(Map<String, List<ServiceIp>> hosts, Set<String> speakers, long nowNanos) {
     hosts.keySet().forEach(node -> peers.computeIfAbsent(node, _ -> new Peer()));
     peers.forEach(
         (node, peer) -> {
           if (peer.expected) {
             peer.retained.start(nowNanos, RETAIN_MILLIS);
           }
-          peer.expected = hosts.containsKey(node);
+          peer.expected = speakers.contains(node);
+          peer.bare = !peer.expected && !peer.retained.isRunning(nowNanos);
           // A new Pod has no address at first.
           List<ServiceIp> next = hosts.getOrDefault(node, List.of());
           if (!next.isEmpty() && !next.equals(peer.addresses)) {
@@ -97,7 +104,7 @@ public final class SilentHosts {
             startOver(peer);
           }
         });
-    peers.values().removeIf(it -> !it.expected && !it.retained.isRunning(nowNanos));
+    peers.entrySet().removeIf(it -> it.getValue().bare && !hosts.containsKey(it.getKey()));
   }
 
   /** Takes the view and the failure detector's suspicions. */
@@ -118,6 +125,7 @@ public final class SilentHosts {
     peer.pending = null;
     peer.stage = null;
     peer.misses = 0;
+    peer.missedOnce = false;
     peer.pause.stop();
   }
 
@@ -128,7 +136,7 @@ public final class SilentHosts {
     }
     return peers.entrySet().stream()
         .filter(it -> it.getValue().needsProbe() && !it.getValue().pause.isRunning(nowNanos))
-        .min(Comparator.comparing(it -> it.getValue().heard))
+        .min(Comparator.comparing(it -> it.getValue().heard || it.getValue().bare))
         .map(
             it -> {
               var probe = new Action.Probe(it.getKey(), it.getValue().addresses, nowNanos);
@@ -157,6 +165,10 @@ public final class SilentHosts {
     } else if (peer.heard) {
       peer.unanswered = Math.min(peer.unanswered + 1, 2);
       peer.pause.start(nowNanos, peer.unanswered == 1 ? SLOW_MILLIS : BASELINE_RETRY_MILLIS);
+      return;
+    } else if (peer.bare && !peer.missedOnce) {
+      // No missing heartbeat confirms this miss.
+      peer.missedOnce = true;
       return;
     } else if (isSilence(peer, result)) {
       missed(peer, connected && !members.contains(probe.node()), probe.sentNanos());
@@ -191,8 +203,15 @@ public final class SilentHosts {
     if (peer.misses == 1) {
       return PROBE_MILLIS;
     }
-    int absent = peers.size() - members.size();
+    long absent =
+        peers.values().stream().filter(it -> it.bare == peer.bare).count()
+            - (peer.bare ? 0 : members.size());
     long share = absent * Math.max(2 * GAP_MILLIS, SHARE_MILLIS * (members.size() + 1));
+    if (peer.bare) {
+      // A TCP probe may leave a line in the kubelet's log, and one without an answer is useless.
+      return Math.max(
+          share, peer.baseline == ProbeResult.Way.NEIGHBOUR ? BARE_MILLIS : PAUSE_MAX_MILLIS);
+    }
     boolean old =
         peer.misses > 0 && Instants.millisBetween(peer.sinceNanos, nowNanos) > LONG_SILENCE_MILLIS;
     return Math.clamp(
@@ -207,10 +226,9 @@ public final class SilentHosts {
     return stages;
   }
 
-  /** Returns the addresses of each silent host. */
-  public Map<String, List<ServiceIp>> addresses() {
+  /** Returns the addresses of each host. */
+  Map<String, List<ServiceIp>> addresses() {
     return peers.entrySet().stream()
-        .filter(it -> it.getValue().stage != null)
         .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().addresses));
   }
 

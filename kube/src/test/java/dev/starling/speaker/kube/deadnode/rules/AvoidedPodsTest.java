@@ -73,15 +73,16 @@ class AvoidedPodsTest {
   }
 
   private List<String> select(CountedSlice... slices) {
-    return pods.select(List.of(slices), silent, nanos).keySet().stream()
+    return pods.select(List.of(slices), silent, _ -> true, nanos).keySet().stream()
         .map(ServiceIp::text)
         .toList();
   }
 
-  private static CountedSlice slice(String service, String... endpoints) throws IOException {
+  static CountedSlice slice(String service, String... endpoints) throws IOException {
     String text =
         """
         {"metadata": {"name": "s", "labels": {"kubernetes.io/service-name": "%s"}},
+         "ports": [{"protocol": "UDP", "port": 53}, {"protocol": "TCP", "port": 80}],
          "addressType": "%s", "endpoints": %s}
         """
             .formatted(

@@ -53,7 +53,7 @@ class SilentHostsSimTest {
     Map<String, Stage> run(long duration) {
       for (long end = millis + duration; ; ) {
         long nanos = Long.MAX_VALUE - 7_000_000_001L + millis * 1_000_000;
-        hosts.expect(expected, nanos);
+        hosts.expect(expected, expected.keySet(), nanos);
         hosts.observe(it -> !absent.contains(it), suspected::contains);
         replies.stream()
             .filter(it -> it.millis <= millis)

@@ -1,0 +1,195 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.time.Instants;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which Pods of one other node are in doubt. A doubt begins with the first sign that the
+ * Pods are gone, and ends for each Pod when it accepts a probe or Kubernetes has news of it.
+ *
+ * <p>A network policy may refuse every probe. So only the <i>canary</i>, one Pod that has accepted
+ * before, can raise a doubt. It is watched while the node's speaker is not heard.
+ */
+final class NodePods {
+  /** Kubernetes notices a missing kubelet within 50 s, so a Pod that is still ready then serves. */
+  private static final long NEWS_MILLIS = 60_000;
+
+  /** kube-proxy follows a slice with a delay. */
+  private static final long LINGER_MILLIS = 3_000;
+
+  private static final long SEARCH_MILLIS = 2_000;
+  private static final long SEARCH_MILLIS_MAX = 600_000;
+  private static final int MISSES = 2;
+  private static final int CANDIDATES_MAX = 8;
+
+  private final String node;
+
+  /** The port of each Pod in doubt, or 0. The next one to probe comes first. */
+  private final SequencedMap<ServiceIp, Integer> doubted = new LinkedHashMap<>();
+
+  private final Timer news = new Timer();
+  private final Timer linger = new Timer();
+  private final Timer search = new Timer();
+  private final Timer pause = new Timer();
+  private @Nullable PodProbe canary;
+  private @Nullable PodProbe candidate;
+  private @Nullable PodProbe pending;
+  private @Nullable Long process;
+  private boolean heard;
+  private boolean silent;
+  private boolean alarmed;
+  private boolean answers;
+  private boolean waitsForNews;
+  private int misses;
+  private int searches;
+  private int turns;
+
+  NodePods(String node) {
+    this.node = node;
+  }
+
+  /**
+   * Takes the state of the node, and returns whether its Pods must be {@link #listed} now.
+   *
+   * @param speaker identifies the process of the node's speaker; null while that is not heard
+   */
+  boolean observe(@Nullable Long speaker, boolean hostSilent, boolean hasApi, long nowNanos) {
+    boolean changed = hostSilent != silent;
+    alarmed |= hostSilent && !silent;
+    silent = hostSilent;
+    if (waitsForNews || doubted.isEmpty()) {
+      news.start(nowNanos, NEWS_MILLIS);
+    }
+    waitsForNews = silent || !hasApi;
+    // The same process proves that the host has not booted.
+    if ((speaker != null && !heard && speaker.equals(process)) || !news.isRunning(nowNanos)) {
+      changed |= !doubted.isEmpty();
+      doubted.clear();
+    }
+    heard = speaker != null;
+    process = heard ? speaker : process;
+    return changed;
+  }
+
+  /** Whether {@link #listed} needs a Pod beside so many others. At rest, a few suffice. */
+  boolean needs(ServiceIp pod, int others) {
+    return silent
+        || alarmed
+        || misses >= MISSES
+        || doubts(pod)
+        || others < CANDIDATES_MAX
+        || (canary != null && canary.pod().equals(pod));
+  }
+
+  /** Takes the node's ready Pods with their ports, and those that an earlier speaker avoided. */
+  void listed(Map<ServiceIp, Integer> pods, Set<ServiceIp> inherited, long nowNanos) {
+    if (canary != null && !pods.containsKey(canary.pod())) {
+      canary = null;
+    }
+    alarmed |= canary != null && misses >= MISSES;
+    misses = alarmed || canary == null ? 0 : misses;
+    if (alarmed) {
+      answers = false;
+      news.start(nowNanos, NEWS_MILLIS);
+      pause.stop();
+      // An earlier probe proves nothing now.
+      pending = null;
+      if (canary != null) {
+        doubted.putFirst(canary.pod(), canary.port());
+        canary = null;
+      }
+    }
+    pods.forEach(
+        (pod, port) -> {
+          if (alarmed || (silent && !answers) || inherited.contains(pod)) {
+            doubted.put(pod, port);
+          }
+        });
+    alarmed = false;
+    if (doubted.keySet().retainAll(pods.keySet())) {
+      linger.start(nowNanos, LINGER_MILLIS);
+    }
+    if (canary == null && doubted.isEmpty() && !search.isRunning(nowNanos)) {
+      searchCanary(pods, nowNanos);
+    }
+  }
+
+  private void searchCanary(Map<ServiceIp, Integer> pods, long nowNanos) {
+    var open = pods.entrySet().stream().filter(it -> it.getValue() != 0).toList();
+    if (!open.isEmpty()) {
+      var next = open.get(Math.floorMod(searches, open.size()));
+      candidate = new PodProbe(node, next.getKey(), next.getValue());
+      search.start(
+          nowNanos, Instants.doubled(SEARCH_MILLIS, searches++ / open.size(), SEARCH_MILLIS_MAX));
+    }
+  }
+
+  /** Returns how soon a probe is due; {@link Long#MAX_VALUE} for never. */
+  long restMillis(long nowNanos) {
+    return pending != null || next() == null ? Long.MAX_VALUE : pause.remainingMillis(nowNanos);
+  }
+
+  private @Nullable PodProbe next() {
+    PodProbe watched = heard ? null : canary;
+    if (watched != null && (misses > 0 || turns % 2 == 0)) {
+      return watched;
+    }
+    return doubted.entrySet().stream()
+        .filter(it -> it.getValue() != 0)
+        .map(it -> new PodProbe(node, it.getKey(), it.getValue()))
+        .findFirst()
+        .orElse(watched == null ? candidate : watched);
+  }
+
+  /** Returns the probe that is due. */
+  PodProbe probe(long pauseMillis, long nowNanos) {
+    PodProbe due = Objects.requireNonNull(next());
+    pending = due;
+    candidate = null;
+    turns++;
+    pause.start(nowNanos, pauseMillis);
+    if (doubted.containsKey(due.pod())) {
+      doubted.putLast(due.pod(), due.port());
+    }
+    return due;
+  }
+
+  /** Takes a result, and returns whether the Pods must be {@link #listed} now. */
+  boolean probed(PodProbe probe, boolean accepted) {
+    if (!probe.equals(pending)) {
+      return false;
+    }
+    pending = null;
+    if (probe.equals(canary)) {
+      misses = accepted ? 0 : misses + 1;
+    } else if (accepted) {
+      canary = canary == null ? probe : canary;
+      answers = true;
+      searches = 0;
+    }
+    boolean proven = accepted && doubted.remove(probe.pod()) != null;
+    if (proven || misses > 0) {
+      pause.stop();
+    }
+    return proven || misses >= MISSES;
+  }
+
+  boolean doubts(ServiceIp pod) {
+    return doubted.containsKey(pod);
+  }
+
+  boolean isInTrouble(long nowNanos) {
+    return silent || !doubted.isEmpty() || linger.isRunning(nowNanos);
+  }
+
+  /** Whether a Pod has accepted a probe since the doubt began, so that the node is alive. */
+  boolean answers() {
+    return answers;
+  }
+}

@@ -1,0 +1,198 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.seeds.Seeds;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.kube.deadnode.rules.ProbeResult.Way;
+import dev.starling.speaker.kube.inputs.CountedSlice;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/**
+ * One node's avoidance of another's two Pods, in virtual time. A network policy refuses the probes
+ * of one. Without avoidance, each request for a listed Pod that does not run would fail.
+ */
+class AvoidanceSimTest {
+  private static final ServiceIp OPEN = ServiceIp.of("10.0.1.2");
+  private static final ServiceIp CLOSED = ServiceIp.of("10.0.1.1");
+
+  private record Reply(long millis, Runnable arrival) {}
+
+  private final List<CountedSlice> withPods =
+      List.of(AvoidedPodsTest.slice("web", "10.0.0.1@n0", CLOSED + "@n1", OPEN + "@n1"));
+  private final List<CountedSlice> withoutPods =
+      List.of(AvoidedPodsTest.slice("web", "10.0.0.1@n0"));
+  private final List<Reply> replies = new ArrayList<>();
+  private Avoidance avoidance = new Avoidance();
+  private Avoidance.Rules rules = Avoidance.Rules.NONE;
+  private List<CountedSlice> slices = withPods;
+  private boolean hasSpeaker = true;
+  private boolean heard = true;
+  private boolean host = true;
+  private boolean pods = true;
+  private boolean api = true;
+  private long process;
+  private long millis;
+  private long failedMillis;
+  private long steeredMillis;
+  private int probes;
+
+  AvoidanceSimTest() throws IOException {}
+
+  private long nanos() {
+    return Long.MAX_VALUE - 7_000_000_001L + millis * 1_000_000;
+  }
+
+  private Set<ServiceIp> run(long duration) {
+    for (long end = millis + duration; ; ) {
+      replies.stream().filter(it -> it.millis <= millis).forEach(it -> it.arrival.run());
+      replies.removeIf(it -> it.millis <= millis);
+      var cluster =
+          new Avoidance.Cluster(
+              Map.of("n1", List.of(ServiceIp.of("192.0.2.1"))),
+              hasSpeaker ? Set.of("n1") : Set.of(),
+              hasSpeaker && heard ? Map.of("n1", process) : Map.of(),
+              Set.of(),
+              api,
+              true);
+      rules = avoidance.update(cluster, () -> slices, nanos());
+      sendProbes();
+      if (millis == end) {
+        return rules.avoided().keySet();
+      }
+      long next = millis + Math.min(end - millis, avoidance.restMillis(nanos()));
+      next = replies.stream().mapToLong(Reply::millis).reduce(next, Math::min);
+      failedMillis +=
+          !pods && !slices.equals(withoutPods) && rules.avoided().size() < 2 ? next - millis : 0;
+      steeredMillis += rules.avoided().isEmpty() ? 0 : next - millis;
+      millis = next;
+    }
+  }
+
+  private void sendProbes() {
+    var result = new ProbeResult(Set.of(Way.NEIGHBOUR), host ? Way.NEIGHBOUR : null);
+    avoidance
+        .hosts
+        .nextProbe(nanos())
+        .ifPresent(it -> reply(host, () -> avoidance.hosts.probed(it, result, true, nanos())));
+    avoidance
+        .nextProbe(nanos())
+        .ifPresent(
+            it -> {
+              boolean accepted = pods && it.pod().equals(OPEN) && it.port() == 80;
+              reply(accepted, () -> avoidance.probed(it, accepted));
+            });
+  }
+
+  private void reply(boolean quick, Runnable arrival) {
+    probes++;
+    replies.add(new Reply(millis + (quick ? 1 : SilentHosts.PROBE_MILLIS), arrival));
+  }
+
+  private void connect(boolean on) {
+    heard = on;
+    host = on;
+    pods = on;
+  }
+
+  private void restartOwnSpeaker() {
+    replies.clear();
+    avoidance = new Avoidance();
+    avoidance.inherit(Set.copyOf(rules.avoided().keySet()));
+  }
+
+  @Test
+  void nothingIsProbedAtRestAndAnUpgradeSteersNothing() {
+    run(3_600_000);
+    assertThat(probes).isEqualTo(3);
+    heard = false;
+    run(20_000);
+    heard = true;
+    process++;
+    run(20_000);
+    assertThat(steeredMillis).isZero();
+  }
+
+  @Test
+  void aCableReleasesAllPodsAtOnceAndAFailedCardEndsNoFlow() {
+    run(10_000);
+    connect(false);
+    assertThat(run(3_000)).hasSize(2);
+    assertThat(rules.refused()).as("a mark is possible").isEmpty();
+    connect(true);
+    assertThat(run(0)).isEmpty();
+    run(10_000);
+    connect(false);
+    pods = true;
+    assertThat(run(150)).containsExactly(CLOSED);
+    run(10_000);
+    assertThat(rules.cleared()).isEmpty();
+  }
+
+  @Test
+  void withoutAnApiServerOnlyAProbeEndsTheDoubt() {
+    run(10_000);
+    api = false;
+    connect(false);
+    run(2_100);
+    host = true;
+    assertThat(run(600_000)).hasSize(2).isEqualTo(rules.refused());
+    restartOwnSpeaker();
+    slices = List.of();
+    assertThat(run(600_000)).hasSize(2);
+    slices = withPods;
+    pods = true;
+    assertThat(run(2_000)).containsExactly(CLOSED);
+    assertThat(rules.refused()).isEmpty();
+    api = true;
+    assertThat(run(61_000)).isEmpty();
+  }
+
+  @Test
+  void aWholeOutageFailsRequestsOnlyAtItsStart() {
+    for (long seed : Seeds.of(100)) {
+      var random = new SplittableRandom(seed);
+      restartOwnSpeaker();
+      hasSpeaker = random.nextBoolean();
+      run(random.nextInt(10_000, 20_000));
+      for (int outage = 0; outage < 3; outage++) {
+        failedMillis = 0;
+        boolean shutdown = random.nextBoolean();
+        outage(shutdown, random);
+        assertThat(failedMillis)
+            .as("seed %s", seed)
+            .isLessThan(hasSpeaker && !shutdown ? 130 : 1_000);
+        assertThat(rules.avoided()).as("seed %s", seed).doesNotContainKey(OPEN);
+      }
+      assertThat(run(62_000)).as("seed %s", seed).isEmpty();
+    }
+  }
+
+  private void outage(boolean shutdown, SplittableRandom random) {
+    api = random.nextBoolean();
+    connect(false);
+    host = shutdown;
+    run(random.nextInt(1_000, 20_000));
+    host = false;
+    if (random.nextBoolean()) {
+      restartOwnSpeaker();
+    }
+    slices = api && random.nextBoolean() ? withoutPods : withPods;
+    run(random.nextInt(1_000, 90_000));
+    host = true;
+    run(random.nextInt(1_000, 20_000));
+    process++;
+    heard = true;
+    api = true;
+    run(random.nextInt(10_000));
+    pods = true;
+    slices = withPods;
+    run(random.nextInt(10_000, 20_000));
+  }
+}
