@@ -27,7 +27,7 @@ public enum Footprint {
   GATEWAY_ROUTES(RoutingChanges::gateways, Need.RESTART, Need.CONNECTIONS),
   /** `gateway`: the nftables table `starling_replies-CLUSTER`, where conntrack is on */
   REPLY_MARKS(ReplyMarks.CHANGE, Need.RESTART, Need.CONNECTIONS),
-  /** `gateway`: a loose `rp_filter` in place of a strict one, if its link forwards packets */
+  /** `gateway`: on a link that forwards, a loose `rp_filter`; 127.146.0.1 if it has no address */
   GATEWAY_FILTER(LinkChanges::gatewayFilters, Need.RESTART, Need.CONNECTIONS),
   /** `connections`, `balance`: on hosts, tc filters with the priorities 946 and 947 */
   RESET_FILTERS(ResetGuard::filters),

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -55,6 +56,7 @@ public final class GatewayLayout {
   private final int hash;
   private final int firstTable;
   private final Map<Hop, Integer> slots = new HashMap<>();
+  private final Map<Hop, RouteTable.Entry> defaults = new HashMap<>();
   private final Set<Integer> foreign = new HashSet<>();
 
   /** Takes the routes and rules that the kernel has. */
@@ -70,7 +72,9 @@ public final class GatewayLayout {
     for (RouteTable.Entry route : oldRoutes) {
       int slot = (int) route.table() - firstTable;
       if (owns(route) && route.via() != null && !foreign.contains(slot)) {
-        slots.put(new Hop(new ServiceIp(route.via()), route.device()), slot);
+        var hop = new Hop(new ServiceIp(route.via()), route.device());
+        slots.put(hop, slot);
+        defaults.put(hop, route);
       }
       ByteBuffer to = ByteBuffer.wrap(route.to().getAddress());
       if (owns(route) && to.capacity() == Integer.BYTES && to.get(0) == RECORD_OCTET) {
@@ -111,29 +115,41 @@ public final class GatewayLayout {
     return placed;
   }
 
-  /** Fills a slot's table. Its throw routes leave the replies to the other nodes as they are. */
-  public void addRoutes(int slot, Hop hop, Set<InetAddress> nodes) {
+  /** Returns the link on which a gateway is in force without an address in its subnet. */
+  public Optional<Integer> unnumberedLinkOf(ServiceIp gateway) {
+    return defaults.entrySet().stream()
+        .filter(it -> it.getValue().onLink() && it.getKey().gateway.equals(gateway))
+        .map(it -> it.getKey().link)
+        .min(Comparator.naturalOrder());
+  }
+
+  public boolean isInForce(Hop hop) {
+    return slots.containsKey(hop);
+  }
+
+  /**
+   * Fills a slot's table. Its throw routes leave the replies to the other nodes as they are.
+   *
+   * @param onLink whether the gateway is in no subnet of its link
+   */
+  public void addRoutes(int slot, Hop hop, boolean onLink, Set<InetAddress> nodes) {
     boolean ipv6 = hop.gateway.isIpv6();
     for (InetAddress node : nodes) {
       if (new ServiceIp(node).isIpv6() == ipv6 && !node.isLoopbackAddress()) {
-        routes.add(route(slot, node, ipv6 ? 128 : 32, null, ipv6 ? HostNetwork.LOOPBACK : 0));
+        routes.add(
+            route(slot, node, ipv6 ? 128 : 32, null, ipv6 ? HostNetwork.LOOPBACK : 0, false));
       }
     }
     InetAddress any = ServiceIp.of(ipv6 ? "::" : "0.0.0.0").address();
-    routes.add(route(slot, any, 0, hop.gateway.address(), hop.link));
+    // The kernel needs the flag only to add the route, so a change of addresses replaces none.
+    routes.add(
+        defaults.getOrDefault(hop, route(slot, any, 0, hop.gateway.address(), hop.link, onLink)));
   }
 
   private RouteTable.Entry route(
-      int slot, InetAddress to, int length, @Nullable InetAddress via, int link) {
+      int slot, InetAddress to, int length, @Nullable InetAddress via, int link, boolean onLink) {
     return new RouteTable.Entry(
-        to,
-        length,
-        RouteTable.GATEWAY_METRIC,
-        (long) firstTable + slot,
-        via,
-        link,
-        null,
-        /* onLink= */ false);
+        to, length, RouteTable.GATEWAY_METRIC, (long) firstTable + slot, via, link, null, onLink);
   }
 
   /** Leads the marked replies of these IPs to a slot's table. */

@@ -3,6 +3,7 @@ package dev.starling.netfilter;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.LinkSettings;
 import dev.starling.arpndp.link.NetlinkRoutes;
+import dev.starling.arpndp.link.Placeholders;
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.link.Sysctl;
 import dev.starling.election.ServiceIp;
@@ -62,7 +63,17 @@ final class LinkChanges {
         .list(false).stream()
             .filter(RouteTable.Entry::isOfGateway)
             .forEach(it -> needed.add(it.device()));
-    return sysctls(scope, link -> !needed.contains(link), Sysctl.RP_FILTER);
+    List<Found> found = sysctls(scope, link -> !needed.contains(link), Sysctl.RP_FILTER);
+    var placeholders = new Placeholders(scope.host());
+    for (int link : placeholders.links()) {
+      if (!needed.contains(link)) {
+        found.add(
+            new Found(
+                "removed the address " + Placeholders.ADDRESS.getHostAddress(),
+                () -> placeholders.remove(link)));
+      }
+    }
+    return found;
   }
 
   private static List<Found> sysctls(Scope scope, IntPredicate links, Sysctl... kinds)

@@ -25,7 +25,7 @@ class GatewayLayoutTest {
     next.place(hops)
         .forEach(
             (hop, slot) -> {
-              next.addRoutes(slot, hop, Set.of());
+              next.addRoutes(slot, hop, false, Set.of());
               next.addByMark(slot, "eth1", Set.of(ServiceIp.of("192.0.2.80")), List.of());
             });
     return next;
@@ -35,7 +35,7 @@ class GatewayLayoutTest {
   void aSpeakerReadsTheFormerFiltersThatTheFirstReleaseRecords() {
     GatewayLayout old = after(EMPTY, "a", IntStream.of(1));
     old.addRoutes(
-        1, new Hop(ServiceIp.of("10.0.2.1"), 3), Set.of(InetAddress.getLoopbackAddress()));
+        1, new Hop(ServiceIp.of("10.0.2.1"), 3), false, Set.of(InetAddress.getLoopbackAddress()));
     long table = old.routes.iterator().next().table();
     for (String record : List.of("127.0.0.5", "127.2.34.224")) {
       old.routes.add(

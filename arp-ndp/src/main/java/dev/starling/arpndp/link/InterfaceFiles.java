@@ -125,6 +125,7 @@ final class InterfaceFiles {
       return networkInterface == null
           ? List.of()
           : networkInterface.getInterfaceAddresses().stream()
+              .filter(it -> !it.getAddress().equals(Placeholders.ADDRESS))
               .map(own -> new LinkInfo.Assigned(own.getAddress(), own.getNetworkPrefixLength()))
               .sorted(Comparator.comparing(own -> own.address().getHostAddress()))
               .toList();

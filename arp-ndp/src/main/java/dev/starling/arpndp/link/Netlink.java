@@ -35,6 +35,10 @@ public final class Netlink implements HostNetwork {
 
   @Override
   public List<Address> addresses() throws IOException {
+    return allAddresses().stream().filter(it -> !it.ip().equals(Placeholders.ADDRESS)).toList();
+  }
+
+  List<Address> allAddresses() throws IOException {
     return dump(NetlinkRequests.addresses()).addresses;
   }
 

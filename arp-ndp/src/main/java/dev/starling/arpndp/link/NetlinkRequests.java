@@ -125,7 +125,10 @@ final class NetlinkRequests {
 
   /** IPv4 never selects an address with host scope as a source; IPv6 ignores the field. */
   private static Request address(int type, int flags, ManagedAddress address) {
-    int scope = address.device() == HostNetwork.LOOPBACK ? RT_SCOPE_HOST : 0;
+    int scope =
+        address.device() == HostNetwork.LOOPBACK || address.ip().isLoopbackAddress()
+            ? RT_SCOPE_HOST
+            : 0;
     ByteBuffer header = struct(IFADDRMSG_BYTES).put(family(address.ip()));
     header
         .put((byte) address.prefixLength())

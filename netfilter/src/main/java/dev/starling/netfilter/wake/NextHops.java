@@ -35,6 +35,9 @@ public final class NextHops implements AutoCloseable {
   private static final byte NTF_USE = 1;
   private static final int NUD_STALE = 0x04;
 
+  /** NUD_REACHABLE, NUD_NOARP and NUD_PERMANENT. */
+  private static final int NUD_CONNECTED = 0xc2;
+
   /** The size of the struct of a route, and of a neighbour. */
   private static final int ENTRY_BYTES = 12;
 
@@ -59,11 +62,11 @@ public final class NextHops implements AutoCloseable {
 
   /** A neighbour, whose hardware {@code address} is null until it is resolved. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record Neighbour(byte @Nullable [] address, boolean stale) {
+  record Neighbour(byte @Nullable [] address, int state) {
     static Neighbour of(Reply in) throws IOException {
       int address = in.findAfter(ENTRY_BYTES, NDA_LLADDR);
       return new Neighbour(
-          address == Reply.ABSENT ? null : in.bytes(address), in.hostShort(BODY, 8) == NUD_STALE);
+          address == Reply.ABSENT ? null : in.bytes(address), in.hostShort(BODY, 8));
     }
   }
 
@@ -95,12 +98,24 @@ public final class NextHops implements AutoCloseable {
     return resolve(link, neighbour) != null;
   }
 
+  /** Whether a neighbour has answered so recently that the kernel would not ask for it. */
+  public boolean isConfirmed(int link, ServiceIp neighbour) throws IOException {
+    return lookUp(link, neighbour).stream().anyMatch(it -> (it.state() & NUD_CONNECTED) != 0);
+  }
+
+  private List<Neighbour> lookUp(int link, ServiceIp hop) throws IOException {
+    List<Neighbour> found = new ArrayList<>();
+    kernel.attempt(
+        request(RTM_GETNEIGH, 0, entry(hop).putInt(4, link), hop),
+        in -> found.add(Neighbour.of(in)));
+    return found;
+  }
+
   private @Nullable NextHop resolve(int link, ServiceIp hop) throws IOException {
     ByteBuffer entry = entry(hop).putInt(4, link);
-    List<Neighbour> found = new ArrayList<>();
-    kernel.attempt(request(RTM_GETNEIGH, 0, entry, hop), in -> found.add(Neighbour.of(in)));
+    List<Neighbour> found = lookUp(link, hop);
     byte[] address = found.isEmpty() ? null : found.getFirst().address();
-    if (address == null || found.getFirst().stale()) {
+    if (address == null || found.getFirst().state() == NUD_STALE) {
       kernel.attempt(request(RTM_NEWNEIGH, Request.CREATE, entry.put(10, NTF_USE), hop), _ -> true);
     }
     return address == null ? null : new NextHop(link, address);

@@ -9,6 +9,7 @@ import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Server;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.TcpServer;
@@ -93,6 +94,68 @@ class PoolGatewayIT extends SpeakersCase {
                     .anyMatch(it -> it.contains("is not an IP address")));
     assertThat(nodes)
         .allMatch(it -> clients.run(it, "cat /proc/sys/net/ipv4/conf/eth0/rp_filter").equals("1"));
+
+    serveASubnetWithoutNodeAddresses();
+  }
+
+  /** The router answers no ARP request from another subnet. */
+  private void serveASubnetWithoutNodeAddresses() {
+    List<String> ips = List.of("198.51.100.2", "2001:db8:20::2");
+    clients.run(
+        "router",
+        "ip address add 198.51.100.1/30 dev eth0; ip address add 2001:db8:20::1/64 dev eth0;"
+            + " echo 2 >/proc/sys/net/ipv4/conf/eth0/arp_ignore");
+    for (String node : nodes) {
+      clients.run(
+          node,
+          "ip link add dmz link eth0 up type macvlan mode bridge; cd /proc/sys/net/ipv4; echo 2 >conf/dmz/rp_filter;"
+              + " echo 1 >conf/dmz/arp_ignore; echo 1000 >neigh/dmz/base_reachable_time_ms");
+    }
+    plane
+        .kubectl()
+        .apply(
+            """
+            apiVersion: metallb.io/v1beta1
+            kind: IPAddressPool
+            metadata: {name: dmz, namespace: %s}
+            spec: {addresses: [198.51.100.2/32, '2001:db8:20::2/128']}
+            """
+                .formatted(Installation.NAMESPACE));
+    cluster.advertise("{ipAddressPools: [lab]}");
+    cluster.advertise("dmz", "{ipAddressPools: [dmz], interfaces: [dmz]}");
+    addService("public", "Cluster", ips, "10.244.#.2", "fd24:#::2");
+    cluster.annotate("service", "public", ANNOTATION + "=198.51.100.9");
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> Files.readString(lab.files().log(owner)).contains("does not answer on dmz"));
+    assertThat(clients.traces(owner)).isEmpty();
+
+    cluster.annotate("service", "public", ANNOTATION + "=198.51.100.1, 2001:db8:20::1");
+    clients.awaitServed(clients.far(), ips, nodes);
+    String first = Plan.order(nodes, ips.getFirst()).getFirst();
+    clients.assertServedDuring(
+        ips,
+        () -> {
+          restart(List.of(first), Posix.SIGKILL);
+          Steadiness.await(lab);
+          // Outlasts the kernel's own attempts to confirm the router.
+          Patience.pause(10_000);
+        });
+    cluster.annotate("node", first, DRAIN + "=true");
+    undo.add(() -> cluster.annotate("node", first, DRAIN + "-"));
+    String mac = clients.run(first, "cat /sys/class/net/dmz/address");
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> !clients.run("router", "ip neighbour show " + ips.getFirst()).contains(mac));
+    clients.awaitServed(clients.far(), ips, nodes);
+
+    cluster.annotate("service", "public", ANNOTATION + "=fe80::253");
+    nodes.forEach(
+        it ->
+            Awaitility.await()
+                .atMost(LIMIT)
+                .until(() -> clients.run(it, "ip -4 address show dmz").isEmpty()));
+    clients.awaitServed(clients.far(), List.of(ips.getLast()), nodes);
   }
 
   private void crashWithoutTheApiServer() {

@@ -6,8 +6,10 @@ import dev.starling.arpndp.link.LinkSettings;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.link.NetlinkRoutes;
 import dev.starling.arpndp.link.NetlinkRouting;
+import dev.starling.arpndp.link.Placeholders;
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.link.Sysctl;
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
@@ -17,6 +19,7 @@ import dev.starling.netfilter.GatewayLayout;
 import dev.starling.netfilter.GatewayLayout.Hop;
 import dev.starling.netfilter.ReplyMarks;
 import dev.starling.netfilter.RoutingRules;
+import dev.starling.netfilter.probe.NeighbourSocket;
 import dev.starling.netfilter.wake.NextHops;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.core.Event;
@@ -32,6 +35,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,6 +45,7 @@ import org.slf4j.LoggerFactory;
 final class GatewayKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayKeeper.class);
   private static final long SILENCE_NANOS = 5_000_000_000L;
+  private static final long ANSWER_NANOS = 20_000_000L;
   private static final int PROBLEMS_MAX = 4;
 
   private final KernelWorker.Host host;
@@ -94,7 +99,7 @@ final class GatewayKeeper implements AutoCloseable {
     if (plan.linkPolicy().gateways().keySet().stream().anyMatch(ip -> Family.of(ip) == family)) {
       fill(
           layout,
-          new GatewaySurvey(family, plan, routing, network.addresses()),
+          new GatewaySurvey(family, plan, routing, network.addresses(), layout),
           plan.linkPolicy().speakers());
     }
     for (RouteTable.Entry route : without(layout.routes, oldRoutes)) {
@@ -145,15 +150,19 @@ final class GatewayKeeper implements AutoCloseable {
             survey,
             hop,
             "is on no link of this node",
-            "Correct the gateway, or give the node an address in its subnet.");
+            "Correct the gateway, or name only its link under interfaces.");
       } else if (slot == null) {
         problems.add(
             ProblemCode.GATEWAY_RULES_REFUSED.of(
                 "The gateway " + hop.gateway() + " exceeds the limit.",
                 "Use at most " + GatewayLayout.GATEWAYS_MAX + " gateways in each IP family."));
+      } else if (survey.unnumbered.contains(hop) && !answers(hop, card) && !layout.isInForce(hop)) {
+        // Only an answer shows that the gateway is on this link.
+        inUse.add(hop);
+        diagnose(survey, hop, card);
       } else {
         inUse.add(hop);
-        layout.addRoutes(slot, hop, nodes);
+        layout.addRoutes(slot, hop, survey.unnumbered.contains(hop), nodes);
         if (marking) {
           layout.addByMark(slot, card.name(), survey.ipsOf(hop), survey.routedSubnets(hop));
         }
@@ -161,7 +170,7 @@ final class GatewayKeeper implements AutoCloseable {
           layout.addBySource(slot, survey.ipsOf(hop), survey.routedSubnets(hop));
         }
         if (marking && !hop.gateway().isIpv6()) {
-          loosenFilter(card);
+          loosenFilter(card, survey.hasAddress(card));
         }
         diagnose(survey, hop, card);
       }
@@ -219,14 +228,40 @@ final class GatewayKeeper implements AutoCloseable {
    * The filter sees a request after its DNAT, so no rule can lead it to the gateway. A Service's
    * annotation must not weaken the link of a Pod, on which the speaker does not answer.
    */
-  private void loosenFilter(Card card) throws IOException {
-    if (HostFaults.isStrict(ReplyRoutes.filterOf(card.name(), Sysctls::ofThisHost))
-        && (host.kubernetes()
+  private void loosenFilter(Card card, boolean hasAddress) throws IOException {
+    long filter = ReplyRoutes.filterOf(card.name(), Sysctls::ofThisHost);
+    boolean forwards =
+        host.kubernetes()
             ? host.ports().get().contains(card.name())
-            : Sysctls.ofThisHost("ipv4/conf/" + card.name() + "/forwarding") > 0)) {
+            : Sysctls.ofThisHost("ipv4/conf/" + card.name() + "/forwarding") > 0;
+    if (forwards && filter > 0 && !hasAddress) {
+      new Placeholders(network).add(card.index());
+    }
+    if (forwards && HostFaults.isStrict(filter)) {
       settings.raise(card.index(), Sysctl.RP_FILTER);
       LOG.info("set rp_filter of {} to 2 for the clients behind its gateway", card.name());
     }
+  }
+
+  /*
+   * The kernel's ARP requests come from another subnet's address, which many routers ignore. They
+   * answer a probe from 0.0.0.0, and the kernel learns from that reply too.
+   */
+  private boolean answers(Hop hop, Card card) throws IOException {
+    boolean resolved = neighbours.isResolved(hop.link(), hop.gateway());
+    MacAddress mac = card.mac();
+    if (mac != null
+        && !hop.gateway().isIpv6()
+        && !neighbours.isConfirmed(hop.link(), hop.gateway())) {
+      try (var socket = new NeighbourSocket(card.index(), mac, List.of(), /* ipv6= */ false)) {
+        socket.ask(hop.gateway(), null);
+      }
+    }
+    if (!resolved && !silentSinceNanos.containsKey(hop)) {
+      LockSupport.parkNanos(ANSWER_NANOS);
+    }
+    // Without NET_ADMIN the refused route names the cause.
+    return neighbours.isResolved(hop.link(), hop.gateway()) || isDenied();
   }
 
   /* Without NET_ADMIN the speaker cannot make the kernel ask. */

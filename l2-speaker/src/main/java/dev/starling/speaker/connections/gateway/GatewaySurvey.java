@@ -3,9 +3,11 @@ package dev.starling.speaker.connections.gateway;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.HostRouting;
 import dev.starling.arpndp.link.HostRouting.Card;
+import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.netfilter.Family;
+import dev.starling.netfilter.GatewayLayout;
 import dev.starling.netfilter.GatewayLayout.Hop;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Finds the links of one family's gateways on this host. It changes nothing. */
 final class GatewaySurvey {
@@ -29,18 +32,23 @@ final class GatewaySurvey {
   /** The service IPs of each gateway. */
   final Map<Hop, Set<ServiceIp>> hops = new HashMap<>();
 
+  /** The hops whose link only the settings name, because the node has no address in the subnet. */
+  final Set<Hop> unnumbered = new HashSet<>();
+
   final Map<Integer, Card> cards;
 
   private final Event.PlanChanged plan;
   private final Map<Integer, List<Subnet>> subnets = new TreeMap<>();
   private final Set<ServiceIp> ownAddresses = new HashSet<>();
+  private final Set<Integer> addressed = new HashSet<>();
   private final int defaultLink;
 
   GatewaySurvey(
       Family family,
       Event.PlanChanged plan,
       HostRouting routing,
-      List<HostNetwork.Address> addresses)
+      List<HostNetwork.Address> addresses,
+      GatewayLayout layout)
       throws IOException {
     this.plan = plan;
     cards = routing.cards();
@@ -48,12 +56,21 @@ final class GatewaySurvey {
     for (HostNetwork.Address own : addresses) {
       var subnet = new Subnet(new ServiceIp(own.ip()), own.prefixLength());
       ownAddresses.add(new ServiceIp(own.ip()));
+      if (Family.of(subnet.first()) == family) {
+        addressed.add(own.device());
+      }
       boolean single = own.prefixLength() == (family == Family.IPV6 ? 128 : 32);
       if (Family.of(subnet.first()) == family && !single && !own.ip().isLinkLocalAddress()) {
         subnets.computeIfAbsent(own.device(), _ -> new ArrayList<>()).add(subnet);
       }
     }
     subnets.remove(HostNetwork.LOOPBACK);
+    findHops(family, routing, layout);
+  }
+
+  private void findHops(Family family, HostRouting routing, GatewayLayout layout)
+      throws IOException {
+    Map<ServiceIp, Integer> named = namedLinks();
     Map<ServiceIp, Integer> links = new HashMap<>();
     for (var each : plan.linkPolicy().gateways().entrySet()) {
       ServiceIp gateway = each.getValue();
@@ -68,8 +85,42 @@ final class GatewaySurvey {
         link = direct ? route.egress() : NO_LINK;
         links.put(gateway, link);
       }
+      if (link == NO_LINK && linkOf(each.getKey()) == NO_LINK && !ownAddresses.contains(gateway)) {
+        link = named.getOrDefault(each.getKey(), layout.unnumberedLinkOf(gateway).orElse(NO_LINK));
+        unnumbered.add(new Hop(gateway, link));
+      }
       hops.computeIfAbsent(new Hop(gateway, link), _ -> new HashSet<>()).add(each.getKey());
     }
+  }
+
+  /** Returns the link of each IP whose service names just one of this node's cards. */
+  private Map<ServiceIp, Integer> namedLinks() {
+    Map<String, Integer> indexes = new HashMap<>();
+    cards.values().stream()
+        .filter(it -> it.running() && it.mac() != null)
+        .forEach(it -> indexes.put(it.name(), it.index()));
+    Map<ServiceIp, Integer> named = new HashMap<>();
+    for (var service : plan.plan().services()) {
+      Set<String> names = service.linksOf(plan.linkPolicy().node());
+      // A node that is not eligible may be so at any moment.
+      if (names.isEmpty()
+          && service.eligibility() instanceof Eligibility.Listed(var nodes)
+          && !nodes.isEmpty()) {
+        names = nodes.firstEntry().getValue().links();
+      }
+      List<Integer> links =
+          names.stream().flatMap(it -> Stream.ofNullable(indexes.get(it))).toList();
+      if (links.size() == 1) {
+        service.ips().forEach(ip -> named.put(ip, links.getFirst()));
+      }
+    }
+    // With address: link, the gateway's subnet arrives with the IP.
+    named.keySet().removeAll(plan.linkPolicy().cardPrefixes().keySet());
+    return named;
+  }
+
+  boolean hasAddress(Card card) {
+    return addressed.contains(card.index());
   }
 
   private int linkOf(ServiceIp ip) {
