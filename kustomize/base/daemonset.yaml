@@ -169,7 +169,7 @@ spec:
           emptyDir:
             medium: Memory
             sizeLimit: 16Mi
-        # For kubernetes.cacheFile; outlives a restart of the container, not of the Pod.
+        # For kubernetes.cacheFile and the accepted settings; outlives the container, not the Pod.
         - name: cache
           emptyDir:
             sizeLimit: 64Mi

@@ -5,6 +5,7 @@ import dev.starling.membership.KeyText;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.file.SettingsBackup;
 import dev.starling.speaker.host.SettingsFiles;
 import dev.starling.speaker.jvm.ProcessStart;
 import dev.starling.speaker.log.Logging;
@@ -65,6 +66,10 @@ public final class SpeakerApplication {
   public int run(Path settingsFile) {
     FileSource source =
         new FileSource(settingsFile, SettingsFiles.surroundings(), InstantSource.system());
+    String podUid = System.getenv("STARLING_POD_UID");
+    if (podUid != null) {
+      source.backUpTo(new SettingsBackup(Path.of("/var/cache/starling"), podUid));
+    }
     try {
       return switch (source.poll(true)) {
         case FileSource.Outcome.Applied first ->

@@ -21,6 +21,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +50,11 @@ public final class FileSource {
   private final PasswordFiles passwords;
   private List<KeyText> keys = List.of();
   private List<String> faults = List.of();
+  private @Nullable SettingsBackup backup;
+  private byte[] bytes = new byte[0];
+
+  /** The refused settings of a start from the backup, until the next poll reports them. */
+  private WatchedFile.@Nullable Content deferred;
 
   /** What a look has come to. */
   public sealed interface Outcome {
@@ -104,6 +110,12 @@ public final class FileSource {
     configFile = new WatchedFile(file, Settings.MAX_FILE_BYTES, clock);
   }
 
+  /** Keeps accepted settings in {@code next}, and starts with those if the file has faults. */
+  @Internal
+  public void backUpTo(SettingsBackup next) {
+    backup = next;
+  }
+
   /** Returns all settings of the last {@link Outcome.Applied}. */
   @Internal
   public SpeakerSettings inForce() {
@@ -134,7 +146,7 @@ public final class FileSource {
     if (keyFile != null) {
       files.add(keyFile);
     }
-    return isRefused() || files.stream().anyMatch(WatchedFile::isPending)
+    return isRefused() || deferred != null || files.stream().anyMatch(WatchedFile::isPending)
         ? Set.of()
         : files.stream().map(WatchedFile::path).collect(Collectors.toSet());
   }
@@ -152,8 +164,13 @@ public final class FileSource {
    */
   public Outcome poll(boolean asked) {
     WatchedFile.Content changed = configFile.look(asked);
+    changed = changed == null ? deferred : changed;
+    deferred = null;
     if (changed != null) {
       read(changed);
+      if (config == null && reading.config() == null && readBackup()) {
+        deferred = changed;
+      }
     }
     // A chmod changes no content, so a file that was refused for its permissions is tested again.
     boolean audited = changed != null || asked || unsafe != null;
@@ -181,11 +198,24 @@ public final class FileSource {
           unreadable = name + ": cannot be read: " + why + "; give a YAML file";
       case WatchedFile.Content.Bytes found -> {
         unreadable = null;
-        reading =
-            ConfigFile.read(
-                found.bytes(), host, SettingsFiles.frrSockets(), SettingsFiles.variables());
+        bytes = found.bytes();
+        reading = parse(bytes);
       }
     }
+  }
+
+  private ConfigFile.Reading parse(byte[] content) {
+    return ConfigFile.read(content, host, SettingsFiles.frrSockets(), SettingsFiles.variables());
+  }
+
+  private boolean readBackup() {
+    Optional<ConfigFile.Reading> kept =
+        Optional.ofNullable(backup)
+            .flatMap(SettingsBackup::read)
+            .map(this::parse)
+            .filter(it -> it.config() != null);
+    reading = kept.orElse(reading);
+    return kept.isPresent();
   }
 
   private boolean lookAtKeys(boolean asked) {
@@ -256,6 +286,9 @@ public final class FileSource {
       return told ? new Outcome.Unchanged() : new Outcome.Restored();
     }
     config = whole;
+    if (backup != null && deferred == null) {
+      backup.write(bytes);
+    }
     if (whole.bgp().enabled()) {
       frrInUse = whole.frr();
     }

@@ -62,6 +62,30 @@ class FileSourceTest {
   }
 
   @Test
+  void onlyTheSamePodStartsWithItsLastAcceptedSettings() throws IOException {
+    startInPod("a");
+    write(file, GOOD.replace("web", "shop"));
+    source.poll(true);
+    write(file, GOOD + "failback: 30\n");
+    assertThat(source.poll(true)).isInstanceOf(Outcome.Refused.class);
+
+    assertThat(startInPod("b")).isInstanceOf(Outcome.Refused.class);
+    for (int boot = 0; boot < 2; boot++) {
+      assertThat(startInPod("a")).asString().contains("Applied", "shop");
+      assertThat(source.pathsAtRest()).isEmpty();
+      assertThat(source.poll(false)).asString().contains("Refused", "failback");
+    }
+    write(file, GOOD);
+    assertThat(source.poll(true)).asString().contains("Applied", "web");
+  }
+
+  private Outcome startInPod(String uid) {
+    source = new FileSource(file, Surroundings.named("host"), () -> now);
+    source.backUpTo(new SettingsBackup(folder, uid));
+    return source.poll(true);
+  }
+
+  @Test
   void aReloadThatWouldTakeTheImpliedAddressIsRefused() throws IOException {
     write(file, GOOD.replace("[eth0]", "[eth0], balance: true"));
     assertThat(source.poll(true)).isInstanceOf(Outcome.Applied.class);
