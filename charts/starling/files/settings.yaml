@@ -5,8 +5,8 @@ settings:
   bgp.announceDelay: {kind: DURATION, wanted: 0ms to 10m with a unit, min: 0, max: 600000, words: ['0']}
   bgp.autodiscovery: {kind: SECTIONS, wanted: 'list of sections'}
   bgp.autodiscovery[].defaults: {kind: SECTION, wanted: a section}
-  bgp.autodiscovery[].defaults.address: {kind: ADDRESS, wanted: 'address'}
-  bgp.autodiscovery[].defaults.as: {kind: INTEGER, wanted: 'number, internal or external', min: 1, max: 4294967295, words: ['external','internal']}
+  bgp.autodiscovery[].defaults.address: {kind: ADDRESS, wanted: an IP address}
+  bgp.autodiscovery[].defaults.as: {kind: INTEGER, wanted: , min: 1, max: 4294967295, words: ['external','internal']}
   bgp.autodiscovery[].defaults.bfd: {kind: TEXT, wanted: 'true, false or a profile'}
   bgp.autodiscovery[].defaults.dualStack: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   bgp.autodiscovery[].defaults.gracefulRestart: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
@@ -14,7 +14,7 @@ settings:
   bgp.autodiscovery[].defaults.localAs: {kind: INTEGER, wanted: 1 to 4294967295, min: 1, max: 4294967295}
   bgp.autodiscovery[].defaults.multihop: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   bgp.autodiscovery[].defaults.port: {kind: INTEGER, wanted: 1 to 65535, min: 1, max: 65535}
-  bgp.autodiscovery[].defaults.source: {kind: ADDRESS, wanted: 'address', words: ['bind']}
+  bgp.autodiscovery[].defaults.source: {kind: ADDRESS, wanted: an IP address, words: ['bind']}
   bgp.autodiscovery[].fromAnnotations: {kind: SECTION, wanted: a section}
   bgp.autodiscovery[].fromAnnotations.address: {kind: TEXT, wanted: 'text'}
   bgp.autodiscovery[].fromAnnotations.as: {kind: TEXT, wanted: 'text'}
@@ -54,8 +54,8 @@ settings:
   bgp.listenPort: {kind: INTEGER, wanted: 0 to 65535, min: 0, max: 65535}
   bgp.localAs: {kind: INTEGER, wanted: 1 to 4294967295, min: 1, max: 4294967295}
   bgp.peers: {kind: SECTIONS, wanted: 'list of sections', required: ['as']}
-  bgp.peers[].address: {kind: ADDRESS, wanted: 'address'}
-  bgp.peers[].as: {kind: INTEGER, wanted: 'number, internal or external', min: 1, max: 4294967295, words: ['external','internal']}
+  bgp.peers[].address: {kind: ADDRESS, wanted: an IP address}
+  bgp.peers[].as: {kind: INTEGER, wanted: , min: 1, max: 4294967295, words: ['external','internal']}
   bgp.peers[].bfd: {kind: TEXT, wanted: 'true, false or a profile'}
   bgp.peers[].connectTime: {kind: DURATION, wanted: 1s to 65535s with a unit, min: 1000, max: 65535000}
   bgp.peers[].dualStack: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
@@ -67,19 +67,19 @@ settings:
   bgp.peers[].multihop: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   bgp.peers[].name: {kind: TEXT, wanted: 'name'}
   bgp.peers[].nodeSelector: {kind: ANY}
-  bgp.peers[].nodes: {kind: NAMES, wanted: 'list of names'}
+  bgp.peers[].nodes: {kind: NAMES, wanted: 'list of names', filled: true}
   bgp.peers[].passwordFile: {kind: TEXT, wanted: 'text'}
   bgp.peers[].port: {kind: INTEGER, wanted: 1 to 65535, min: 1, max: 65535}
-  bgp.peers[].routerId: {kind: ADDRESS, wanted: 'address'}
-  bgp.peers[].source: {kind: ADDRESS, wanted: 'address', words: ['bind']}
-  bgp.routerId: {kind: ADDRESS, wanted: 'address'}
+  bgp.peers[].routerId: {kind: ADDRESS, wanted: an IP address}
+  bgp.peers[].source: {kind: ADDRESS, wanted: an IP address, words: ['bind']}
+  bgp.routerId: {kind: ADDRESS, wanted: an IP address}
   bgp.staticBfd: {kind: SECTIONS, wanted: 'list of sections', required: ['address']}
-  bgp.staticBfd[].address: {kind: ADDRESS, wanted: 'address'}
+  bgp.staticBfd[].address: {kind: ADDRESS, wanted: an IP address}
   bgp.staticBfd[].bfd: {kind: TEXT, wanted: 'true, false or a profile'}
   bgp.staticBfd[].multihop: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
-  bgp.staticBfd[].nodes: {kind: NAMES, wanted: 'list of names'}
-  bgp.staticBfd[].source: {kind: ADDRESS, wanted: 'address', words: ['bind']}
-  bind: {kind: ADDRESS, wanted: 'address'}
+  bgp.staticBfd[].nodes: {kind: NAMES, wanted: 'list of names', filled: true}
+  bgp.staticBfd[].source: {kind: ADDRESS, wanted: an IP address, words: ['bind']}
+  bind: {kind: ADDRESS, wanted: an IP address}
   cluster: {kind: TEXT, wanted: 'name'}
   connections: {kind: SECTION, wanted: a section, words: ['0','false','no','off']}
   connections.drain: {kind: DURATION, wanted: 0ms to 24h with a unit, min: 0, max: 86400000, words: ['0','false','no','off']}
@@ -94,7 +94,7 @@ settings:
   failback: {kind: DURATION, wanted: 0ms to 720h with a unit, min: 0, max: 2592000000, words: ['0','never']}
   failbackDamping: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   http: {kind: SECTION, wanted: a section}
-  http.address: {kind: ADDRESS, wanted: 'address', words: ['localhost']}
+  http.address: {kind: ADDRESS, wanted: an IP address, words: ['localhost']}
   http.hosts: {kind: NAMES, wanted: 'list of names'}
   http.port: {kind: INTEGER, wanted: 1 to 65535, min: 1, max: 65535}
   keyFile: {kind: TEXT, wanted: 'text'}
@@ -125,8 +125,8 @@ settings:
   kubernetes.ping: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   kubernetes.podSelector: {kind: TEXT, wanted: 'text'}
   kubernetes.pools: {kind: SECTIONS, wanted: 'list of sections', required: ['addresses','name']}
-  kubernetes.pools[].addresses: {kind: NAMES, wanted: 'list of names'}
-  kubernetes.pools[].announce: {kind: NAMES, wanted: 'list of names'}
+  kubernetes.pools[].addresses: {kind: NAMES, wanted: 'list of names', filled: true}
+  kubernetes.pools[].announce: {kind: NAMES, wanted: 'list of names', filled: true}
   kubernetes.pools[].autoAssign: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   kubernetes.pools[].avoidBuggyIPs: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   kubernetes.pools[].bgp: {kind: SECTION, wanted: a section}
@@ -137,7 +137,7 @@ settings:
   kubernetes.pools[].bgp.nodeSelector: {kind: ANY}
   kubernetes.pools[].bgp.ownerOnly: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   kubernetes.pools[].bgp.peers: {kind: NAMES, wanted: 'list of names'}
-  kubernetes.pools[].gateway: {kind: ADDRESSES, wanted: 'list of addresses', words: ['none']}
+  kubernetes.pools[].gateway: {kind: ADDRESSES, wanted: IP addresses, words: ['none']}
   kubernetes.pools[].interfaces: {kind: NAMES, wanted: 'list of names'}
   kubernetes.pools[].name: {kind: TEXT, wanted: 'text'}
   kubernetes.pools[].policy: {kind: WORD, wanted: 'available or unique', words: ['available','unique']}
@@ -169,4 +169,4 @@ settings:
   services: {kind: ANY}
   settle: {kind: DURATION, wanted: 100ms to 1m with a unit, min: 100, max: 60000}
   spread: {kind: WORD, wanted: 'hash or even', words: ['even','hash']}
-  witness: {kind: ADDRESSES, wanted: 'list of addresses'}
+  witness: {kind: ADDRESSES, wanted: IP addresses, filled: true}

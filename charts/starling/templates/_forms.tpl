@@ -21,6 +21,9 @@ survives a wrong value, so without this check the fault would wait for the next 
 {{- $values := list .value }}
 {{- if and (has $row.kind (list "SECTIONS" "ADDRESSES" "NAMES")) (kindIs "slice" .value) }}
   {{- $values = .value }}
+  {{- if and $row.filled (not $values) }}
+    {{- fail (printf "%s is an empty list. Give an element, or leave the key out." $shown) }}
+  {{- end }}
 {{- else if and (eq $row.kind "ADDRESSES") (kindIs "string" .value) }}
   {{- $values = regexFindAll `[^,\s\pZ]+` .value -1 }}
 {{- end }}
@@ -38,7 +41,8 @@ survives a wrong value, so without this check the fault would wait for the next 
   {{- else if not (or (kindIs "invalid" $value) (include "starling.fits" (list $.table $row $value))) }}
     {{- /* Text in the place of a BGP peer or of its address may hold a password. */}}
     {{- $text := regexMatch `^"?[-+.,\w ]*"?$` (toJson $value) | and (not (contains "password" (toJson $value))) | ternary (toJson $value) "invalid" }}
-    {{- fail (printf "%s is %s. Expected: %s." $shown $text $row.wanted) }}
+    {{- $words := eq $row.kind "WORD" | ternary list (without ($row.words | default list) "" "0" "false" "no") }}
+    {{- fail (printf "%s is %s. Expected: %s." $shown $text (prepend $words $row.wanted | join ", or ")) }}
   {{- end }}
 {{- end }}
 {{- end }}
@@ -58,7 +62,7 @@ survives a wrong value, so without this check the fault would wait for the next 
   {{- if regexMatch `^([-+]?(0|[1-9][\d_]*)(\.0*)?|0x[\da-f]+|0o[0-7]+)$` $text }}
     {{- $number = splitList "." $text | first | replace "_" "" | int64 }}
   {{- end }}
-{{- else if eq $row.kind "DURATION" }}
+{{- else if and (eq $row.kind "DURATION") (not (regexMatch `^[\d. ]+M$` (toString $value))) }}
   {{- $number = include "starling.millis" (list (first .).units $text) }}
 {{- end }}
 {{- if and (toString $number) (ge (int64 $number) (int64 $row.min)) (le (int64 $number) (int64 $row.max)) }}true{{ end }}

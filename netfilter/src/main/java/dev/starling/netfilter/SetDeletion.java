@@ -39,7 +39,7 @@ public final class SetDeletion {
       batch.check();
       return true;
     } catch (IOException e) {
-      return e instanceof RefusedException it && it.errno == NetlinkException.EOPNOTSUPP
+      return (e instanceof RefusedException it && it.errno == NetlinkException.EOPNOTSUPP)
           ? false
           : null;
     }

@@ -27,12 +27,12 @@ final class ChartFormsIT {
       """
       0|1|30|-1|70000|4200000000|1.5|'010'|'0x10'|'0o10'|'1_0'|'4.0'|'+3'|true|false|'Yes'|'OFF'|ture
       never|None|bind|external|Even|unique|log|''|null|[]|{}|[a]|{a: b}|a b
-      500ms|' 1 Sec '|.5s|1m30s|1m 30s|PT1S|P1DT1H|PT0.5S|1000000µs|2d|9w|30sek|s
+      500ms|' 1 Sec '|.5s|1m30s|1m 30s|PT1S|P1DT1H|PT0.5S|1000000µs|2d|9w|30sek|1M|s
       192.0.2.1|192.0.2.1/24|192.0.2.256|'2001:DB8::1'|'64:ff9b::192.0.2.1'|[192.0.2.1]
       '192.0.2.1, 2001:db8::1'""";
 
   private static final String WRONG_FORM =
-      ".*(out of range|has no unit|is not a (duration|boolean|whole number))";
+      ".*(out of range|or months|has no unit|is not a (duration|boolean|whole number))";
 
   private static final String TEMPLATE =
       """

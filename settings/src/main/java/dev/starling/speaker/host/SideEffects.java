@@ -47,7 +47,7 @@ public final class SideEffects {
     }
     SortedSet<ServiceIp> others = new TreeSet<>(now.addresses().keySet());
     others.removeIf(ServiceIp::isIpv6);
-    config.services().forEach(it -> it.ips().forEach(others::remove));
+    config.services().forEach(it -> others.removeAll(it.ips()));
     List<String> found = new ArrayList<>();
     for (HostNetwork.Address own : others.stream().flatMap(it -> now.of(it).stream()).toList()) {
       HostNetwork.Device link = Objects.requireNonNull(now.devices().get(own.device()));

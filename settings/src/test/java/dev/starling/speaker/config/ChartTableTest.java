@@ -65,10 +65,12 @@ class ChartTableTest {
     String range = ", min: " + setting.min() + ", max: " + setting.max();
     return switch (setting.kind()) {
       case NAME, TEXT, BFD -> "TEXT" + wanted;
-      case NAMES -> key.endsWith("nodeSelector") ? "ANY" : "NAMES" + wanted;
-      case ADDRESS, ADDRESSES -> setting.kind() + wanted + wordsOf(key);
+      case NAMES -> key.endsWith("nodeSelector") ? "ANY" : "NAMES" + wanted + emptyOf(key);
+      case ADDRESS -> "ADDRESS, wanted: an IP address" + wordsOf(key);
+      case ADDRESSES -> "ADDRESSES, wanted: IP addresses" + wordsOf(key) + emptyOf(key);
       case INTEGER -> "INTEGER, wanted: " + setting.limits() + range;
-      case REMOTE_AS -> "INTEGER" + wanted + range + list("words", choices(form).skip(1));
+      case REMOTE_AS ->
+          "INTEGER, wanted: " + setting.limits() + range + list("words", choices(form).skip(1));
       case DURATION ->
           "DURATION, wanted: " + setting.limits() + " with a unit" + range + wordsOf(key);
       case FLAG ->
@@ -91,11 +93,15 @@ class ChartTableTest {
   }
 
   private static String wordsOf(String key) {
-    return list("words", WORDS.stream().filter(word -> takes(key, word)));
+    return list("words", WORDS.stream().filter(word -> takes(key, "'" + word + "'")));
   }
 
-  private static boolean takes(String key, String word) {
-    String value = "'" + word + "'";
+  private static String emptyOf(String key) {
+    return takes(key, "[]") ? "" : ", filled: true";
+  }
+
+  private static boolean takes(String key, String yaml) {
+    String value = yaml;
     String path = key.replace("[]", "");
     for (String name : List.of(path.split("\\.", -1)).reversed()) {
       value = "{" + name + ": " + value + "}";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.ServiceFiles;
 import dev.starling.speaker.plan.FilePlan;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +25,11 @@ class ProbePortsTest {
       })
   void namedPortsPrecedeTheGuess(String settings, String ports) {
     assertThat(
-            FilePlan.of(read(settings).config()).probes().targets().entrySet().stream()
+            FilePlan.of(Objects.requireNonNull(read(settings).config()))
+                .probes()
+                .targets()
+                .entrySet()
+                .stream()
                 .map(it -> it.getKey().port() + (it.getValue().guessed() ? "?" : ""))
                 .distinct()
                 .collect(Collectors.joining(" ")))

@@ -20,7 +20,17 @@ final class PodConnections implements AutoCloseable {
 
   PodConnections(KubeLab lab, List<String> living) {
     String ip =
-        lab.kubectl().run("get", "service", Workload.LOCAL, "-o=jsonpath={.spec.clusterIP}");
+        lab.kubectl()
+            .run(
+                "get",
+                "service",
+                Workload.LOCAL,
+                "--ignore-not-found",
+                "-o=jsonpath={.spec.clusterIP}");
+    if (ip.isEmpty()) {
+      // The layout with an ingress has no Service that keeps connections open.
+      return;
+    }
     var service = new InetSocketAddress(ip, Echo.GREETING_PORT);
     for (String node : living) {
       Namespace pod = podOn(node);

@@ -124,6 +124,10 @@ class PoolGatewayIT extends SpeakersCase {
     cluster.advertise("{ipAddressPools: [lab]}");
     cluster.advertise("dmz", "{ipAddressPools: [dmz], interfaces: [dmz]}");
     addService("public", "Cluster", ips, "10.244.#.2", "fd24:#::2");
+    cluster.annotate("service", "public", ANNOTATION + "=10.78.0.253");
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> Files.readString(lab.files().log(owner)).contains("not on that IP's link"));
     cluster.annotate("service", "public", ANNOTATION + "=198.51.100.9");
     Awaitility.await()
         .atMost(LIMIT)

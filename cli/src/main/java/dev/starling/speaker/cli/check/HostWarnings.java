@@ -129,6 +129,7 @@ public record HostWarnings(
       // A missing interface and lo have their own warnings.
       service.ips().stream()
           .filter(isOutside)
+          .filter(ip -> service.interfaces().isEmpty() || !service.gateways().containsKey(ip))
           .filter(
               ip ->
                   usedBy(service, ip, config).stream()

@@ -41,6 +41,7 @@ final class GatewaySurvey {
   private final Map<Integer, List<Subnet>> subnets = new TreeMap<>();
   private final Set<ServiceIp> ownAddresses = new HashSet<>();
   private final Set<Integer> addressed = new HashSet<>();
+  private final Map<ServiceIp, Integer> named;
   private final int defaultLink;
 
   GatewaySurvey(
@@ -65,12 +66,12 @@ final class GatewaySurvey {
       }
     }
     subnets.remove(HostNetwork.LOOPBACK);
+    named = namedLinks();
     findHops(family, routing, layout);
   }
 
   private void findHops(Family family, HostRouting routing, GatewayLayout layout)
       throws IOException {
-    Map<ServiceIp, Integer> named = namedLinks();
     Map<ServiceIp, Integer> links = new HashMap<>();
     for (var each : plan.linkPolicy().gateways().entrySet()) {
       ServiceIp gateway = each.getValue();
@@ -99,7 +100,7 @@ final class GatewaySurvey {
     cards.values().stream()
         .filter(it -> it.running() && it.mac() != null)
         .forEach(it -> indexes.put(it.name(), it.index()));
-    Map<ServiceIp, Integer> named = new HashMap<>();
+    Map<ServiceIp, Integer> byIp = new HashMap<>();
     for (var service : plan.plan().services()) {
       Set<String> names = service.linksOf(plan.linkPolicy().node());
       // A node that is not eligible may be so at any moment.
@@ -111,12 +112,12 @@ final class GatewaySurvey {
       List<Integer> links =
           names.stream().flatMap(it -> Stream.ofNullable(indexes.get(it))).toList();
       if (links.size() == 1) {
-        service.ips().forEach(ip -> named.put(ip, links.getFirst()));
+        service.ips().forEach(ip -> byIp.put(ip, links.getFirst()));
       }
     }
     // With address: link, the gateway's subnet arrives with the IP.
-    named.keySet().removeAll(plan.linkPolicy().cardPrefixes().keySet());
-    return named;
+    byIp.keySet().removeAll(plan.linkPolicy().cardPrefixes().keySet());
+    return byIp;
   }
 
   boolean hasAddress(Card card) {
@@ -141,7 +142,9 @@ final class GatewaySurvey {
     return hop.link() != defaultLink
         ? List.of()
         : ipsOf(hop).stream()
-            .filter(ip -> linkOf(ip) != NO_LINK && near.stream().noneMatch(it -> it.contains(ip)))
+            .filter(
+                ip -> linkOf(ip) != NO_LINK || named.getOrDefault(ip, defaultLink) != defaultLink)
+            .filter(ip -> near.stream().noneMatch(it -> it.contains(ip)))
             .toList();
   }
 

@@ -112,7 +112,7 @@ final class PingWorker implements Upkeep.Keeper {
   }
 
   /** Keeps the table of one family, so that a kernel without the other still answers. */
-  private final class Table {
+  private static final class Table {
     private final Family family;
     private final PingTable table;
     private List<Object> inputs = List.of();

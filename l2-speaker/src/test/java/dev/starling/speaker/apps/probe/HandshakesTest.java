@@ -12,6 +12,7 @@ import dev.starling.speaker.core.probe.RoundResult;
 import dev.starling.speaker.core.probe.ServicePort;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +61,9 @@ class HandshakesTest {
             List.of());
     byte[] bytes = request.encode();
     assertThat(ProbeMessage.parse(bytes)).isEqualTo(request);
-    assertThat(ProbeMessage.parse(Arrays.copyOf(bytes, bytes.length - 1)).kind())
+    assertThat(
+            Objects.requireNonNull(ProbeMessage.parse(Arrays.copyOf(bytes, bytes.length - 1)))
+                .kind())
         .isEqualTo(ProbeRound.Kind.COMPARE);
   }
 }
