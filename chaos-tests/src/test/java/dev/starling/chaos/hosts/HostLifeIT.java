@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Steps
 @Tag("packages")
 @Tag("alone")
+@SuppressWarnings("NullAway.Init")
 class HostLifeIT {
   private static final List<String> NODES = List.of("n1", "n2");
   private static final String SAVE = "echo \"$1\" >/etc/starling/starling.yaml";
@@ -235,7 +237,8 @@ class HostLifeIT {
     NODES.forEach(
         node ->
             assertThat(on(node).run(STATE).lines())
-                .containsExactlyInAnyOrderElementsOf(before.get(node).lines().toList()));
+                .containsExactlyInAnyOrderElementsOf(
+                    Objects.requireNonNull(before.get(node)).lines().toList()));
   }
 
   private static String settings() throws IOException {
@@ -243,7 +246,7 @@ class HostLifeIT {
   }
 
   private SystemdHost on(String node) {
-    return hosts.get(node);
+    return Objects.requireNonNull(hosts.get(node));
   }
 
   private SystemdHost boot(String node) throws IOException {

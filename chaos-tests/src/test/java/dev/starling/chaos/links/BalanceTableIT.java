@@ -165,6 +165,10 @@ class BalanceTableIT extends KernelCase {
 
   @Test
   void udpFlowsStayWithANodeForAsLongAsItServes() throws IOException {
+    assertUdpFlowsStay();
+  }
+
+  private void assertUdpFlowsStay() throws IOException {
     buckets = 16;
     hosts.forEach(host -> divide(host, false, 0, 1, 0));
     List<DatagramSocket> old = flows();
@@ -289,7 +293,7 @@ class BalanceTableIT extends KernelCase {
     try {
       IntStream.range(0, 3)
           .forEach(i -> hosts.get(i).forward(hosts.get(i).hops(3, hosts.get((i + 1) % 3), null)));
-      udpFlowsStayWithANodeForAsLongAsItServes();
+      assertUdpFlowsStay();
       assertThat(hosts.getFirst().run("nft", "--terse", "list ruleset"))
           .contains("ms }")
           .doesNotContain("delete @");
