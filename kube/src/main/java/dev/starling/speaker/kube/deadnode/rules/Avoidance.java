@@ -158,6 +158,7 @@ public final class Avoidance {
         selection.select(troubled.isEmpty() ? List.of() : slices, troubled, doubted, nowNanos);
     Map<ServiceIp, Stage> cleared = new HashMap<>();
     Set<ServiceIp> refused = new HashSet<>();
+    // A refusal outlasts its cause, because an API server that boots has stale Pods at first.
     boolean refuses = cluster.refuses && (!cluster.hasApi || apiSilent);
     avoided.forEach(
         (pod, node) -> {
@@ -165,7 +166,7 @@ public final class Avoidance {
             cleared.put(
                 pod, stages.getOrDefault(node, dead.contains(node) ? Stage.REDRAW : Stage.AVOID));
             // A host's own address also serves its kubelet, its API server and SSH.
-            if (refuses
+            if ((refuses || rules.refused.contains(pod))
                 && dead.contains(node)
                 && !addresses.getOrDefault(node, List.of()).contains(pod)) {
               refused.add(pod);
@@ -196,7 +197,8 @@ public final class Avoidance {
 
   public void probed(PodProbe probe, boolean accepted) {
     NodePods node = nodes.get(probe.node());
-    if (node != null && node.probed(probe, accepted)) {
+    boolean ofHost = hosts.addresses().getOrDefault(probe.node(), List.of()).contains(probe.pod());
+    if (node != null && node.probed(probe, accepted, ofHost)) {
       reading.stop();
     }
   }

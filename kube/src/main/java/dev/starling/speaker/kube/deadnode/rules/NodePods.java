@@ -161,7 +161,7 @@ final class NodePods {
   }
 
   /** Takes a result, and returns whether the Pods must be {@link #listed} now. */
-  boolean probed(PodProbe probe, boolean accepted) {
+  boolean probed(PodProbe probe, boolean accepted, boolean ofHost) {
     if (!probe.equals(pending)) {
       return false;
     }
@@ -170,7 +170,8 @@ final class NodePods {
       misses = accepted ? 0 : misses + 1;
     } else if (accepted) {
       canary = canary == null ? probe : canary;
-      answers = true;
+      // A server on the host's own address starts before the other Pods.
+      answers |= !ofHost;
       searches = 0;
     }
     boolean proven = accepted && doubted.remove(probe.pod()) != null;

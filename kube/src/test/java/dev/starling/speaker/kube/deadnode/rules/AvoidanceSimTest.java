@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * of one. Without avoidance, each request for a listed Pod that does not run would fail.
  */
 class AvoidanceSimTest {
+  private static final ServiceIp HOST = ServiceIp.of("192.0.2.1");
   private static final ServiceIp OPEN = ServiceIp.of("10.0.1.2");
   private static final ServiceIp CLOSED = ServiceIp.of("10.0.1.1");
 
@@ -55,7 +56,7 @@ class AvoidanceSimTest {
       replies.removeIf(it -> it.millis <= millis);
       var cluster =
           new Avoidance.Cluster(
-              Map.of("n1", List.of(ServiceIp.of("192.0.2.1"))),
+              Map.of("n1", List.of(HOST)),
               hasSpeaker ? Set.of("n1") : Set.of(),
               hasSpeaker && heard ? Map.of("n1", process) : Map.of(),
               Set.of(),
@@ -85,7 +86,8 @@ class AvoidanceSimTest {
         .nextProbe(nanos())
         .ifPresent(
             it -> {
-              boolean accepted = pods && it.pod().equals(OPEN) && it.port() == 80;
+              boolean accepted =
+                  it.pod().equals(HOST) ? host : pods && it.pod().equals(OPEN) && it.port() == 80;
               reply(accepted, () -> avoidance.probed(it, accepted));
             });
   }
@@ -152,6 +154,22 @@ class AvoidanceSimTest {
     assertThat(rules.refused()).isEmpty();
     api = true;
     assertThat(run(61_000)).isEmpty();
+  }
+
+  @Test
+  void aRefusalOutlastsTheBootOfTheOnlyApiServer() throws IOException {
+    slices = List.of(withPods.getFirst(), AvoidedPodsTest.slice("api", HOST + "@n1"));
+    run(10_000);
+    api = false;
+    connect(false);
+    run(30_000);
+    host = true;
+    api = true;
+    run(10_000);
+    assertThat(rules.refused()).containsExactlyInAnyOrder(OPEN, CLOSED);
+    pods = true;
+    run(2_000);
+    assertThat(rules.refused()).isEmpty();
   }
 
   @Test
