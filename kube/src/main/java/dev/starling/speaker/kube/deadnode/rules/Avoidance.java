@@ -72,7 +72,12 @@ public final class Avoidance {
 
   private final Timer reading = new Timer();
   private final Timer gap = new Timer();
-  private Set<ServiceIp> inherited = Set.of();
+  private final Timer inheritance = new Timer();
+
+  /** What the previous speaker avoided, until a slice names the node of an address. */
+  private final Set<ServiceIp> inherited = new HashSet<>();
+
+  private boolean inherits;
   private Map<String, Stage> stages = Map.of();
   private Rules rules = Rules.NONE;
   private long pauseMillis = PROBE_MILLIS;
@@ -80,7 +85,8 @@ public final class Avoidance {
 
   /** Goes on avoiding what this node's previous speaker did. */
   public void inherit(Set<ServiceIp> pods) {
-    inherited = pods;
+    inherited.addAll(pods);
+    inherits = true;
     reading.stop();
   }
 
@@ -137,7 +143,15 @@ public final class Avoidance {
     }
     nodes.forEach(
         (name, node) -> node.listed(byNode.getOrDefault(name, Map.of()), inherited, nowNanos));
-    inherited = slices.isEmpty() ? inherited : Set.of();
+    if (inherits || slices.isEmpty() || !stages.isEmpty()) {
+      inheritance.start(nowNanos, NodePods.NEWS_MILLIS);
+    }
+    inherits = false;
+    if (!inheritance.isRunning(nowNanos)) {
+      inherited.clear();
+    } else if (!inherited.isEmpty()) {
+      slices.forEach(it -> it.pods().forEach(pod -> inherited.remove(pod.address())));
+    }
     // The watches of a server without power stay open for a long time.
     apiSilent = !apiServers.isEmpty() && stages.keySet().containsAll(apiServers);
     return endpoints;
@@ -168,6 +182,7 @@ public final class Avoidance {
             // A host's own address also serves its kubelet, its API server and SSH.
             if ((refuses || rules.refused.contains(pod))
                 && dead.contains(node)
+                && podsOf(node).isListed(pod, nowNanos)
                 && !addresses.getOrDefault(node, List.of()).contains(pod)) {
               refused.add(pod);
             }

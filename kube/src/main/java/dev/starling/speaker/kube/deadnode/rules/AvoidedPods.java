@@ -41,11 +41,12 @@ public final class AvoidedPods {
       Predicate<ServiceIp> doubted,
       long nowNanos) {
     avoided
-        .values()
+        .entrySet()
         .removeIf(
             it ->
-                !silent.containsKey(it.node)
-                    || Instants.millisBetween(it.listedNanos, nowNanos) >= RETAIN_MILLIS);
+                !silent.containsKey(it.getValue().node)
+                    || (Instants.millisBetween(it.getValue().listedNanos, nowNanos) >= RETAIN_MILLIS
+                        && !doubted.test(it.getKey())));
     Map<ServiceIp, String> hosts = new HashMap<>();
     silent.forEach((node, addresses) -> addresses.forEach(it -> hosts.put(it, node)));
     Set<Pool> served = new HashSet<>();

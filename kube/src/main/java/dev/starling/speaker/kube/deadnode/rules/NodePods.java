@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.deadnode.rules;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.time.Instants;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -11,14 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which Pods of one other node are in doubt. A doubt begins with the first sign that the
- * Pods are gone, and ends for each Pod when it accepts a probe or Kubernetes has news of it.
+ * Pods are gone, and ends for each Pod when it accepts a probe or its kubelet has had time to
+ * report it.
  *
  * <p>A network policy may refuse every probe. So only the <i>canary</i>, one Pod that has accepted
  * before, can raise a doubt. It is watched while the node's speaker is not heard.
  */
 final class NodePods {
   /** Kubernetes notices a missing kubelet within 50 s, so a Pod that is still ready then serves. */
-  private static final long NEWS_MILLIS = 60_000;
+  static final long NEWS_MILLIS = 60_000;
 
   /** kube-proxy follows a slice with a delay. */
   private static final long LINGER_MILLIS = 3_000;
@@ -26,12 +28,16 @@ final class NodePods {
   private static final long SEARCH_MILLIS = 2_000;
   private static final long SEARCH_MILLIS_MAX = 600_000;
   private static final int MISSES = 2;
+  private static final int UNLISTED_MAX = 1_000;
   private static final int CANDIDATES_MAX = 8;
 
   private final String node;
 
   /** The port of each Pod in doubt, or 0. The next one to probe comes first. */
   private final SequencedMap<ServiceIp, Integer> doubted = new LinkedHashMap<>();
+
+  /** Doubted Pods that the slices have dropped. A kubelet that boots lists them as ready again. */
+  private final Set<ServiceIp> unlisted = new HashSet<>();
 
   private final Timer news = new Timer();
   private final Timer linger = new Timer();
@@ -63,13 +69,14 @@ final class NodePods {
     boolean changed = hostSilent != silent;
     alarmed |= hostSilent && !silent;
     silent = hostSilent;
-    if (waitsForNews || doubted.isEmpty()) {
+    if (waitsForNews || !hasDoubts()) {
       news.start(nowNanos, NEWS_MILLIS);
     }
     waitsForNews = silent || !hasApi;
     // The same process proves that the host has not booted.
     if ((speaker != null && !heard && speaker.equals(process)) || !news.isRunning(nowNanos)) {
-      changed |= !doubted.isEmpty();
+      changed |= hasDoubts();
+      unlisted.clear();
       doubted.clear();
     }
     heard = speaker != null;
@@ -107,15 +114,24 @@ final class NodePods {
     }
     pods.forEach(
         (pod, port) -> {
-          if (alarmed || (silent && !answers) || inherited.contains(pod)) {
+          if (unlisted.remove(pod) || alarmed || (silent && !answers) || inherited.contains(pod)) {
             doubted.put(pod, port);
           }
         });
     alarmed = false;
+    doubted.keySet().stream()
+        .filter(it -> !pods.containsKey(it))
+        .limit(UNLISTED_MAX - unlisted.size())
+        .forEach(unlisted::add);
+    if (answers) {
+      unlisted.clear();
+    }
     if (doubted.keySet().retainAll(pods.keySet())) {
       linger.start(nowNanos, LINGER_MILLIS);
     }
-    if (canary == null && doubted.isEmpty() && !search.isRunning(nowNanos)) {
+    if ((canary == null || !unlisted.isEmpty())
+        && doubted.isEmpty()
+        && !search.isRunning(nowNanos)) {
       searchCanary(pods, nowNanos);
     }
   }
@@ -172,7 +188,7 @@ final class NodePods {
       canary = canary == null ? probe : canary;
       // A server on the host's own address starts before the other Pods.
       answers |= !ofHost;
-      searches = 0;
+      searches = ofHost ? searches : 0;
     }
     boolean proven = accepted && doubted.remove(probe.pod()) != null;
     if (proven || misses > 0) {
@@ -182,11 +198,20 @@ final class NodePods {
   }
 
   boolean doubts(ServiceIp pod) {
-    return doubted.containsKey(pod);
+    return doubted.containsKey(pod) || unlisted.contains(pod);
+  }
+
+  private boolean hasDoubts() {
+    return !doubted.isEmpty() || !unlisted.isEmpty();
+  }
+
+  /** Whether proxies may still use the address. Afterwards another node's Pod may get it. */
+  boolean isListed(ServiceIp pod, long nowNanos) {
+    return doubted.containsKey(pod) || linger.isRunning(nowNanos);
   }
 
   boolean isInTrouble(long nowNanos) {
-    return silent || !doubted.isEmpty() || linger.isRunning(nowNanos);
+    return silent || hasDoubts() || linger.isRunning(nowNanos);
   }
 
   /** Whether a Pod has accepted a probe since the doubt began, so that the node is alive. */

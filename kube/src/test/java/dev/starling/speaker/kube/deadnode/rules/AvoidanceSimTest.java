@@ -208,6 +208,10 @@ class AvoidanceSimTest {
     process++;
     heard = true;
     api = true;
+    // The kubelet reports the former Pods as ready, before it sees that they are gone.
+    slices = withPods;
+    run(random.nextInt(2_000));
+    slices = random.nextBoolean() ? withoutPods : withPods;
     run(random.nextInt(10_000));
     pods = true;
     slices = withPods;

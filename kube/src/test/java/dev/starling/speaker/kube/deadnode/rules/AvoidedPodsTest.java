@@ -73,7 +73,9 @@ class AvoidedPodsTest {
   }
 
   private List<String> select(CountedSlice... slices) {
-    return pods.select(List.of(slices), silent, _ -> true, nanos).keySet().stream()
+    var listed =
+        Stream.of(slices).flatMap(it -> it.pods().stream()).map(CountedSlice.Pod::address).toList();
+    return pods.select(List.of(slices), silent, listed::contains, nanos).keySet().stream()
         .map(ServiceIp::text)
         .toList();
   }
