@@ -219,6 +219,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "cli.status.StatusView", "splits a message into words"),
           Map.entry(SPEAKER + "status.why.SharedCheck", "splits a check's name from its error"),
           Map.entry(SPEAKER + "host.Sysctls", "one number of the kernel's in each file"),
+          Map.entry("dev.starling.arpndp.link.Placeholders", "reads an address in its own source"),
           Map.entry(SPEAKER + "host.ReplyRoutes", "reads an address in its own source"),
           Map.entry(SPEAKER + "kube.inputs.CountedSlice", "reads what it has packed"),
           Map.entry(SPEAKER + "kube.ChunkStream", "buffers"),

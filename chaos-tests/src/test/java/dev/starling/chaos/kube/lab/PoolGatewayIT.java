@@ -99,8 +99,7 @@ class PoolGatewayIT extends SpeakersCase {
   }
 
   /** The router answers no ARP request from another subnet. */
-  private void serveASubnetWithoutNodeAddresses() {
-    List<String> ips = List.of("198.51.100.2", "2001:db8:20::2");
+  private void addPublicSubnet() {
     clients.run(
         "router",
         "ip address add 198.51.100.1/30 dev eth0; ip address add 2001:db8:20::1/64 dev eth0;"
@@ -123,6 +122,11 @@ class PoolGatewayIT extends SpeakersCase {
                 .formatted(Installation.NAMESPACE));
     cluster.advertise("{ipAddressPools: [lab]}");
     cluster.advertise("dmz", "{ipAddressPools: [dmz], interfaces: [dmz]}");
+  }
+
+  private void serveASubnetWithoutNodeAddresses() {
+    List<String> ips = List.of("198.51.100.2", "2001:db8:20::2");
+    addPublicSubnet();
     addService("public", "Cluster", ips, "10.244.#.2", "fd24:#::2");
     cluster.annotate("service", "public", ANNOTATION + "=10.78.0.253");
     Awaitility.await()
