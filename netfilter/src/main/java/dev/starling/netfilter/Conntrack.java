@@ -215,7 +215,9 @@ public final class Conntrack implements AutoCloseable {
         ips,
         State::isOpen,
         (connection, entry) -> {
-          seen.add(entry, entry.find(CTA_TUPLE_ORIG), connection.service.isIpv6());
+          if ((entry.number(entry.find(CTA_STATUS)) & IPS_SEEN_REPLY) != 0) {
+            seen.add(entry, entry.find(CTA_TUPLE_ORIG), connection.service.isIpv6());
+          }
           if (!loose && strict.size() < CHANGES_MAX && !isLiberal(entry)) {
             strict.add(Key.of(connection, entry));
           }
@@ -226,7 +228,7 @@ public final class Conntrack implements AutoCloseable {
     List<Connection> missing = new ArrayList<>();
     sockets.forEach(
         ips, it -> missing.size() < room && (seen.contains(it) || missing.add(ofSocket(it, ips))));
-    change(missing, Conntrack::creation);
+    forEach(missing, this::establish);
     // Without tcp_loose the rules cannot tell a late segment from an unknown connection's.
     change(strict, key -> liberal(tcpInfo(key.request(CT_NEW))));
   }
@@ -236,13 +238,25 @@ public final class Conntrack implements AutoCloseable {
     return (entry.number(entry.find(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL)) >> 8 & BE_LIBERAL) != 0;
   }
 
-  private static Request creation(Connection it) {
-    int family = Request.family(it.service.isIpv6());
-    Request out = new Request().message(CT_NEW, Request.CREATE | Request.EXCLUSIVE, family);
+  /** A client's bare ACK leaves an entry without a reply, whose packets still count as unknown. */
+  private void establish(Connection it) throws IOException {
+    // The kernel refuses this status for an assured entry, which needs no change.
+    if (netlink.attempt(established(it, Request.EXCLUSIVE), _ -> true) != 0
+        && netlink.attempt(replied(it, 0), _ -> true) != NetlinkException.EBUSY) {
+      netlink.ifPresent(established(it, 0), _ -> true);
+    }
+  }
+
+  private static Request established(Connection it, int flags) {
+    Request out = replied(it, Request.CREATE | flags).u32(CTA_TIMEOUT, ADOPTED_SECONDS);
+    return liberal(tcpInfo(out).bytes(CTA_PROTOINFO_TCP_STATE, TCP_ESTABLISHED));
+  }
+
+  private static Request replied(Connection it, int flags) {
+    Request out = new Request().message(CT_NEW, flags, Request.family(it.service.isIpv6()));
     tuple(out.nest(CTA_TUPLE_ORIG), it.client, it.clientPort, it.service, it.servicePort).end();
     tuple(out.nest(CTA_TUPLE_REPLY), it.service, it.servicePort, it.client, it.clientPort).end();
-    out.u32(CTA_STATUS, IPS_CONFIRMED | IPS_SEEN_REPLY).u32(CTA_TIMEOUT, ADOPTED_SECONDS);
-    return liberal(tcpInfo(out).bytes(CTA_PROTOINFO_TCP_STATE, TCP_ESTABLISHED));
+    return out.u32(CTA_STATUS, IPS_CONFIRMED | IPS_SEEN_REPLY);
   }
 
   private static Request tuple(Request out, ServiceIp from, int fromPort, ServiceIp to, int port) {
@@ -399,7 +413,7 @@ public final class Conntrack implements AutoCloseable {
       try {
         change.apply(each);
       } catch (RefusedException e) {
-        if (e.errno != NetlinkException.EEXIST) {
+        if (e.errno != NetlinkException.EEXIST && e.errno != NetlinkException.EBUSY) {
           throw e;
         }
       }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,35 @@ class UntrackedConnectionsIT extends KernelCase {
     owner.forward(owner.hops(2, ring.get(1), null));
     assertReset(streams.subList(0, 2));
     assertAlive(streams.subList(2, 8));
+  }
+
+  @Test
+  void aConnectionOfWhichConntrackHasSeenOnlyTheClientIsKept() throws IOException {
+    KernelHost old = withoutPort("n1", false);
+    addAddresses(old);
+    List<Stream> streams = connect(old);
+    old.run(
+        "nft",
+        "table inet t { chain i { type filter hook input priority 0; ct state new; };"
+            + " chain o { type filter hook output priority raw; notrack; }; }");
+    // Conntrack sees only the client's bare ACK, as when it is turned on just then.
+    assertServerReaches(streams);
+    Supplier<Long> unreplied =
+        () ->
+            old.run("cat", "/proc/net/nf_conntrack")
+                .lines()
+                .filter(it -> it.matches(".*ESTABLISHED.*UNREPLIED.*"))
+                .count();
+    soon().until(() -> unreplied.get() == 2);
+    old.worker.begin();
+    soon().until(() -> unreplied.get() == 0);
+    old.run("nft", "flush chain inet t o");
+
+    KernelHost owner = start("n2");
+    owner.forward(owner.hops(2, old, null));
+    old.forward(old.hops(2, owner, null));
+    routeTo(owner);
+    assertAlive(streams);
   }
 
   @Test
