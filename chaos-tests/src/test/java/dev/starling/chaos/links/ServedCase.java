@@ -69,8 +69,8 @@ abstract class ServedCase extends ChaosCase {
   final String awaitProblem(String node, String cause) {
     Patience.await(
         node + " reports " + cause,
-        // A host is probed every 20 s.
-        LIMIT.plusSeconds(30),
+        // Two ports take turns every 20 s, and a running trial may cost a port its turn.
+        LIMIT.plusSeconds(60),
         () -> problem(node, cause).isPresent(),
         () -> Ledger.page(lab, node, "/status"));
     return problem(node, cause).orElseThrow();

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.probe.ProbeRound.Kind;
 import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -219,19 +220,24 @@ final class Rounds {
     return List.copyOf(sample);
   }
 
-  /** Takes at most one port of each IP family, because a rate limit counts all of a source. */
+  /**
+   * Takes at most one port of each IP family, because a rate limit counts all of a source. The
+   * families are half a turn apart, so a port that is closed for both is found twice as soon.
+   */
   private List<ServicePort> sampleOfHost(long nowNanos) {
-    Map<Boolean, ServicePort> sample = new LinkedHashMap<>();
-    for (int left = ports.size(); left > 0; left--) {
-      ServicePort port = ports.get(Math.floorMod(cursor, ports.size()));
-      if (!verdicts.isOnTrial(port)
-          && !verdicts.refused.isPaused(port, nowNanos)
-          && sample.putIfAbsent(port.ip().isIpv6(), port) != null) {
-        break;
+    List<ServicePort> sample = new ArrayList<>();
+    for (boolean ipv6 : List.of(false, true)) {
+      List<ServicePort> due =
+          ports.stream()
+              .filter(it -> it.ip().isIpv6() == ipv6)
+              .filter(it -> !verdicts.isOnTrial(it) && !verdicts.refused.isPaused(it, nowNanos))
+              .toList();
+      if (!due.isEmpty()) {
+        sample.add(due.get(Math.floorMod(cursor + (ipv6 ? due.size() / 2 : 0), due.size())));
       }
-      cursor++;
     }
-    return List.copyOf(sample.values());
+    cursor++;
+    return sample;
   }
 
   private ProbeRound round(
