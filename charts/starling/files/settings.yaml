@@ -6,7 +6,7 @@ settings:
   bgp.autodiscovery: {kind: SECTIONS, wanted: 'list of sections'}
   bgp.autodiscovery[].defaults: {kind: SECTION, wanted: a section}
   bgp.autodiscovery[].defaults.address: {kind: ADDRESS, wanted: an IP address}
-  bgp.autodiscovery[].defaults.as: {kind: INTEGER, wanted: , min: 1, max: 4294967295, words: ['external','internal']}
+  bgp.autodiscovery[].defaults.as: {kind: INTEGER, wanted: an AS number, min: 1, max: 4294967295, words: ['external','internal']}
   bgp.autodiscovery[].defaults.bfd: {kind: TEXT, wanted: 'true, false or a profile'}
   bgp.autodiscovery[].defaults.dualStack: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   bgp.autodiscovery[].defaults.gracefulRestart: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
@@ -55,7 +55,7 @@ settings:
   bgp.localAs: {kind: INTEGER, wanted: 1 to 4294967295, min: 1, max: 4294967295}
   bgp.peers: {kind: SECTIONS, wanted: 'list of sections', required: ['as']}
   bgp.peers[].address: {kind: ADDRESS, wanted: an IP address}
-  bgp.peers[].as: {kind: INTEGER, wanted: , min: 1, max: 4294967295, words: ['external','internal']}
+  bgp.peers[].as: {kind: INTEGER, wanted: an AS number, min: 1, max: 4294967295, words: ['external','internal']}
   bgp.peers[].bfd: {kind: TEXT, wanted: 'true, false or a profile'}
   bgp.peers[].connectTime: {kind: DURATION, wanted: 1s to 65535s with a unit, min: 1000, max: 65535000}
   bgp.peers[].dualStack: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}

@@ -70,7 +70,7 @@ class ChartTableTest {
       case ADDRESSES -> "ADDRESSES, wanted: IP addresses" + wordsOf(key) + emptyOf(key);
       case INTEGER -> "INTEGER, wanted: " + setting.limits() + range;
       case REMOTE_AS ->
-          "INTEGER, wanted: " + setting.limits() + range + list("words", choices(form).skip(1));
+          "INTEGER, wanted: an AS number" + range + list("words", choices(form).skip(1));
       case DURATION ->
           "DURATION, wanted: " + setting.limits() + " with a unit" + range + wordsOf(key);
       case FLAG ->

@@ -182,6 +182,7 @@ public final class Avoidance {
             // A host's own address also serves its kubelet, its API server and SSH.
             if ((refuses || rules.refused.contains(pod))
                 && dead.contains(node)
+                && podsOf(node).isStillDown(nowNanos)
                 && podsOf(node).isListed(pod, nowNanos)
                 && !addresses.getOrDefault(node, List.of()).contains(pod)) {
               refused.add(pod);

@@ -44,6 +44,10 @@ final class NodePods {
   private final Timer search = new Timer();
   private final Timer pause = new Timer();
   private @Nullable PodProbe canary;
+
+  /** A Pod that has accepted a probe, and will thus show the end of a network fault. */
+  private @Nullable PodProbe witness;
+
   private @Nullable PodProbe candidate;
   private @Nullable PodProbe pending;
   private @Nullable Long process;
@@ -91,6 +95,7 @@ final class NodePods {
         || misses >= MISSES
         || doubts(pod)
         || others < CANDIDATES_MAX
+        || (witness != null && witness.pod().equals(pod))
         || (canary != null && canary.pod().equals(pod));
   }
 
@@ -129,7 +134,10 @@ final class NodePods {
     if (doubted.keySet().retainAll(pods.keySet())) {
       linger.start(nowNanos, LINGER_MILLIS);
     }
-    if ((canary == null || !unlisted.isEmpty())
+    if (witness != null && !pods.containsKey(witness.pod()) && !isInTrouble(nowNanos)) {
+      witness = null;
+    }
+    if ((canary == null || witness == null || !unlisted.isEmpty())
         && doubted.isEmpty()
         && !search.isRunning(nowNanos)) {
       searchCanary(pods, nowNanos);
@@ -155,6 +163,9 @@ final class NodePods {
     PodProbe watched = heard ? null : canary;
     if (watched != null && (misses > 0 || turns % 2 == 0)) {
       return watched;
+    }
+    if (witness != null && turns % 2 == 0 && doubted.containsKey(witness.pod())) {
+      return witness;
     }
     return doubted.entrySet().stream()
         .filter(it -> it.getValue() != 0)
@@ -182,6 +193,7 @@ final class NodePods {
       return false;
     }
     pending = null;
+    witness = accepted && !ofHost ? probe : witness;
     if (probe.equals(canary)) {
       misses = accepted ? 0 : misses + 1;
     } else if (accepted) {
@@ -208,6 +220,11 @@ final class NodePods {
   /** Whether proxies may still use the address. Afterwards another node's Pod may get it. */
   boolean isListed(ServiceIp pod, long nowNanos) {
     return doubted.containsKey(pod) || linger.isRunning(nowNanos);
+  }
+
+  /** Whether a probe that would succeed otherwise still fails. Only that justifies a refusal. */
+  boolean isStillDown(long nowNanos) {
+    return silent || (witness != null && isListed(witness.pod(), nowNanos));
   }
 
   boolean isInTrouble(long nowNanos) {

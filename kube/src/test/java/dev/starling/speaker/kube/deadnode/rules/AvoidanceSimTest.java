@@ -43,6 +43,13 @@ class AvoidanceSimTest {
   private long failedMillis;
   private long steeredMillis;
   private int probes;
+  private boolean probesPass = true;
+
+  /** How long a direct client has failed although the Pods serve, which it would not otherwise. */
+  private long refusedMillis;
+
+  /** How long a client of the Service would have failed without avoidance. */
+  private long unavoidedMillis;
 
   AvoidanceSimTest() throws IOException {}
 
@@ -72,6 +79,9 @@ class AvoidanceSimTest {
       failedMillis +=
           !pods && !slices.equals(withoutPods) && rules.avoided().size() < 2 ? next - millis : 0;
       steeredMillis += rules.avoided().isEmpty() ? 0 : next - millis;
+      unavoidedMillis += !pods && !slices.equals(withoutPods) ? next - millis : 0;
+      refusedMillis += pods && !rules.refused().isEmpty() ? next - millis : 0;
+      assertThat(rules.avoided()).doesNotContainKey(ServiceIp.of("10.0.0.1"));
       millis = next;
     }
   }
@@ -87,7 +97,9 @@ class AvoidanceSimTest {
         .ifPresent(
             it -> {
               boolean accepted =
-                  it.pod().equals(HOST) ? host : pods && it.pod().equals(OPEN) && it.port() == 80;
+                  it.pod().equals(HOST)
+                      ? host
+                      : pods && probesPass && it.pod().equals(OPEN) && it.port() == 80;
               reply(accepted, () -> avoidance.probed(it, accepted));
             });
   }
@@ -190,6 +202,43 @@ class AvoidanceSimTest {
       }
       assertThat(run(62_000)).as("seed %s", seed).isEmpty();
     }
+  }
+
+  @Test
+  void avoidanceIsNeverWorseOnThanOff() {
+    for (long seed : Seeds.of(100)) {
+      var random = new SplittableRandom(seed);
+      restartOwnSpeaker();
+      hasSpeaker = random.nextBoolean();
+      probesPass = random.nextBoolean();
+      run(70_000);
+      for (int fault = 0; fault < 4; fault++) {
+        failedMillis = 0;
+        refusedMillis = 0;
+        unavoidedMillis = 0;
+        if (random.nextInt(3) == 0) {
+          outage(false, random);
+        } else {
+          interruption(random);
+        }
+        assertThat(failedMillis).as("seed %s", seed).isLessThanOrEqualTo(unavoidedMillis / 2);
+        // The next probe ends a refusal. After a long silence there is one each second.
+        assertThat(refusedMillis).as("seed %s", seed).isLessThan(1_200);
+      }
+    }
+  }
+
+  /** A partition or a failed card, which the Pods survive. */
+  private void interruption(SplittableRandom random) {
+    api = random.nextBoolean();
+    connect(false);
+    pods = probesPass && random.nextBoolean();
+    run(random.nextInt(2_000, 90_000));
+    process += random.nextInt(2);
+    connect(true);
+    run(random.nextInt(20_000));
+    api = true;
+    run(random.nextInt(5_000, 70_000));
   }
 
   private void outage(boolean shutdown, SplittableRandom random) {
