@@ -10,7 +10,6 @@ import dev.starling.membership.StallPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,23 +29,15 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * and carries out the effects in order. Not thread-safe.
  */
 public final class Detector {
-  /**
-   * An alert goes to this many of the oldest members, which may become the coordinator. Each
-   * repetition doubles the number, because a partition may have cut all of them off.
-   */
-  private static final int ALERT_RECIPIENTS = 8;
-
   private final MemberId self;
   private final DetectorSettings settings;
   private final Lease lease;
   private final QuorumLease quorum;
-  private final Alerts alerts;
+  private final Verdicts verdicts;
   private List<MemberId> members;
   private SortedMap<MemberId, SortedSet<MemberId>> observers = new TreeMap<>();
   private final Subjects subjects;
   private final Heartbeats heartbeats;
-  private final RefutedHints refutedHints;
-  private final Suspicions suspicions;
   private final HostProbes hostProbes;
   private final StallProbes stalls;
   private long nextRoundNanos;
@@ -68,11 +59,10 @@ public final class Detector {
     lease = new Lease(settings);
     quorum = new QuorumLease(self, settings);
     heartbeats = new Heartbeats(self, settings, subjects, lease);
-    alerts = new Alerts(settings);
-    refutedHints = new RefutedHints(settings);
-    suspicions = new Suspicions(settings);
     stalls = new StallProbes(settings, subjects, lease);
     hostProbes = new HostProbes(self, hostProbe, subjects, heartbeats, stalls, this::observersOf);
+    verdicts =
+        new Verdicts(self, settings, subjects, heartbeats, stalls, hostProbes, this::observersOf);
     members = List.of(self);
   }
 
@@ -106,9 +96,7 @@ public final class Detector {
     subjects.observe(ours, members, nowNanos);
     subjects.markJoiners(merge ? List.of() : view.subList(view.indexOf(self), view.size()), before);
     hostProbes.viewInstalled(members, nowNanos);
-    alerts.retain(members);
-    refutedHints.retain(members);
-    suspicions.retain(members);
+    verdicts.viewInstalled(members);
     lease.observedBy(observers.getOrDefault(self, new TreeSet<>()), nowNanos);
     if (before.size() == 1) {
       nextRoundNanos = nowNanos;
@@ -151,9 +139,7 @@ public final class Detector {
         ackReceived(from, probe.answered(), nowNanos, effects);
         heartbeats.acknowledge(from, probe, nowNanos, effects);
         updateLeaseEnd(nowNanos);
-        if (suspicions.removeIfWithoutView(from)) {
-          effects.add(new Effect.Unsuspect(from));
-        }
+        verdicts.heard(from, effects);
       }
       case Signal.Ack(long number) -> ackReceived(from, number, nowNanos, effects);
       case Signal.Relay(Signal heartbeat, Sightings sightings) -> {
@@ -162,24 +148,13 @@ public final class Detector {
       }
       case Signal.Dropped(MemberId subject, long view, long silentNanos) ->
           effects.add(new Effect.Dropped(subject, from, view, nowNanos - silentNanos));
-      case Signal.Alert(MemberId subject) -> {
-        if (!subject.equals(self) && members.containsAll(List.of(from, subject))) {
-          alerts.add(subject, from, nowNanos);
-          evaluateAlerts(subject, nowNanos, effects);
-        }
-      }
-      case Signal.Clear(MemberId subject) -> {
-        alerts.withdraw(subject, from);
-        unsuspectIfAlertsEnded(subject, nowNanos, effects);
-      }
-      case Signal.Hint(MemberId subject) -> {
-        if (members.containsAll(List.of(from, subject)) && isAlertRecipient(subject)) {
-          beginVerification(subject, nowNanos, effects);
-        }
-      }
+      case Signal.Alert(MemberId subject) -> verdicts.alerted(subject, from, nowNanos, effects);
+      case Signal.Clear(MemberId subject) -> verdicts.cleared(subject, from, nowNanos, effects);
+      case Signal.Hint(MemberId subject) -> verdicts.hinted(subject, from, nowNanos, effects);
       case Signal.HostOffer offer -> hostProbes.offered(from, offer, effects);
       case Signal.HostCall(MemberId subject) -> hostProbes.called(subject, nowNanos, effects);
-      case Signal.HostReport(MemberId subject) -> hostReported(subject, from, nowNanos, effects);
+      case Signal.HostReport(MemberId subject) ->
+          verdicts.hostReported(subject, from, nowNanos, effects);
     }
     return quorum.attach(effects, nowNanos);
   }
@@ -246,8 +221,7 @@ public final class Detector {
   public List<Effect> hostRepliesRead(boolean all, long nowNanos) {
     List<Effect> effects = new ArrayList<>();
     for (MemberId silent : hostProbes.step(all, nowNanos, effects)) {
-      sendToOldest(silent, new Signal.HostReport(silent), ALERT_RECIPIENTS, effects);
-      hostReported(silent, self, nowNanos, effects);
+      verdicts.hostSilent(silent, nowNanos, effects);
     }
     return effects;
   }
@@ -258,19 +232,7 @@ public final class Detector {
     return hostProbes.status();
   }
 
-  private void hostReported(
-      MemberId subject, MemberId observer, long nowNanos, List<Effect> effects) {
-    if (!subjects.outage.isWaiting()
-        && hostProbes.reported(subject, observer, nowNanos)
-        && !suspicions.contains(subject)) {
-      hostProbes.suspected(subject, nowNanos);
-      suspect(subject, Suspicions.Ground.HOST, nowNanos, effects);
-      // Sends the suspect heartbeats even if we are not its observer: a reply ends the suspicion.
-      probeTemporarily(subject, nowNanos);
-    }
-  }
-
-  private Set<MemberId> observersOf(MemberId member) {
+  private SortedSet<MemberId> observersOf(MemberId member) {
     return observers.getOrDefault(member, new TreeSet<>());
   }
 
@@ -282,10 +244,7 @@ public final class Detector {
   /** Handles a crash hint: the host of {@code subject} has reported its cluster port closed. */
   public List<Effect> portUnreachable(MemberId subject, long nowNanos) {
     List<Effect> effects = new ArrayList<>();
-    if (members.contains(subject) && beginVerification(subject, nowNanos, effects)) {
-      // Every member gets the hint: any may take over an IP, and treats a crash unlike a dead host.
-      sendToOldest(subject, new Signal.Hint(subject), Integer.MAX_VALUE, effects);
-    }
+    verdicts.portClosed(subject, nowNanos, effects);
     return effects;
   }
 
@@ -313,7 +272,8 @@ public final class Detector {
     subjects.endTemporaryProbes(nowNanos);
     stalls.probe(nowNanos, effects);
     subjects.forEach((id, subject) -> checkSubject(id, subject, round, nowNanos, effects));
-    subjects.forEach((id, subject) -> continueVerification(id, subject, nowNanos, effects));
+    subjects.forEach(
+        (id, subject) -> verdicts.continueVerification(id, subject, nowNanos, effects));
     if (round) {
       nextRoundNanos = nowNanos + settings.intervalNanos();
       acksLateNanos = nowNanos + settings.lateNanos();
@@ -322,11 +282,7 @@ public final class Detector {
       acksAwaited = false;
       subjects.unanswered().forEach(id -> probePort(id, nowNanos, effects));
     }
-    for (MemberId subject : alerts.subjects(nowNanos)) {
-      evaluateAlerts(subject, nowNanos, effects);
-    }
-    reviewSuspicions(nowNanos, effects);
-    probeCoordinatorIfViewIsLate(nowNanos, effects);
+    verdicts.review(nowNanos, effects);
     stalls.report(nowNanos, effects);
     return quorum.attach(effects, nowNanos);
   }
@@ -337,7 +293,7 @@ public final class Detector {
    */
   @Internal
   public void cancelIdleCheck() {
-    if (acksAwaited && alerts.isEmpty() && suspicions.members().isEmpty()) {
+    if (acksAwaited && verdicts.isIdle()) {
       acksAwaited = stalls.awaitsReplies() || !subjects.areAtRest();
     }
   }
@@ -406,16 +362,7 @@ public final class Detector {
       heartbeats.sendUrgent(id, subject, nowNanos, effects);
     }
     if (subject.silent && !subject.temporary) {
-      subject.hasAlerted = true;
-      alerts.add(id, self, nowNanos);
-      if (subject.alertDue && !waiting) {
-        subject.alertDue = false;
-        sendToOldest(
-            id,
-            new Signal.Alert(id),
-            ALERT_RECIPIENTS << Math.min(subject.alertRepetitions(), 16),
-            effects);
-      }
+      verdicts.alert(id, subject, nowNanos, effects);
     }
   }
 
@@ -427,171 +374,6 @@ public final class Detector {
     subjects.answered(subject, number, nowNanos);
     stalls.report(nowNanos, effects);
     hostProbes.speakerAnswered(from, number);
-    Verification running = subject.verification;
-    if (running != null && running.isAnsweredBy(number)) {
-      subject.verification = null;
-      refutedHints.add(from, nowNanos);
-    }
-    if (subject.silent) {
-      subject.silent = false;
-      // Our last alert may travel for a timeout, and then count at its receiver for a window.
-      subject.accusingUntilNanos =
-          nowNanos + Alerts.windowNanos(settings) + settings.timeoutNanos();
-      alerts.withdraw(from, self);
-      // Withdraws the alert at silent members too: they may read it from their socket later.
-      members.stream()
-          .filter(member -> !member.equals(self) && !member.equals(from))
-          .forEach(member -> effects.add(new Effect.Send(member, new Signal.Clear(from))));
-    }
-    if (suspicions.remove(from)) {
-      effects.add(new Effect.Unsuspect(from));
-    }
-  }
-
-  /* Sends to the oldest reachable members except the subject. The limit includes this member. */
-  private void sendToOldest(MemberId subject, Signal signal, int limit, List<Effect> effects) {
-    int count = 0;
-    for (MemberId member : members) {
-      if (member.equals(subject) || isUnreachable(member)) {
-        continue;
-      }
-      if (!member.equals(self)) {
-        effects.add(new Effect.Send(member, signal));
-      }
-      count++;
-      if (count == limit) {
-        return;
-      }
-    }
-  }
-
-  private boolean isAlertRecipient(MemberId subject) {
-    return members.stream()
-        .filter(member -> !member.equals(subject) && !isUnreachable(member))
-        .limit(ALERT_RECIPIENTS)
-        .anyMatch(self::equals);
-  }
-
-  private boolean isUnreachable(MemberId member) {
-    return suspicions.contains(member) || subjects.isSilent(member);
-  }
-
-  private void evaluateAlerts(MemberId subject, long nowNanos, List<Effect> effects) {
-    if (!subjects.outage.isWaiting() && hasEnoughAlerts(subject, nowNanos)) {
-      suspect(subject, Suspicions.Ground.ALERTS, nowNanos, effects);
-    } else {
-      probeWithObservers(subject, nowNanos);
-    }
-  }
-
-  /* Probes an alert's subject and its observers: an unreachable observer may count as alerting. */
-  private void probeWithObservers(MemberId subject, long nowNanos) {
-    probeTemporarily(subject, nowNanos);
-    observers
-        .getOrDefault(subject, new TreeSet<>())
-        .forEach(observer -> probeTemporarily(observer, nowNanos));
-  }
-
-  private boolean hasEnoughAlerts(MemberId subject, long nowNanos) {
-    SortedSet<MemberId> observing = observers.getOrDefault(subject, new TreeSet<>());
-    int reports =
-        alerts.count(
-            subject,
-            observing,
-            each -> subjects.isLongSilent(each, nowNanos),
-            each -> stalls.abstains(each, subject),
-            nowNanos);
-    return reports >= ObserverRings.quorum(observing.size());
-  }
-
-  private void probeTemporarily(MemberId member, long nowNanos) {
-    if (!member.equals(self)) {
-      subjects.probeTemporarily(member, nowNanos);
-    }
-  }
-
-  private void unsuspectIfAlertsEnded(MemberId subject, long nowNanos, List<Effect> effects) {
-    if (suspicions.restsOnAlerts(subject)
-        && !hasEnoughAlerts(subject, nowNanos)
-        && suspicions.remove(subject)) {
-      effects.add(new Effect.Unsuspect(subject));
-    }
-  }
-
-  private void suspect(
-      MemberId member, Suspicions.Ground ground, long nowNanos, List<Effect> effects) {
-    SortedSet<MemberId> observing = observers.getOrDefault(member, new TreeSet<>());
-    boolean silent =
-        ground == Suspicions.Ground.ALERTS
-            && alerts.countReceived(member, observing, nowNanos)
-                >= ObserverRings.quorum(observing.size());
-    if (suspicions.add(member, ground, silent, nowNanos)) {
-      effects.add(new Effect.Suspect(member, subjects.lastHeardNanos(member), silent, true));
-    }
-  }
-
-  private void probeCoordinatorIfViewIsLate(long nowNanos, List<Effect> effects) {
-    if (suspicions.overdueTimeouts(nowNanos) == 0 || subjects.outage.isWaiting()) {
-      return;
-    }
-    // Keeps probing the suspects' observers: one counts as unreachable only while it is probed.
-    suspicions.members().stream()
-        .filter(suspicions::restsOnAlerts)
-        .forEach(member -> probeWithObservers(member, nowNanos));
-    suspicions.someWithoutView(nowNanos).forEach(member -> probeTemporarily(member, nowNanos));
-    for (MemberId member : LateView.coordinatorsToProbe(members, self, suspicions, nowNanos)) {
-      // A failover waits for this coordinator, so its stall grace ends, although its IPs then move.
-      stalls.revoke(member);
-      if (hasEnoughAlerts(member, nowNanos)) {
-        suspect(member, Suspicions.Ground.NO_VIEW, nowNanos, effects);
-      } else {
-        probeWithObservers(member, nowNanos);
-      }
-    }
-  }
-
-  private void reviewSuspicions(long nowNanos, List<Effect> effects) {
-    for (MemberId member : suspicions.members()) {
-      unsuspectIfAlertsEnded(member, nowNanos, effects);
-      if (suspicions.hasExpired(member, nowNanos)) {
-        suspicions.remove(member);
-        effects.add(new Effect.Unsuspect(member));
-      } else if (suspicions.takeRepetition(member, nowNanos)) {
-        boolean silent = suspicions.isSilent(member);
-        effects.add(new Effect.Suspect(member, subjects.lastHeardNanos(member), silent, false));
-      }
-    }
-  }
-
-  private boolean beginVerification(MemberId member, long nowNanos, List<Effect> effects) {
-    if (member.equals(self)
-        || suspicions.contains(member)
-        || refutedHints.isIgnored(member, nowNanos)) {
-      return false;
-    }
-    probeTemporarily(member, nowNanos);
-    Subject subject = subjects.get(member);
-    if (subject == null || subject.verification != null) {
-      return false;
-    }
-    subject.verification = new Verification(subject.lastProbe, settings.verifyNanos(), nowNanos);
-    continueVerification(member, subject, nowNanos, effects);
-    return true;
-  }
-
-  private void continueVerification(
-      MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
-    Verification running = subject.verification;
-    if (running == null) {
-      return;
-    }
-    switch (running.step(nowNanos)) {
-      case WAIT -> {}
-      case PROBE -> heartbeats.sendUrgent(member, subject, nowNanos, effects);
-      case FAIL -> {
-        subject.verification = null;
-        suspect(member, Suspicions.Ground.CRASH, nowNanos, effects);
-      }
-    }
+    verdicts.answered(from, subject, number, nowNanos, effects);
   }
 }

@@ -62,6 +62,10 @@ final class Suspicions {
     return current.containsKey(member);
   }
 
+  boolean isEmpty() {
+    return current.isEmpty();
+  }
+
   List<MemberId> members() {
     return current.isEmpty() ? List.of() : List.copyOf(current.keySet());
   }
