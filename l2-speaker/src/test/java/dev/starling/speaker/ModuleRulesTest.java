@@ -332,7 +332,8 @@ final class ModuleRulesTest {
           .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.Offloads.*")
           .and()
-          .haveNameNotMatching("dev\\.starling\\.speaker\\.jvm\\.(KernelAlarm|PortDescriptor).*")
+          .haveNameNotMatching(
+              "dev\\.starling\\.speaker\\.jvm\\.(KernelAlarm|PortDescriptor|SocketCalls|BatchSocket).*")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.pcap4j..", "com.sun.jna..");

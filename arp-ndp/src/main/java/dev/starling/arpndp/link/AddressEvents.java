@@ -27,6 +27,9 @@ public final class AddressEvents implements AutoCloseable {
   private static final int RTMGRP_IPV4_AND_IPV6_IFADDR = 0x10 | 0x100;
   private static final int RTMGRP_IPV4_AND_IPV6_RULE = 0x80 | 0x4_0000;
 
+  /** The routes and the link settings of both families, and the next hops. */
+  private static final int RTMGRP_ROUTING = 0x40 | 0x400 | 0x80_0000 | 0x100_0000 | 0x8000_0000;
+
   private static final int NLMSG_NOOP = 1;
 
   /** Messages that one call reads; the next call takes the rest. */
@@ -64,6 +67,11 @@ public final class AddressEvents implements AutoCloseable {
   public static AddressEvents withLinksAndRules() {
     return new AddressEvents(
         subscribe(RTMGRP_IPV4_AND_IPV6_IFADDR | RTMGRP_LINK | RTMGRP_IPV4_AND_IPV6_RULE));
+  }
+
+  /** Returns a subscription to the changes of routes, rules and settings such as forwarding. */
+  public static AddressEvents ofRouting() {
+    return new AddressEvents(subscribe(RTMGRP_ROUTING | RTMGRP_IPV4_AND_IPV6_RULE));
   }
 
   private static @Nullable NetlinkSocket subscribe(int groups) {
@@ -108,7 +116,7 @@ public final class AddressEvents implements AutoCloseable {
   }
 
   /** Whether the kernel reports changes. */
-  boolean isSubscribed() {
+  public boolean isSubscribed() {
     return socket != null;
   }
 

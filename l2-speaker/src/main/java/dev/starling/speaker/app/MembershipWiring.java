@@ -7,6 +7,7 @@ import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.announce.link.EchoProbers;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.jvm.BatchSocket;
 import dev.starling.speaker.jvm.KernelAlarm;
 import dev.starling.speaker.source.FilePlanSource;
 import java.net.InetSocketAddress;
@@ -35,7 +36,10 @@ final class MembershipWiring {
                 config.detection().fewerObservers())
             .inPod(config.kubernetes() != null);
     group.probeHostsBy(echo, config.detection().hostProbe());
-    group.wakeDetectorBy(KernelAlarm::open);
+    group.restBy(
+        KernelAlarm::open,
+        refused -> BatchSocket.open(new InetSocketAddress(config.bind(), config.port()), refused),
+        () -> listener.permitShortened(System.nanoTime()));
     return group;
   }
 }

@@ -328,6 +328,8 @@ final class RunningSpeaker {
     RunningSpeaker speaker =
         new RunningSpeaker(
             source.inForce(), health, stretching.ring(keys), identity, fatalErrors, restart);
+    // Frees the key derivation's memory while no peer can notice the pause.
+    speaker.heap.collectNow();
     speaker.join();
     if (config.realtime()) {
       speaker.realTime = RealTime.begin();

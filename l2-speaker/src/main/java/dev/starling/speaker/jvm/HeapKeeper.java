@@ -65,6 +65,12 @@ public final class HeapKeeper {
     hints.release();
   }
 
+  /** Collects without regard to the peers. Call it before the keeper's thread starts. */
+  public void collectNow() {
+    var _ = jvm.collect();
+    growth.collectedWithNotice(jvm.heapBytes());
+  }
+
   /** Collects whenever that is due, until the thread is interrupted. */
   void keep() throws InterruptedException {
     for (long second = 1; ; second++) {

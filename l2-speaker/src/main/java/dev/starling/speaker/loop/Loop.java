@@ -8,6 +8,7 @@ import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
 import java.time.Duration;
 import java.util.List;
@@ -24,16 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one thread that touches the core: takes an event, or notices that time has passed; steps;
- * performs the effects in their order. Looks at the permit before each step, when it runs out
- * unless it is renewed, and every {@link #REST_NANOS} while it is not held.
+ * performs the effects in their order. Looks at the permit before each step, when the membership
+ * reports its end, and every {@link #REST_NANOS} while it is not held.
  */
 @Internal
 public final class Loop {
   /** How long the loop rests without a permit: bounds how late a new one is noticed. */
   static final long REST_NANOS = 25_000_000;
 
-  /** How long it rests otherwise: far less than what looks like a loop that is stuck. */
-  private static final long REST_MAX_NANOS = 250_000_000;
+  /** How long it rests while it is alone, and its turns renew the {@link FramePermit}. */
+  private static final long REST_ALONE_NANOS = FramePermit.LONE_NANOS / 2;
+
+  private static final long REST_MAX_NANOS = 1_000_000_000;
 
   /** Rests at least, so that a deadline in the past cannot make the loop spin. */
   private static final long REST_MIN_NANOS = 100_000;
@@ -129,9 +132,9 @@ public final class Loop {
     return lagNanos;
   }
 
-  /** When the loop was last seen at work. */
+  /** When the loop was last seen at work, or in a rest that was not overdue. */
   public long turnNanos() {
-    return turnNanos;
+    return Instants.earlier(turnNanos, clock.getAsLong());
   }
 
   /**
@@ -225,7 +228,10 @@ public final class Loop {
     if (executor.pollUnpermitted()) {
       reportShortLapse();
     }
-    EventQueue.Waiting item = queue.poll(restNanos(clock.getAsLong()));
+    long idle = clock.getAsLong();
+    long rest = restNanos(idle);
+    turnNanos = idle + rest;
+    EventQueue.Waiting item = queue.poll(rest);
     long now = clock.getAsLong();
     turnNanos = now;
     if (item != null) {
@@ -300,16 +306,19 @@ public final class Loop {
 
   private long restNanos(long now) {
     long deadline = core.nextDeadlineNanos();
-    long rest = Math.min(REST_MAX_NANOS, permitRestNanos(now));
+    long rest = permitRestNanos(now);
     return deadline == Long.MAX_VALUE ? rest : Math.clamp(deadline - now, REST_MIN_NANOS, rest);
   }
 
   private long permitRestNanos(long now) {
     long until = permit.ofGroupNanos();
     if (until == Long.MAX_VALUE) {
-      return REST_MAX_NANOS;
+      return REST_ALONE_NANOS;
+    }
+    if (permitHeld != (until - now > 0)) {
+      return REST_MIN_NANOS;
     }
     // One that comes back is not announced by an event.
-    return permitHeld ? Math.max(until - now, REST_MIN_NANOS) : REST_NANOS;
+    return permitHeld ? REST_MAX_NANOS : REST_NANOS;
   }
 }

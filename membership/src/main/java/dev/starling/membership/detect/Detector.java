@@ -40,6 +40,7 @@ public final class Detector {
   private final Heartbeats heartbeats;
   private final HostProbes hostProbes;
   private final StallProbes stalls;
+  private final RoundPhase phase;
   private long nextRoundNanos;
   private long acksLateNanos;
   private boolean acksAwaited;
@@ -63,6 +64,7 @@ public final class Detector {
     hostProbes = new HostProbes(self, hostProbe, subjects, heartbeats, stalls, this::observersOf);
     verdicts =
         new Verdicts(self, settings, subjects, heartbeats, stalls, hostProbes, this::observersOf);
+    phase = new RoundPhase(self, settings);
     members = List.of(self);
   }
 
@@ -130,21 +132,30 @@ public final class Detector {
 
   /** Handles a signal. A heartbeat is acknowledged even if {@code from} is not a member. */
   public List<Effect> received(MemberId from, Signal signal, long nowNanos) {
+    return received(from, signal, nowNanos, nowNanos);
+  }
+
+  private List<Effect> received(MemberId from, Signal signal, long arrivedNanos, long nowNanos) {
     List<Effect> effects = new ArrayList<>();
-    subjects.outage.heard(nowNanos);
+    subjects.outage.heard(arrivedNanos, nowNanos);
     switch (signal) {
       case Signal.Probe probe -> {
         lease.confirmed(from, probe, nowNanos);
         subjects.heardOfStarvation(from, probe.strained(), nowNanos);
-        ackReceived(from, probe.answered(), nowNanos, effects);
+        ackReceived(from, probe.answered(), arrivedNanos, nowNanos, effects);
         heartbeats.acknowledge(from, probe, nowNanos, effects);
         updateLeaseEnd(nowNanos);
         verdicts.heard(from, effects);
       }
-      case Signal.Ack(long number) -> ackReceived(from, number, nowNanos, effects);
+      case Signal.Ack(long number) -> {
+        ackReceived(from, number, arrivedNanos, nowNanos, effects);
+        if (subjects.get(from) instanceof Subject subject && subject.batched != null) {
+          subject.batched.acknowledgedAlone();
+        }
+      }
       case Signal.Relay(Signal heartbeat, Sightings sightings) -> {
         quorum.merge(from, sightings, nowNanos);
-        return received(from, heartbeat, nowNanos);
+        return received(from, heartbeat, arrivedNanos, nowNanos);
       }
       case Signal.Dropped(MemberId subject, long view, long silentNanos) ->
           effects.add(new Effect.Dropped(subject, from, view, nowNanos - silentNanos));
@@ -157,6 +168,37 @@ public final class Detector {
           verdicts.hostReported(subject, from, nowNanos, effects);
     }
     return quorum.attach(effects, nowNanos);
+  }
+
+  /**
+   * Both this member and {@code peer} read routine heartbeats in batches. From then on, the caller
+   * passes the waiting ones to {@link #receivedRoutine} before each other input. The host probe
+   * needs each heartbeat at once, so its caller must offer no batches.
+   */
+  @Internal
+  public void batchWith(MemberId peer, long nowNanos) {
+    if (subjects.get(peer) instanceof Subject subject) {
+      subject.beginBatches(nowNanos);
+    }
+  }
+
+  /**
+   * Handles an {@link Effect.SendRoutine}. One of a member that is not observed may be very old,
+   * and is ignored; its sender repeats it urgently.
+   *
+   * @param arrivedNanos no earlier than its true arrival
+   */
+  @Internal
+  public List<Effect> receivedRoutine(
+      MemberId from, Signal signal, long arrivedNanos, long nowNanos) {
+    batchWith(from, nowNanos);
+    if (!(subjects.get(from) instanceof Subject subject) || subject.batched == null) {
+      return List.of();
+    }
+    subject.batched.arrivedNanos = arrivedNanos;
+    // A longer wait is this member's own lateness, and no silence of the sender.
+    long waitedNanos = Math.clamp(nowNanos - arrivedNanos, 0, settings.intervalNanos());
+    return received(from, signal, nowNanos - waitedNanos, nowNanos);
   }
 
   /** Sets the stall policy. With a grace, call {@link #hostReplied} before each {@link #tick}. */
@@ -270,12 +312,16 @@ public final class Detector {
     subjects.reviewJoiners(leaseEnd.nanos(), nowNanos);
     boolean round = nowNanos - nextRoundNanos >= 0;
     subjects.endTemporaryProbes(nowNanos);
-    stalls.probe(nowNanos, effects);
-    subjects.forEach((id, subject) -> checkSubject(id, subject, round, nowNanos, effects));
-    subjects.forEach(
-        (id, subject) -> verdicts.continueVerification(id, subject, nowNanos, effects));
     if (round) {
-      nextRoundNanos = nowNanos + settings.intervalNanos();
+      heartbeats.beginRound(nowNanos);
+    }
+    stalls.probe(nowNanos, effects);
+    for (var each : subjects.entries()) {
+      checkSubject(each.getKey(), each.getValue(), round, nowNanos, effects);
+      verdicts.continueVerification(each.getKey(), each.getValue(), nowNanos, effects);
+    }
+    if (round) {
+      nextRoundNanos = phase.next(subjects.all(), nextRoundNanos, nowNanos);
       acksLateNanos = nowNanos + settings.lateNanos();
       acksAwaited = subjects.isAnyUnanswered();
     } else if (acksAwaited && nowNanos - acksLateNanos >= 0) {
@@ -305,7 +351,8 @@ public final class Detector {
     }
     long next = subjects.nextVerificationNanos(subjects.nextTimeoutNanos(nextRoundNanos));
     next = stalls.nextNanos(hostProbes.nextNanos(subjects.nextOverdueNanos(next)));
-    next = subjects.outage.nextNanos(next);
+    next =
+        subjects.outage.nextNanos(verdicts.isIdle() ? next : subjects.nextLongSilenceNanos(next));
     return acksAwaited && acksLateNanos - next < 0 ? acksLateNanos : next;
   }
 
@@ -355,23 +402,20 @@ public final class Detector {
       probePort(id, nowNanos, effects);
       heartbeats.sendUrgent(id, subject, nowNanos, effects);
     } else if (round && subject.isDue(nowNanos, settings)) {
-      if (subject.kernel != null) {
-        // The port probe goes first: a heartbeat would use up the peer's rate-limited ICMP error.
-        effects.add(new Effect.Knock(id));
-      }
-      heartbeats.sendUrgent(id, subject, nowNanos, effects);
+      heartbeats.sendInRound(id, subject, nowNanos, effects);
     }
     if (subject.silent && !subject.temporary) {
       verdicts.alert(id, subject, nowNanos, effects);
     }
   }
 
-  private void ackReceived(MemberId from, long number, long nowNanos, List<Effect> effects) {
+  private void ackReceived(
+      MemberId from, long number, long arrivedNanos, long nowNanos, List<Effect> effects) {
     Subject subject = subjects.get(from);
     if (subject == null || number <= subject.lastAck || number > subject.lastProbe) {
       return;
     }
-    subjects.answered(subject, number, nowNanos);
+    subjects.answered(subject, number, arrivedNanos);
     stalls.report(nowNanos, effects);
     hostProbes.speakerAnswered(from, number);
     verdicts.answered(from, subject, number, nowNanos, effects);

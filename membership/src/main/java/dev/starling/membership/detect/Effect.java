@@ -10,6 +10,10 @@ public sealed interface Effect {
   /** Send {@code signal} to {@code to}: unreliably, at once. */
   record Send(MemberId to, Signal signal) implements Effect {}
 
+  /** Send a heartbeat that {@code to} reads in its next batch. */
+  @Internal
+  record SendRoutine(MemberId to, Signal signal) implements Effect {}
+
   /**
    * Report {@code member} to the group's membership protocol for eviction. Repeated while it stays
    * in the view.

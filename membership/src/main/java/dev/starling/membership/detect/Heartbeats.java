@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * Sends heartbeats and acknowledgements in as few datagrams as possible.
  *
- * <p>Two members that observe each other need two datagrams in each interval, not four. One of them
+ * <p>Two members that observe each other need two datagrams in each interval, not four. If both
+ * read in batches, each sends one in its own round ({@link BatchedExchange}). Otherwise one of them
  * <i>leads</i>: it sends a heartbeat. The other replies with its own heartbeat, which carries the
  * acknowledgement and is acknowledged by the leader's next one. If the leader's heartbeat is
  * overdue, the other member sends on its own timer. After a lost or very late heartbeat it keeps
@@ -27,7 +28,34 @@ final class Heartbeats {
 
   /** Sends a heartbeat that the member {@code id} must acknowledge at once. */
   void sendUrgent(MemberId id, Subject subject, long nowNanos, List<Effect> effects) {
-    send(id, subject, false, nowNanos, effects);
+    effects.add(new Effect.Send(id, next(id, subject, false, nowNanos)));
+  }
+
+  /** Decides which of this round's heartbeats are routine. */
+  void beginRound(long nowNanos) {
+    boolean pressing = lease.isAgeing(nowNanos);
+    for (Subject subject : subjects.all()) {
+      if (subject.batched != null) {
+        subject.batched.beginRound(subject.lastAck, pressing || subject.kernel != null);
+      }
+    }
+  }
+
+  /** Sends the heartbeat of this round. */
+  void sendInRound(MemberId id, Subject subject, long nowNanos, List<Effect> effects) {
+    BatchedExchange batched = subject.batched;
+    if (subject.kernel != null || (batched != null && batched.isMissed())) {
+      // The port probe goes first: a heartbeat would use up the peer's rate-limited ICMP error.
+      effects.add(new Effect.Knock(id));
+    }
+    if (subject.isRoutine()) {
+      effects.add(new Effect.SendRoutine(id, next(id, subject, true, nowNanos)));
+    } else {
+      sendUrgent(id, subject, nowNanos, effects);
+    }
+    if (batched != null) {
+      batched.roundProbe = subject.lastProbe;
+    }
   }
 
   /** Acknowledges a heartbeat: with an Ack, with an immediate heartbeat, or with our next one. */
@@ -38,23 +66,27 @@ final class Heartbeats {
     }
     if (subject == null
         || subject.temporary
-        || !(probe.patient() || mayFollow(from, subject, nowNanos))) {
+        || !(probe.patient() || subject.batched != null || mayFollow(from, subject, nowNanos))) {
       lease.acknowledged(from, probe.number(), nowNanos);
       effects.add(new Effect.Send(from, new Signal.Ack(probe.number())));
       return;
     }
     subject.deferAck(probe.number());
-    if (!probe.patient()) {
-      subject.expectHeartbeat(settings.intervalNanos() + settings.lateNanos(), nowNanos);
-      send(from, subject, true, nowNanos, effects);
+    if (probe.patient()) {
+      return;
     }
+    if (subject.batched == null) {
+      subject.expectHeartbeat(settings.intervalNanos() + settings.lateNanos(), nowNanos);
+    } else {
+      subject.batched.arrivedNanos = nowNanos;
+    }
+    effects.add(new Effect.Send(from, next(from, subject, true, nowNanos)));
   }
 
-  private void send(
-      MemberId to, Subject subject, boolean patient, long nowNanos, List<Effect> effects) {
+  private Signal.Probe next(MemberId to, Subject subject, boolean patient, long nowNanos) {
     Signal.Probe probe = subjects.nextProbe(subject, patient, nowNanos);
     lease.acknowledged(to, probe.answered(), nowNanos);
-    effects.add(new Effect.Send(to, probe));
+    return probe;
   }
 
   private boolean mayFollow(MemberId from, Subject subject, long nowNanos) {

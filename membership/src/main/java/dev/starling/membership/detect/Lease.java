@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * t, and the observer counts its timeout from the arrival. The observer therefore sends no alert
  * before t + timeout. No clocks are compared, and delay or loss only shortens the lease.
  *
+ * <p><b>Late reading.</b> An observer may read an acknowledgement long after its arrival. It
+ * confirms only what it has read, and counts from a time between the arrival and the reading, which
+ * is also after t. An acknowledgement that it has not read may let it alert, but renews no lease. A
+ * confirmation that this member reads late still names t. So late reading only shortens the lease,
+ * provided that no arrival is dated too early ({@link Detector#receivedRoutine}).
+ *
  * <p><b>All observers.</b> A suspicion needs alerts from H of the k observers, where H is more than
  * half. While k-H+1 of them cannot have timed out, fewer than H can alert. The lease ends a margin
  * before that stops being true: with four observers, at the second newest t + timeout - margin. An
@@ -152,6 +158,12 @@ final class Lease {
     }
     Arrays.sort(ages, 0, confirming);
     return nowNanos - ages[needed - 1] + validNanos();
+  }
+
+  /** Whether the lease rests on an acknowledgement from well before the last round. */
+  boolean isAgeing(long nowNanos) {
+    return !observers.isEmpty()
+        && untilNanos(nowNanos) - nowNanos < validNanos() - 8 * settings.intervalNanos() / 5;
   }
 
   private long validNanos() {

@@ -47,18 +47,23 @@ final class OwnOutage {
 
   /** A datagram or a reply to a probe has come from any peer. */
   void heard(long nowNanos) {
-    pauses = 0;
-    peerHeardNanos = nowNanos;
-    awaitsWitness = false;
-    resumed(nowNanos);
+    heard(nowNanos, nowNanos);
   }
 
-  private void resumed(long nowNanos) {
-    if (isOutage(nowNanos - heardNanos) && waits < WAITS_MAX) {
+  /** The same for a datagram that has waited in the socket. */
+  void heard(long arrivedNanos, long nowNanos) {
+    pauses = 0;
+    peerHeardNanos = arrivedNanos - peerHeardNanos > 0 ? arrivedNanos : peerHeardNanos;
+    awaitsWitness = false;
+    resumed(arrivedNanos, nowNanos);
+  }
+
+  private void resumed(long sinceNanos, long nowNanos) {
+    if (isOutage(sinceNanos - heardNanos) && waits < WAITS_MAX) {
       waits++;
       await(nowNanos);
     }
-    heardNanos = nowNanos;
+    heardNanos = sinceNanos - heardNanos > 0 ? sinceNanos : heardNanos;
   }
 
   /**
@@ -80,7 +85,7 @@ final class OwnOutage {
   void ticked(long lateNanos, long nowNanos) {
     if (isOutage(lateNanos) && pauses < WAITS_MAX) {
       pauses++;
-      resumed(nowNanos);
+      resumed(nowNanos, nowNanos);
     }
     if (isCutOff(nowNanos)) {
       await(nowNanos);

@@ -22,8 +22,8 @@ import java.util.Set;
  * and stay true when we install a later one.
  *
  * <p><b>Clocks.</b> A sighting travels as an age, rounded up. The sender counts it from a time that
- * our clock has certainly reached: our last timestamp, plus the time since the sender received
- * that. Delay, loss and pauses therefore never make a sighting younger.
+ * our clock has certainly reached: our last timestamp, plus the time since the sender read that.
+ * Delay, loss and pauses therefore never make a sighting younger.
  *
  * <p><b>Safety.</b> The lease lasts less than {@link QuorumDemand#TIMEOUTS} timeouts from the
  * latest time at which a quorum of the expected nodes was sighted. Suppose that a quorum has
@@ -186,6 +186,9 @@ final class QuorumLease {
           && (signal instanceof Signal.Probe || signal instanceof Signal.Ack)
           && positions.containsKey(to)) {
         effects.set(i, new Effect.Send(to, new Signal.Relay(signal, sightings(to, nowNanos))));
+      } else if (effects.get(i) instanceof Effect.SendRoutine(MemberId to, Signal signal)) {
+        effects.set(
+            i, new Effect.SendRoutine(to, new Signal.Relay(signal, sightings(to, nowNanos))));
       }
     }
     return effects;

@@ -69,12 +69,11 @@ final class StallProbes {
       watches.values().forEach(watch -> watch.cutOff = true);
     }
     awaitsReplies &= nowNanos - lastSentNanos < settings.timeoutNanos();
-    subjects.forEach(
-        (member, subject) -> {
-          if (subjects.hasGrace(subject)) {
-            probe(member, subject, nowNanos, effects);
-          }
-        });
+    for (var each : subjects.entries()) {
+      if (subjects.hasGrace(each.getValue())) {
+        probe(each.getKey(), each.getValue(), nowNanos, effects);
+      }
+    }
     if (tested || !withoutEcho.isEmpty()) {
       tested = false;
       reportEchoTests(effects);
@@ -96,7 +95,7 @@ final class StallProbes {
   }
 
   private void probe(MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
-    if (nowNanos - dueNanos(subject) >= 0) {
+    if (!subject.isRoutine() && nowNanos - dueNanos(subject) >= 0) {
       KernelWatch watch = watchOf(member, subject);
       watch.dueNanos = nowNanos + settings.intervalNanos() / 2;
       send(new Sent(member, subject, watch, watch.probed(), nowNanos), effects);
@@ -203,7 +202,9 @@ final class StallProbes {
 
   /** Reports each late member whose {@link Stall.Phase} has changed, and drops ended watches. */
   void report(long nowNanos, List<Effect> effects) {
-    watches.entrySet().removeIf(each -> report(each.getKey(), each.getValue(), nowNanos, effects));
+    if (!watches.isEmpty()) {
+      watches.entrySet().removeIf(it -> report(it.getKey(), it.getValue(), nowNanos, effects));
+    }
   }
 
   /** Reports a changed phase of {@code member}. Returns true if it is neither late nor stalled. */
@@ -247,7 +248,7 @@ final class StallProbes {
   long nextNanos(long elseNanos) {
     long next = elseNanos;
     for (Subject subject : subjects.all()) {
-      if (subjects.hasGrace(subject) && dueNanos(subject) - next < 0) {
+      if (!subject.isRoutine() && subjects.hasGrace(subject) && dueNanos(subject) - next < 0) {
         next = dueNanos(subject);
       }
     }

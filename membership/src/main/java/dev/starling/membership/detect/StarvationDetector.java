@@ -39,7 +39,9 @@ final class StarvationDetector {
 
   /** Records a tick that ran {@code lateNanos} after it was due. */
   void ticked(long lateNanos, long nowNanos) {
-    starvedPeers.values().removeIf(heardNanos -> nowNanos - heardNanos > REMEMBERED_NANOS);
+    if (!starvedPeers.isEmpty()) {
+      starvedPeers.values().removeIf(heardNanos -> nowNanos - heardNanos > REMEMBERED_NANOS);
+    }
     if (lateNanos >= thresholdNanos) {
       lateTicks[(int) (counted % LATE_TICKS)] = nowNanos;
       counted++;

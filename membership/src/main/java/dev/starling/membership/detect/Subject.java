@@ -19,6 +19,9 @@ final class Subject {
 
   final RoundTrips roundTrips;
 
+  /** Null unless both members read routine heartbeats in batches. */
+  @Nullable BatchedExchange batched;
+
   /**
    * The time from which the subject's silence is measured: its last acknowledgement, or else the
    * start of the observation. A pause of this process moves it later, since that is no evidence
@@ -116,15 +119,27 @@ final class Subject {
     echoTestNanos = nowNanos;
   }
 
+  void beginBatches(long nowNanos) {
+    if (batched == null && !temporary) {
+      batched = new BatchedExchange(nowNanos);
+      leads = false;
+    }
+  }
+
+  /** Whether its next acknowledgement waits in the batch, so that its silence means nothing yet. */
+  boolean isRoutine() {
+    return batched != null && batched.isRoutine();
+  }
+
   boolean isBeingVerified() {
     return verification != null;
   }
 
   /** Records its acknowledgement of the heartbeat {@code number}. */
-  void answered(long number, long nowNanos) {
-    roundTrips.answered(number, nowNanos);
+  void answered(long number, long arrivedNanos) {
+    roundTrips.answered(number, arrivedNanos);
     lastAck = number;
-    lastAckNanos = nowNanos;
+    lastAckNanos = arrivedNanos - lastAckNanos > 0 ? arrivedNanos : lastAckNanos;
     kernel = null;
     joining = false;
     pauses = 0;

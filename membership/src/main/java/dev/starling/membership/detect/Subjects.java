@@ -4,6 +4,7 @@ import dev.starling.membership.MemberId;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -35,6 +36,7 @@ final class Subjects {
   private long graceNanos;
   private final SortedMap<MemberId, Subject> probed = new TreeMap<>();
   private long highestProbe;
+  private long tickedNanos;
 
   /**
    * Whether any subject replies promptly, which shows that our own receive queue is short. False at
@@ -66,6 +68,7 @@ final class Subjects {
         (member, subject) -> {
           if (!ours.contains(member) && !subject.temporary) {
             subject.temporary = true;
+            subject.batched = null;
             subject.temporaryUntilNanos = nowNanos + TEMPORARY_TIMEOUTS * timeoutNanos;
           }
         });
@@ -125,8 +128,8 @@ final class Subjects {
   }
 
   /** {@code subject} has acknowledged the heartbeat {@code number}. */
-  void answered(Subject subject, long number, long nowNanos) {
-    subject.answered(number, nowNanos);
+  void answered(Subject subject, long number, long arrivedNanos) {
+    subject.answered(number, arrivedNanos);
     keepingUp =
         subject.roundTrips.isPrompt()
             || probed.values().stream().anyMatch(s -> s.lastAck > 0 && s.roundTrips.isPrompt());
@@ -150,13 +153,21 @@ final class Subjects {
   }
 
   void endTemporaryProbes(long nowNanos) {
-    probed
-        .values()
-        .removeIf(s -> s.temporary && !s.isBeingVerified() && nowNanos - s.temporaryUntilNanos > 0);
+    for (var all = probed.values().iterator(); all.hasNext(); ) {
+      Subject it = all.next();
+      if (it.temporary && !it.isBeingVerified() && nowNanos - it.temporaryUntilNanos > 0) {
+        all.remove();
+      }
+    }
   }
 
   @Nullable Subject get(MemberId member) {
     return probed.get(member);
+  }
+
+  /** For each round: the first compiler allocates a capturing lambda through the JVM's runtime. */
+  Set<Map.Entry<MemberId, Subject>> entries() {
+    return probed.entrySet();
   }
 
   void forEach(BiConsumer<MemberId, Subject> action) {
@@ -322,6 +333,7 @@ final class Subjects {
   void ticked(long nextRoundNanos, long nowNanos) {
     long lateNanos = nowNanos - nextTimeoutNanos(nextRoundNanos, shortened);
     shortened.clear();
+    tickedNanos = nowNanos;
     starvation.ticked(lateNanos, nowNanos);
     outage.ticked(lateNanos, nowNanos);
     if (lateNanos > settings.intervalNanos() / 2) {
@@ -335,10 +347,23 @@ final class Subjects {
    */
   boolean isLongSilent(MemberId member, long nowNanos) {
     Subject subject = probed.get(member);
-    return subject != null
-        && subject.silent
-        && nowNanos - subject.lastAckNanos >= 2 * timeoutNanos(member)
-        && (subject.kernel == null || nowNanos - subject.silentSinceNanos >= timeoutNanos);
+    return subject != null && subject.silent && nowNanos - longSilentNanos(member, subject) >= 0;
+  }
+
+  private long longSilentNanos(MemberId member, Subject subject) {
+    long nanos = subject.lastAckNanos + 2 * timeoutNanos(member);
+    long probedNanos = subject.silentSinceNanos + timeoutNanos;
+    return subject.kernel != null && probedNanos - nanos > 0 ? probedNanos : nanos;
+  }
+
+  /** The earlier of {@code elseNanos} and the next moment that {@link #isLongSilent} awaits. */
+  long nextLongSilenceNanos(long elseNanos) {
+    long next = elseNanos;
+    for (var each : probed.entrySet()) {
+      long nanos = each.getValue().silent ? longSilentNanos(each.getKey(), each.getValue()) : next;
+      next = nanos - tickedNanos > 0 && nanos - next < 0 ? nanos : next;
+    }
+    return next;
   }
 
   /** When {@code member} last answered; 0 where it is not observed. */

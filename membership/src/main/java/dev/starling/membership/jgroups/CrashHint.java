@@ -69,6 +69,16 @@ final class CrashHint {
     }
   }
 
+  /** Probes the member on {@code host}, which seems to have refused a heartbeat. */
+  void probeHost(InetAddress host) {
+    wanted.forEach(
+        (member, address) -> {
+          if (address.getAddress().equals(host)) {
+            probePort(member);
+          }
+        });
+  }
+
   /** Ends the thread and the callbacks. */
   void stop() {
     running = false;

@@ -22,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -48,7 +47,9 @@ import org.jspecify.annotations.Nullable;
 final class DetectorProtocol extends Protocol {
   private final Detector detector;
   private final Membership.Listener listener;
-  private final Consumer<MemberId> goodbyes;
+  private final SealedTransport transport;
+  private final Batches batches;
+  private final Runnable onExpiry;
   private final @Nullable HostProber prober;
   private final Supplier<Alarm> alarms;
   private final Runnable onTrouble;
@@ -60,26 +61,28 @@ final class DetectorProtocol extends Protocol {
   private final LongAdder suspicions = new LongAdder();
   private final LongAdder withdrawn = new LongAdder();
   private volatile List<MemberId> members = List.of();
-  private @Nullable Alarm alarm;
-  private long deadlineNanos = Long.MAX_VALUE;
-  private boolean running;
+  private final AlarmThread timer = new AlarmThread();
+  private volatile boolean running;
   private volatile @Nullable CrashHint crashHint;
 
   /**
-   * @param alarms opens the alarm of the detector's thread
+   * @param alarms opens the alarms of the detector and of the lease
    * @param onTrouble is called when a peer is late or this speaker is strained; must not block
    */
   DetectorProtocol(
       Detector detector,
       Membership.Listener listener,
-      Consumer<MemberId> goodbyes,
+      SealedTransport transport,
       @Nullable HostProber prober,
       Supplier<Alarm> alarms,
-      Runnable onTrouble) {
+      Runnable onTrouble,
+      Runnable onExpiry) {
     this.alarms = alarms;
     this.onTrouble = onTrouble;
     this.prober = prober;
-    this.goodbyes = goodbyes;
+    this.onExpiry = onExpiry;
+    this.transport = transport;
+    batches = new Batches(transport, detector);
     this.detector = detector;
     this.listener = listener;
     lease = new PublishedLease(detector.permitUntilNanos());
@@ -95,15 +98,18 @@ final class DetectorProtocol extends Protocol {
   public void start() throws Exception {
     super.start();
     crashHint = new CrashHint(getTransport().getBindAddress(), this::portUnreachable);
-    Alarm own = alarms.get();
-    lock.lock();
-    try {
-      alarm = own;
-      running = true;
-    } finally {
-      lock.unlock();
+    running = true;
+    lease.watch(alarms.get(), onExpiry);
+    LongFunction<List<Effect>> tick = this::tick;
+    timer.start("detector", alarms.get(), () -> step(tick));
+  }
+
+  /** Begins to read routine heartbeats in batches, and offers that to the peers. */
+  void openBatches(HeartbeatSocket.Opener opener) {
+    CrashHint hint = crashHint;
+    if (hint != null) {
+      batches.open(opener, hint::probeHost);
     }
-    Thread.ofPlatform().daemon().name("detector").start(() -> run(own));
   }
 
   @Override
@@ -112,9 +118,9 @@ final class DetectorProtocol extends Protocol {
     lock.lock();
     try {
       running = false;
-      long now = System.nanoTime();
-      lease.moveTo(now, now);
-      setAlarm(now);
+      lease.end(System.nanoTime());
+      timer.stop();
+      batches.close();
     } finally {
       lock.unlock();
     }
@@ -128,54 +134,17 @@ final class DetectorProtocol extends Protocol {
     }
   }
 
-  private void run(Alarm own) {
-    try {
-      while (tickIfDue()) {
-        own.await();
-      }
-    } finally {
-      lock.lock();
-      try {
-        alarm = null;
-        own.close();
-      } finally {
-        lock.unlock();
-      }
-    }
-  }
-
-  /** Runs the detector's timers if due, and sets the alarm. Returns false to end the thread. */
-  private boolean tickIfDue() {
-    List<Effect> effects = List.of();
-    lock.lock();
-    try {
-      if (!running || Thread.currentThread().isInterrupted()) {
-        return false;
-      }
-      long now = System.nanoTime();
-      if (deadlineNanos != Long.MAX_VALUE && now - deadlineNanos >= 0) {
-        effects = tick(now);
-        applyInOrder(effects, now);
-      }
-      setAlarm(detector.nextDeadlineNanos());
-    } finally {
-      lock.unlock();
-    }
-    perform(effects);
-    return true;
-  }
-
   /** Reads the kernels' replies, and runs the detector's timers. The caller has the lock. */
   private List<Effect> tick(long now) {
+    if (!running) {
+      return List.of();
+    }
     List<Effect> effects;
     if (prober != null && detector.awaitsHostReplies(now)) {
       // The socket is read after the clock, so no reply that came before now is missed.
       boolean all = prober.read(number -> detector.hostReplied(number, now));
       effects = new ArrayList<>(detector.tick(now));
       effects.addAll(detector.hostRepliesRead(all, now));
-      if (lease.moveTo(detector.permitUntilNanos(), now)) {
-        listener.permitShortened(now);
-      }
     } else {
       effects = detector.tick(now);
     }
@@ -187,17 +156,7 @@ final class DetectorProtocol extends Protocol {
 
   /** Sets the alarm if a change of the detector has moved its deadline. The caller has the lock. */
   private void moveAlarm() {
-    long next = detector.nextDeadlineNanos();
-    if (running && next != deadlineNanos) {
-      setAlarm(next);
-    }
-  }
-
-  private void setAlarm(long nanos) {
-    deadlineNanos = nanos;
-    if (alarm != null) {
-      alarm.set(nanos);
-    }
+    timer.set(detector.nextDeadlineNanos());
   }
 
   private void step(LongFunction<List<Effect>> input) {
@@ -206,8 +165,9 @@ final class DetectorProtocol extends Protocol {
     boolean shortened;
     lock.lock();
     try {
+      effects = batches.read();
       now = System.nanoTime();
-      effects = input.apply(now);
+      effects.addAll(input.apply(now));
       applyInOrder(effects, now);
       detector.cancelIdleCheck();
       moveAlarm();
@@ -257,9 +217,12 @@ final class DetectorProtocol extends Protocol {
 
   private void perform(List<Effect> effects) {
     List<Address> suspects = new ArrayList<>();
+    boolean routine = false;
     for (Effect effect : effects) {
       switch (effect) {
-        case Effect.Send(MemberId to, Signal signal) -> send(to, SignalHeader.of(signal));
+        case Effect.SendRoutine _ -> routine = true;
+        case Effect.Send(MemberId to, Signal signal) ->
+            send(to, SignalHeader.of(signal, batches.isOpen()));
         case Effect.Suspect suspect -> suspects.add(Addresses.address(suspect.member()));
         case Effect.Unsuspect(MemberId member) ->
             up_prot.up(new Event(Event.UNSUSPECT, Addresses.address(member)));
@@ -273,6 +236,9 @@ final class DetectorProtocol extends Protocol {
     if (!suspects.isEmpty()) {
       // GMS creates the next view on the calling thread, and blocks for acknowledgements.
       getTransport().getThreadPool().execute(() -> passUp(suspects));
+    }
+    if (routine) {
+      batches.send(effects);
     }
   }
 
@@ -326,7 +292,7 @@ final class DetectorProtocol extends Protocol {
   }
 
   private void send(MemberId to, SignalHeader header) {
-    if (!(down_prot instanceof SealedTransport transport && transport.sendSignal(to, header))) {
+    if (!transport.sendSignal(to, header, null)) {
       down_prot.down(SignalEnvelope.message(to, header));
     }
   }
@@ -479,7 +445,7 @@ final class DetectorProtocol extends Protocol {
 
   void received(MemberId from, SignalHeader header) {
     if (header.isGoodbye()) {
-      goodbyes.accept(from);
+      transport.goodbyeHeard(from);
       lock.lock();
       try {
         leaving.add(from);
@@ -491,17 +457,23 @@ final class DetectorProtocol extends Protocol {
       }
       watch();
     } else {
-      header.signal().ifPresent(signal -> received(from, signal));
+      header.signal().ifPresent(signal -> received(from, signal, header.offersBatches()));
     }
   }
 
-  private void received(MemberId from, Signal signal) {
+  private void received(MemberId from, Signal signal, boolean offersBatches) {
     if (signal instanceof Signal.Hint(MemberId subject)) {
       listener.portClosed(subject, System.nanoTime());
     } else if (isProbe(signal) && !members.contains(from)) {
       listener.signOfLife(from, System.nanoTime());
     }
-    step(now -> detector.received(from, signal, now));
+    step(
+        now -> {
+          if (offersBatches && batches.isOpen()) {
+            detector.batchWith(from, now);
+          }
+          return detector.received(from, signal, now);
+        });
   }
 
   private static boolean isProbe(Signal signal) {

@@ -83,6 +83,8 @@ public final class JGroupsMembership implements Membership {
   private volatile @Nullable HostProbeSocket prober;
   private volatile boolean evictsEarly;
   private volatile Supplier<Optional<Alarm>> alarms = Optional::empty;
+  private volatile HeartbeatSocket.@Nullable Opener batches;
+  private volatile Runnable onExpiry = () -> {};
   private volatile Seeker seeker = peer -> {};
   private volatile boolean inPod;
   private volatile String problem = "";
@@ -131,12 +133,17 @@ public final class JGroupsMembership implements Membership {
   }
 
   /**
-   * Sets the source of the detector thread's timer. If {@code opener} returns none, a plain Java
-   * timer is used. Call it before {@link #start}.
+   * Sets what saves wake-ups. Call it before {@link #start}.
+   *
+   * @param timers if it returns none, a plain Java timer is used
+   * @param expired runs when the lease may have run out, and must not block
    */
   @Internal
-  public void wakeDetectorBy(Supplier<Optional<Alarm>> opener) {
-    alarms = opener;
+  public void restBy(
+      Supplier<Optional<Alarm>> timers, HeartbeatSocket.Opener socket, Runnable expired) {
+    alarms = timers;
+    batches = socket;
+    onExpiry = expired;
   }
 
   @Override
@@ -240,10 +247,11 @@ public final class JGroupsMembership implements Membership {
         new DetectorProtocol(
             new Detector(self, config.detector(), evictsEarly),
             listener,
-            transport::goodbyeHeard,
+            transport,
             probing,
             () -> alarms.get().orElseGet(ParkingAlarm::new),
-            keeper::wake);
+            keeper::wake,
+            onExpiry);
     ProtocolStack fresh =
         new ProtocolStack(
             transport,
@@ -485,6 +493,9 @@ public final class JGroupsMembership implements Membership {
       HostProbeSocket probing = prober;
       Optional.ofNullable(probing).ifPresent(HostProbeSocket::open);
       Optional.ofNullable(stack).ifPresent(ProtocolStack::followHosts);
+      if (!evictsEarly && batches instanceof HeartbeatSocket.Opener opener) {
+        Optional.ofNullable(stack).ifPresent(current -> current.detector().openBatches(opener));
+      }
       return gate.isChangingKeys(newest)
           || dropsPending
           || strainLogged

@@ -1,5 +1,8 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.Alarm;
+import java.util.concurrent.locks.LockSupport;
+
 /**
  * Publishes the end of this speaker's lease ({@link
  * dev.starling.membership.detect.Detector#permitUntilNanos}) to all threads. Only one thread at a
@@ -7,10 +10,33 @@ package dev.starling.membership.jgroups;
  * view. Otherwise a node that was just cut off would answer for its old IPs.
  */
 final class PublishedLease {
+  /** After a pause of the process, the detector needs a moment to read the waiting renewals. */
+  private static final long READING_NANOS = 2_000_000;
+
+  /** Apart from the detector's thread, so that a hung detector delays no release. */
+  private final AlarmThread expiry = new AlarmThread();
+
   private volatile long untilNanos;
 
   PublishedLease(long untilNanos) {
     this.untilNanos = untilNanos;
+  }
+
+  /** Runs {@code expired} whenever the lease runs out. A renewal wakes no thread. */
+  void watch(Alarm alarm, Runnable expired) {
+    expiry.start(
+        "lease",
+        alarm,
+        () -> {
+          LockSupport.parkNanos(READING_NANOS);
+          expired.run();
+        });
+  }
+
+  /** Ends the lease for good. */
+  void end(long nowNanos) {
+    untilNanos = nowNanos;
+    expiry.stop();
   }
 
   long untilNanos() {
@@ -21,6 +47,9 @@ final class PublishedLease {
   boolean moveTo(long nextNanos, long nowNanos) {
     long beforeNanos = untilNanos;
     untilNanos = nextNanos;
+    if (nextNanos == Long.MAX_VALUE || nextNanos - nowNanos > 0) {
+      expiry.set(nextNanos);
+    }
     if (nextNanos == Long.MAX_VALUE) {
       return false;
     }

@@ -4,6 +4,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.diagnose.Inquiry;
 import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.seal.FrameHeader;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -84,16 +85,41 @@ class SealedTransport extends UDP {
   /**
    * Sends a detector's signal directly, without JGroups' protocols. Returns false if this speaker
    * has no view, or the address of {@code to} is unknown.
+   *
+   * @param batch queues a routine heartbeat; null for any other signal
    */
-  boolean sendSignal(MemberId to, SignalHeader signal) {
+  boolean sendSignal(MemberId to, SignalHeader signal, @Nullable HeartbeatSocket batch) {
     SignalEnvelope known = envelope;
     if (known == null
         || !(getPhysicalAddressFromCache(Addresses.address(to)) instanceof IpAddress ip)) {
       return false;
     }
     byte[] data = known.write(to, signal);
-    sendUnicast(ip, data, 0, data.length);
+    for (byte[] frame : gate.seal(ip, data, 0, data.length)) {
+      if (batch == null || !batch.queue(ip.getIpAddress(), ip.getPort(), frame)) {
+        transmit(ip, frame);
+      }
+    }
     return true;
+  }
+
+  void flush(HeartbeatSocket batch) {
+    sendFailures.add(batch.flush());
+  }
+
+  /** Returns the signal in a datagram of the {@link HeartbeatSocket}, or null. */
+  SignalEnvelope.@Nullable Received openRoutine(IpAddress source, byte[] datagram, int length) {
+    SignalEnvelope known = envelope;
+    byte[] data = open(source, datagram, 0, length).orElse(null);
+    SignalEnvelope.Received signal = known == null || data == null ? null : known.read(data);
+    return signal == null || gate.isMisnamed(Addresses.address(signal.from()), source, view)
+        ? null
+        : signal;
+  }
+
+  private Optional<byte[]> open(IpAddress source, byte[] datagram, int offset, int length) {
+    int mark = length > FrameHeader.OVERHEAD && datagram[offset] == HeartbeatSocket.MARK ? 1 : 0;
+    return gate.open(source, datagram, offset + mark, length - mark);
   }
 
   /** Hands a signal straight to the detector; returns false if {@code data} is anything else. */
@@ -125,7 +151,7 @@ class SealedTransport extends UDP {
   @Override
   public void receive(Address sender, byte[] datagram, int offset, int length) {
     if (sender instanceof IpAddress source) {
-      gate.open(source, datagram, offset, length).ifPresent(data -> deliver(source, data));
+      open(source, datagram, offset, length).ifPresent(data -> deliver(source, data));
     }
   }
 

@@ -44,14 +44,23 @@ public final class SignalHeader extends Header {
   private static final int PATIENT = 2;
   private static final int STRAINED = 4;
 
+  /** The sender reads routine heartbeats in batches. Older speakers ignore this bit. */
+  private static final int BATCHES = 8;
+
   private byte type;
+  private boolean batches;
   private @Nullable Signal signal;
 
   /** Creates an empty header, which JGroups fills by {@link #readFrom}. */
   public SignalHeader() {}
 
   static SignalHeader of(Signal signal) {
+    return of(signal, false);
+  }
+
+  static SignalHeader of(Signal signal, boolean batches) {
     SignalHeader header = new SignalHeader();
+    header.batches = batches;
     header.signal = signal;
     header.type =
         switch (signal) {
@@ -84,6 +93,10 @@ public final class SignalHeader extends Header {
   /** The signal; empty for a goodbye, a key change, or a type of a later release. */
   Optional<Signal> signal() {
     return Optional.ofNullable(signal);
+  }
+
+  boolean offersBatches() {
+    return batches;
   }
 
   boolean isGoodbye() {
@@ -130,7 +143,8 @@ public final class SignalHeader extends Header {
         out.writeByte(
             (probe.accusing() ? ACCUSING : 0)
                 | (probe.patient() ? PATIENT : 0)
-                | (probe.strained() ? STRAINED : 0));
+                | (probe.strained() ? STRAINED : 0)
+                | (batches ? BATCHES : 0));
       }
       case Signal.Ack(long number) -> out.writeLong(number);
       case Signal.Alert(MemberId subject) -> write(subject, out);
@@ -140,7 +154,7 @@ public final class SignalHeader extends Header {
       case Signal.HostCall(MemberId subject) -> write(subject, out);
       case Signal.HostReport(MemberId subject) -> write(subject, out);
       case Signal.Relay(Signal heartbeat, Sightings sightings) -> {
-        of(heartbeat).writeTo(out);
+        of(heartbeat, batches).writeTo(out);
         writeSightings(sightings, out);
       }
       case Signal.Dropped(MemberId subject, long view, long silentNanos) -> {
@@ -195,7 +209,7 @@ public final class SignalHeader extends Header {
     return new Sightings(view, stampNanos, baseNanos, unitMicros, ages);
   }
 
-  private static Signal readHeartbeat(DataInput in) throws IOException {
+  private Signal readHeartbeat(DataInput in) throws IOException {
     return switch (in.readByte()) {
       case PROBE -> readProbe(in);
       case ACK -> new Signal.Ack(in.readLong());
@@ -203,11 +217,12 @@ public final class SignalHeader extends Header {
     };
   }
 
-  private static Signal readProbe(DataInput in) throws IOException {
+  private Signal readProbe(DataInput in) throws IOException {
     long number = in.readLong();
     long lastAck = in.readLong();
     long answered = in.readLong();
     int flags = in.readByte();
+    batches = (flags & BATCHES) != 0;
     return new Signal.Probe(
         number,
         lastAck,

@@ -87,7 +87,9 @@ public final class Opener {
       return new Opened.Dropped(age.get());
     }
     Sessions.Session session =
-        known.orElseGet(() -> tentativeSession(key.get(), header.session(), earlier, nowNanos));
+        known.isPresent()
+            ? known.get()
+            : tentativeSession(key.get(), header.session(), earlier, nowNanos);
     Optional<byte[]> data = decrypt(session, header, route, datagram, offset, length);
     if (data.isEmpty()) {
       return new Opened.Dropped(DropReason.BAD_TAG);

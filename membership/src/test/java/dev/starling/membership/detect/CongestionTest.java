@@ -91,6 +91,8 @@ class CongestionTest {
   }
 
   private void congest() {
+    // Routine heartbeats would bypass the queue.
+    net.batching.clear();
     net.runForMillis(1_000);
     net.readingNanos.put(slow, SLOW_NANOS);
     net.runForMillis(3_000);

@@ -51,6 +51,7 @@ class DetectorCrowdTest {
   /** The pause delays the round at 350 ms by 3 ms less than its length. */
   private static double rateAfterAPause(int size, long millis) {
     var net = new DetectorNet(size, 7);
+    net.batching.clear();
     net.runForMillis(347);
     long endNanos = net.nowNanos + millis * 1_000_000;
     net.members.forEach(member -> net.pausedUntilNanos.put(member, endNanos));

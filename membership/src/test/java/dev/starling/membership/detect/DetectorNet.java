@@ -44,6 +44,8 @@ final class DetectorNet {
     }
   }
 
+  private record Waiting(MemberId from, Signal signal, long arrivedNanos) {}
+
   private record Timer(MemberId member, long nanos) {}
 
   final List<MemberId> members = new ArrayList<>();
@@ -78,6 +80,18 @@ final class DetectorNet {
   /** Whether simultaneous timers run in the members' order, and not in the order they were set. */
   boolean ordersTimers;
 
+  /** The members that read routine heartbeats in batches. */
+  final Set<MemberId> batching = new HashSet<>();
+
+  /** The members whose socket of routine heartbeats is full of junk. */
+  final Set<MemberId> flooded = new HashSet<>();
+
+  /** Added to each timestamp of an arrival. */
+  long stampErrorNanos;
+
+  /** The signals that have woken their receiver. */
+  long wakeUps;
+
   boolean cancelsIdleChecks;
   long ticks;
   double loss;
@@ -93,6 +107,7 @@ final class DetectorNet {
   private final Set<Timer> timers = new HashSet<>();
   private final SortedMap<MemberId, Long> readUntilNanos = new TreeMap<>();
   private final SortedMap<MemberId, List<Long>> hostReplies = new TreeMap<>();
+  private final Map<MemberId, List<Waiting>> batches = new HashMap<>();
   private final SplittableRandom random;
   private long orders;
 
@@ -121,6 +136,10 @@ final class DetectorNet {
           new Detector(
               member, DetectorSettings.standard(), hostProbe.test(members.indexOf(member)));
       detectors.put(member, detector);
+      // A third of the seeds mixes old and new speakers.
+      if (!hostProbe.test(members.indexOf(member)) && (seed % 3 != 0 || member.node() % 2 == 0)) {
+        batching.add(member);
+      }
       run(member, detector.viewInstalled(members, nowNanos));
       detector.viewTaken(members, nowNanos);
       schedule(member);
@@ -175,6 +194,7 @@ final class DetectorNet {
   /** A kernel tells {@code observer} that nobody listens at {@code subject}. */
   void hint(int observer, int subject) {
     MemberId member = member(observer);
+    readBatch(member);
     run(member, of(member).portUnreachable(member(subject), nowNanos));
     schedule(member);
   }
@@ -182,6 +202,7 @@ final class DetectorNet {
   /** {@code reached} install {@code view}, as their membership protocol would have them. */
   void install(List<MemberId> reached, List<MemberId> view) {
     for (MemberId member : reached) {
+      readBatch(member);
       run(member, of(member).viewInstalled(view, nowNanos));
       of(member).viewTaken(view, nowNanos);
       schedule(member);
@@ -215,6 +236,7 @@ final class DetectorNet {
               member,
               () -> {
                 ticks++;
+                readBatch(member);
                 run(member, of(member).tick(nowNanos));
                 readHostReplies(member);
                 schedule(member);
@@ -263,6 +285,7 @@ final class DetectorNet {
     for (Effect effect : effects) {
       switch (effect) {
         case Effect.Send(MemberId to, Signal signal) -> send(by, to, signal);
+        case Effect.SendRoutine(MemberId to, Signal signal) -> sendRoutine(by, to, signal);
         case Effect.Suspect(MemberId of, _, boolean silent, _) ->
             suspicions.add(
                 new Suspicion(by, of, nowNanos, permitHeld(of), isFaultless(by), silent));
@@ -296,6 +319,26 @@ final class DetectorNet {
     carry(from, to, () -> whenAwake(to, () -> enqueue(from, to, signal)));
   }
 
+  private void sendRoutine(MemberId from, MemberId to, Signal signal) {
+    sent++;
+    tap.accept(to, signal);
+    if (!flooded.contains(to)) {
+      carry(
+          from,
+          to,
+          () ->
+              batches
+                  .computeIfAbsent(to, _ -> new ArrayList<>())
+                  .add(new Waiting(from, signal, nowNanos + stampErrorNanos)));
+    }
+  }
+
+  private void readBatch(MemberId member) {
+    for (Waiting it : Objects.requireNonNullElse(batches.remove(member), List.<Waiting>of())) {
+      run(member, of(member).receivedRoutine(it.from, it.signal, it.arrivedNanos, nowNanos));
+    }
+  }
+
   private void carry(MemberId from, MemberId to, Runnable arrival) {
     if (passes.test(from, to) && random.nextDouble() >= loss) {
       at(random.nextLong(50 * US, delayMaxNanos + 51 * US), arrival);
@@ -324,6 +367,12 @@ final class DetectorNet {
   private void receive(MemberId from, MemberId to, Signal signal) {
     long beforeNanos = of(to).permitUntilNanos();
     boolean wasHeld = permitHeld(to);
+    wakeUps++;
+    readBatch(to);
+    Signal inner = signal instanceof Signal.Relay relay ? relay.heartbeat() : signal;
+    if (inner instanceof Signal.Probe && batching.contains(from) && batching.contains(to)) {
+      of(to).batchWith(from, nowNanos);
+    }
     run(to, of(to).received(from, signal, nowNanos));
     if (cancelsIdleChecks) {
       of(to).cancelIdleCheck();

@@ -117,6 +117,7 @@ class DetectorTest {
   @Test
   void nobodyIsKnockedForWhileEachAnswerComesInTime() {
     var net = new DetectorNet(5, 14);
+    net.batching.clear();
     net.runForMillis(2000);
     assertThat(net.knocks).isEmpty();
   }
@@ -124,6 +125,7 @@ class DetectorTest {
   @Seeded(20)
   void whoeverDoesNotAnswerIsKnockedForByItsObserversOnceAnInterval(long seed) {
     var net = new DetectorNet(5, seed);
+    net.batching.clear();
     net.runForMillis(500 + 3 * seed);
     MemberId dead = net.member(2);
     net.passes = (from, to) -> !to.equals(dead) && !from.equals(dead);

@@ -49,9 +49,9 @@ final class HeadersCheck {
           byte[] wanted = Arrays.copyOf(bytes, length);
           if (bytes[0] == 1) {
             // Flags of later versions are passed over.
-            wanted[25] &= 7;
+            wanted[25] &= 15;
           } else if (relay && bytes[1] == 1) {
-            wanted[26] &= 7;
+            wanted[26] &= 15;
           }
           require(Arrays.equals(write(header), wanted), bytes, "written otherwise");
           boolean known =

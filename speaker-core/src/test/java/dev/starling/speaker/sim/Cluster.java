@@ -6,7 +6,6 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.View;
-import dev.starling.membership.detect.Signal;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkState;
@@ -41,6 +40,7 @@ final class Cluster {
   final SimLinks links;
   final SimAddresses addresses;
   final SimRouter router;
+  final SimDetectors detectors = new SimDetectors(this);
   final SimKernels kernels;
   final SimProbes probes;
   final ServiceNetwork network;
@@ -214,7 +214,7 @@ final class Cluster {
             random.nextLong(30 * MS),
             () -> {
               if (other.isAwake(nowNanos()) && faults.areConnected(other.index, index)) {
-                portClosed(other, node.id);
+                detectors.portClosed(other, node.id);
               }
             });
       }
@@ -459,73 +459,6 @@ final class Cluster {
     }
   }
 
-  /** Carries out what a detector wants. */
-  void perform(SimNode node, List<dev.starling.membership.detect.Effect> effects) {
-    for (var effect : effects) {
-      switch (effect) {
-        case dev.starling.membership.detect.Effect.Send(MemberId to, Signal signal) ->
-            signal(node, to, signal);
-        case dev.starling.membership.detect.Effect.Suspect(
-                MemberId of,
-                long heard,
-                boolean silent,
-                boolean first) -> {
-          if (first) {
-            say(node.name + " suspects " + of);
-            kernels.noteSuspicion(node);
-            step(node, new Event.Suspected(of, heard, silent));
-          }
-          groups.suspect(node, of);
-        }
-        case dev.starling.membership.detect.Effect.Unsuspect(MemberId of) -> {
-          node.suspected.remove(of);
-          step(node, new Event.Unsuspected(of));
-        }
-        case dev.starling.membership.detect.Effect.Dropped it ->
-            step(node, new Event.Dropped(it.subject(), it.observer(), it.view(), it.heardNanos()));
-        case dev.starling.membership.detect.Effect.Knock(MemberId at) -> knock(node, at);
-        case dev.starling.membership.detect.Effect.StallChanged(var stall) -> {
-          say(node.name + " sees " + stall);
-          step(node, new Event.StallChanged(stall));
-        }
-        case dev.starling.membership.detect.Effect.EchoUnanswered(var members) ->
-            step(node, new Event.EchoUnanswered(members));
-        case dev.starling.membership.detect.Effect.ProbeHost probe -> kernels.probe(node, probe);
-      }
-    }
-    wakeDetector(node);
-  }
-
-  private void knock(SimNode node, MemberId at) {
-    SimNode target = node(at);
-    if (target != null && kernels.reportsClosedPort(target, node)) {
-      timeline.in(MS / 10, () -> whenAwake(node, () -> portClosed(node, at)));
-    }
-  }
-
-  void portClosed(SimNode node, MemberId at) {
-    step(node, new Event.PortClosed(at));
-    perform(node, node.detector.portUnreachable(at, nowNanos()));
-  }
-
-  private void receive(SimNode node, MemberId from, Signal signal) {
-    if (signal instanceof Signal.Hint(MemberId subject)) {
-      step(node, new Event.PortClosed(subject));
-    } else if (graceNanos > 0 && node.view != null && !node.view.members().contains(from)) {
-      step(node, new Event.SignOfLife(from));
-    }
-    perform(node, node.detector.received(from, signal, nowNanos()));
-  }
-
-  private void signal(SimNode from, MemberId to, Signal signal) {
-    SimNode target = node(to);
-    signals++;
-    relays += signal instanceof Signal.Relay ? 1 : 0;
-    if (target != null) {
-      wires.unreliably(from, target, () -> receive(target, from.id, signal));
-    }
-  }
-
   /** Runs when {@code node} is running again; never, if it has ended by then. */
   void whenAwake(SimNode node, Runnable action) {
     if (!node.alive) {
@@ -536,25 +469,5 @@ final class Cluster {
     } else {
       timeline.at(node.pausedUntilNanos, () -> whenAwake(node, action));
     }
-  }
-
-  private void wakeDetector(SimNode node) {
-    long deadline = node.detector.nextDeadlineNanos();
-    if (deadline != Long.MAX_VALUE && deadline != node.detectorWakeNanos) {
-      node.detectorWakeNanos = deadline;
-      timeline.at(
-          deadline,
-          () -> {
-            if (node.detectorWakeNanos == deadline) {
-              whenAwake(node, () -> tickDetector(node));
-            }
-          });
-    }
-  }
-
-  private void tickDetector(SimNode node) {
-    // A tick may leave work that is due at the same moment.
-    node.detectorWakeNanos = Long.MAX_VALUE;
-    perform(node, kernels.tick(node));
   }
 }

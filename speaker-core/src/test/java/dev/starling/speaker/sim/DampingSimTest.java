@@ -83,8 +83,10 @@ class DampingSimTest {
           assertThat(run.serves()).isTrue();
           others(run).forEach(index -> run.cluster.drain(index, false));
           run.cluster.runMillis(200);
+          // The even spread may take all its IPs at the undrain. A failure then moves nothing.
+          boolean counts = run.order != DampedCluster.Order.SPREAD || run.serves();
           run.flap(fault);
-          run.assertReturnsAfter(10_000);
+          run.assertReturnsAfter(counts ? 10_000 : 0);
         });
   }
 

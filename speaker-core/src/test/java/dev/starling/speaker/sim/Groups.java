@@ -100,7 +100,7 @@ final class Groups {
 
   private void discover(SimNode node, SimNode other) {
     if (other.isAwake(cluster.nowNanos()) && cluster.faults.areConnected(node.index, other.index)) {
-      other.detector.replacedBy(node.id).ifPresent(old -> cluster.portClosed(other, old));
+      other.detector.replacedBy(node.id).ifPresent(old -> cluster.detectors.portClosed(other, old));
     }
   }
 
@@ -206,9 +206,10 @@ final class Groups {
     node.suspected.retainAll(view.members());
     cluster.say(node.name + " view " + view.id().sequence() + " " + view.members());
     scheduleRelay(node, view, 0);
+    cluster.detectors.readBatch(node);
     // The detector has it first, the speaker's queue gets it in order.
     cluster.timeline.in(0, () -> cluster.whenAwake(node, () -> take(node, view)));
-    cluster.perform(
+    cluster.detectors.perform(
         node,
         node.detector.viewInstalled(
             view.members(), view.id().sequence(), view.isMerge(), cluster.nowNanos()));

@@ -153,6 +153,8 @@ class LargeClusterSimTest {
           large.cluster.older.add(0);
           large.cluster.older.add(1);
           large.start();
+          // Members that start together must first spread their rounds.
+          large.cluster.runMillis(4_000);
           assertThat(datagramsPerSecond(large)).isBetween(200.0, 240.0);
           int last = large.owner().index == 0 ? 1 : 0;
           large.replace(1 - last, false);

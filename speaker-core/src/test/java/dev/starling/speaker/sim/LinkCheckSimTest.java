@@ -238,7 +238,8 @@ class LinkCheckSimTest {
           world.start(false);
           int victim = world.anyOwner();
           world.network.route(victim, false);
-          world.run(MOVE_MILLIS);
+          // On the link of the heartbeats, a failure detection comes first.
+          world.run(MOVE_MILLIS + (separate ? 0 : 200));
           world.expectServedFor(1_000);
           assertThat(world.causes(victim)).containsExactly("link_no_route");
 

@@ -383,7 +383,8 @@ class RestartSimTest {
     /** The kernel's hint reaches at least one peer. */
     void crash(int index) {
       cluster.kill(index);
-      cluster.portClosed(cluster.nodes.get((index + 1) % placed.size), cluster.nodes.get(index).id);
+      cluster.detectors.portClosed(
+          cluster.nodes.get((index + 1) % placed.size), cluster.nodes.get(index).id);
     }
 
     /** Returns the MAC addresses that a new client is given. */

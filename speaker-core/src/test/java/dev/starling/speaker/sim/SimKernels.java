@@ -48,12 +48,13 @@ final class SimKernels {
 
   void setPolicy(SimNode node, StallPolicy policy) {
     node.detector.stallPolicy(policy, cluster.nowNanos());
-    cluster.perform(node, List.of());
+    cluster.detectors.perform(node, List.of());
   }
 
   void judge(SimNode node, JudgeStall stall) {
+    cluster.detectors.readBatch(node);
     node.detector.judgeStall(stall.member(), stall.finding(), cluster.nowNanos());
-    cluster.perform(node, List.of());
+    cluster.detectors.perform(node, List.of());
   }
 
   /** Whether a knock of {@code asker} is answered with "port unreachable". */

@@ -11,6 +11,7 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Speaker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ final class SimNode {
   final String name;
   final MemberId id;
   final Detector detector;
+  final boolean hostProbe;
+  final List<SimDetectors.Waiting> batch = new ArrayList<>();
   final Speaker speaker;
   final long startedNanos;
   private final EffectLog log;
@@ -93,6 +96,7 @@ final class SimNode {
   SimNode(int index, MemberId id, Timing timing, boolean hostProbe, long seed, long nowNanos) {
     this.index = index;
     this.id = id;
+    this.hostProbe = hostProbe;
     name = nameOf(index);
     detector = new Detector(id, timing.detector(), hostProbe);
     var patience = new Speaker.Patience(timing.settleNanos(), timing.leaseNanos());

@@ -21,10 +21,15 @@ final class Wires {
 
   /** One datagram. */
   void unreliably(SimNode from, SimNode to, Runnable action) {
+    toSocket(from, to, () -> cluster.whenAwake(to, action));
+  }
+
+  /** One datagram, which arrives also while the speaker is paused. */
+  void toSocket(SimNode from, SimNode to, Runnable arrival) {
     int copies = random.nextDouble() < cluster.duplication ? 2 : 1;
     for (int i = 0; i < copies; i++) {
       if (random.nextDouble() >= cluster.loss && cluster.faults.passes(from.index, to.index)) {
-        cluster.timeline.in(delayNanos(), () -> cluster.whenAwake(to, action));
+        cluster.timeline.in(delayNanos(), arrival);
       }
     }
   }

@@ -1,25 +1,37 @@
 package dev.starling.speaker.announce.link;
 
+import dev.starling.arpndp.link.AddressEvents;
+import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.LinkWatcher;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.loop.GuardedExecutor;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Runs {@link Ports} on the link thread, and watches their interfaces. */
 public final class LinkWorker implements AutoCloseable {
   private static final long TICK_MILLIS = 250;
   private static final long IDLE_TICK_MILLIS = 2_500;
 
+  /** The idle ticks after a change. They outlast the time for which the gateways are cached. */
+  private static final int TICKS_AFTER_CHANGE = 3;
+
+  /** One of this many idle ticks runs without a change. */
+  private static final int TICKS_PER_AUDIT = 24;
+
   private final GuardedExecutor thread;
   private final LinkWatcher watcher;
   private final Ports ports;
   private final Runnable afterTick;
   private final AtomicBoolean tickScheduled = new AtomicBoolean();
+  private @Nullable AddressEvents routing;
+  private int calmTicks;
   private volatile long lastTickNanos = System.nanoTime();
 
   /**
@@ -35,9 +47,8 @@ public final class LinkWorker implements AutoCloseable {
     thread = new GuardedExecutor("links", fatalErrors);
     ports = factory.apply(this::change);
     watcher =
-        new LinkWatcher(
-            info -> change(() -> ports.seen(info)), () -> change(ports::interfacesChanged));
-    thread.repeat(this::tick, IDLE_TICK_MILLIS);
+        new LinkWatcher(info -> change(() -> seen(info)), () -> change(ports::interfacesChanged));
+    thread.repeat(this::tickIfChanged, IDLE_TICK_MILLIS);
   }
 
   /** Runs a task on the link thread, and schedules a {@link Ports#tick} soon after it. */
@@ -58,6 +69,23 @@ public final class LinkWorker implements AutoCloseable {
           },
           TICK_MILLIS);
     }
+  }
+
+  private void seen(LinkInfo link) {
+    // The kernel deletes a link's IPv4 routes without an event.
+    calmTicks = 0;
+    ports.seen(link);
+  }
+
+  /* No thread waits for these events, because a router's routes change all the time. */
+  private void tickIfChanged() {
+    AddressEvents events = routing == null ? AddressEvents.ofRouting() : routing;
+    routing = events;
+    calmTicks = events.poll() || !events.isSubscribed() ? 0 : calmTicks + 1;
+    if (calmTicks < TICKS_AFTER_CHANGE || calmTicks % TICKS_PER_AUDIT == 0) {
+      tick();
+    }
+    lastTickNanos = System.nanoTime();
   }
 
   private void tick() {
@@ -97,6 +125,7 @@ public final class LinkWorker implements AutoCloseable {
   @Override
   public void close() {
     watcher.close();
+    thread.execute(() -> Optional.ofNullable(routing).ifPresent(AddressEvents::close));
     thread.close();
   }
 }

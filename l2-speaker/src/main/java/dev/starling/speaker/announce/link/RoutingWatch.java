@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells the core where the kernel sends the replies of each link, and which MAC addresses the ports
- * of the bonds have. It polls the routes, because on a router they change too often to follow their
- * events.
+ * of the bonds have.
  */
 final class RoutingWatch implements Ports.Inspector {
   /**
