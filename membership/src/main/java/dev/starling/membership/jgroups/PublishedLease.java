@@ -46,9 +46,12 @@ final class PublishedLease {
   /** Moves the end, and returns whether that has shortened a valid lease. */
   boolean moveTo(long nextNanos, long nowNanos) {
     long beforeNanos = untilNanos;
-    untilNanos = nextNanos;
     if (nextNanos == Long.MAX_VALUE || nextNanos - nowNanos > 0) {
+      untilNanos = nextNanos;
       expiry.set(nextNanos);
+    } else if (beforeNanos == Long.MAX_VALUE || nextNanos - beforeNanos < 0) {
+      // An expired lease never ends later: a reader may compare it with an earlier time than ours.
+      untilNanos = nextNanos;
     }
     if (nextNanos == Long.MAX_VALUE) {
       return false;

@@ -8,6 +8,16 @@ final class PublishedLeaseTest {
   private final PublishedLease lease = new PublishedLease(Long.MAX_VALUE);
 
   @Test
+  void anExpiredLeaseStaysExpiredForAReaderWithAnEarlierTime() {
+    lease.moveTo(100, 0);
+
+    // The detector says "just ended" while its observers accuse it.
+    lease.moveTo(4_999, 5_000);
+
+    assertThat(lease.untilNanos()).isEqualTo(100);
+  }
+
+  @Test
   void showsWhatItWasMovedTo() {
     lease.moveTo(at(100), at(0));
     assertThat(lease.untilNanos()).isEqualTo(at(100));
