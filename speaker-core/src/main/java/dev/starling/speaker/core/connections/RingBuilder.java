@@ -61,15 +61,14 @@ final class RingBuilder {
       boolean own = serving.contains(ip.ip()) || drains.all().containsKey(ip.ip());
       // The rule of a host without a speaker cannot change, and may still lead here.
       boolean needed = own || (in.forwarding.covers(ip.ip()) && in.peers.isHeldByAbsent(ip));
-      if (!needed
-          && !drains.passesOn(ip.ip())
-          && declared.contains(ip.key())
-          && in.forwarding.covers(ip.ip())) {
+      boolean linked = declared.contains(ip.key()) && in.forwarding.covers(ip.ip());
+      if (needed || linked || drains.passesOn(ip.ip())) {
+        next.add(ip, own, doubts ? in.replicas.successor(ip, lastMajority) : null);
+      }
+      boolean stays = needed && ranks.declared().contains(ip.key());
+      if (linked && !stays && !drains.passesOn(ip.ip())) {
         // The peers have this node in their rings until they get its next report.
         drains.linger(ip.ip(), nowNanos);
-      }
-      if (needed || drains.passesOn(ip.ip())) {
-        next.add(ip, own, doubts ? in.replicas.successor(ip, lastMajority) : null);
       }
     }
     return next;
