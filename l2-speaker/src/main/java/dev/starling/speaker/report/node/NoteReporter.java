@@ -1,6 +1,7 @@
 package dev.starling.speaker.report.node;
 
 import dev.starling.speaker.core.Note;
+import dev.starling.speaker.log.LapseSummary;
 import dev.starling.speaker.log.NoteLog;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import java.time.Duration;
@@ -22,6 +23,7 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
   private static final int EARLY_MAX = 1_024;
 
   private final NoteLog log = new NoteLog(LOG);
+  private final LapseSummary lapses = new LapseSummary(log::write);
   private final Instant executed;
   private final List<Note> early = new ArrayList<>();
   private final Runnable joining;
@@ -52,7 +54,7 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
 
   @Override
   public void onNote(Note note, long nanos) {
-    log.write(note, nanos);
+    lapses.write(note, nanos);
     other.accept(note);
     if (!joined && note instanceof Note.ViewInstalled) {
       joined = true;
@@ -72,6 +74,7 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
 
   @Override
   public void onIdle(long nanos) {
+    lapses.settle(nanos);
     log.settle(nanos);
     Consumer<Note> counting = metrics;
     if (counting != null) {
