@@ -30,6 +30,8 @@ public record Stall(MemberId member, Phase phase, long silentNanos) {
   public enum Finding {
     /** The member's kernel has just answered ARP or NDP. */
     HOST_ANSWERS,
+    /** The member's kernel has missed ARP or NDP probes, or cannot be probed in that way. */
+    LINKS_SILENT,
     /** The grace would leave an IP unserved, and must end. */
     REVOKE,
     /** No witness has answered yet, so this host may be the one that is cut off. */

@@ -116,7 +116,6 @@ final class MixedDisturbance {
     long millis = random.nextLong(choice.minMillis, choice.maxMillis);
     player.play(new Line.Fault(choice.kind(), target, millis));
     var next = new Drawn(choice, player.faults.all.getLast());
-    allowIf(next.fault.hidesTheHost() && player.settings.routed(), Limit.EMPTY_RING);
     for (Drawn other : open) {
       boolean joins = other.fault.endsTheSpeaker() && next.fault.strikes(other.fault.host);
       allowIf(

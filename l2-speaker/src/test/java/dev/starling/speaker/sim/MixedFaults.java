@@ -11,6 +11,9 @@ import java.util.function.Predicate;
 final class MixedFaults {
   private static final long MS = 1_000_000;
 
+  /** Each wake-up on a slow host comes up to this late. */
+  private static final long SLOW_MILLIS = 300;
+
   private final Cluster cluster;
   private final MixedSettings settings;
   private final List<MixedHost> hosts;
@@ -126,6 +129,7 @@ final class MixedFaults {
         host.save();
       }
       case SimulatedKind.CLOSED_PORTS -> cluster.probes.answers.put(host.index, on ? 0.0 : 1.0);
+      case SimulatedKind.SLOW -> cluster.loops.slowHosts.put(host.index, on ? SLOW_MILLIS : 0);
       case SimulatedKind.OWNER_CHECK -> host.crashed = on;
       case SimulatedKind.ROUTE -> cluster.network.route(host.index, !on);
       default -> {}
@@ -152,7 +156,7 @@ final class MixedFaults {
       case Kind.WEB, Kind.DB, Kind.SHARED, Kind.ROUTER, SimulatedKind.CLOSED_PORTS -> {}
       case SimulatedKind.APPS, SimulatedKind.OWNER_CHECK, SimulatedKind.LATE_START -> {}
       // Simulated datagrams are not encrypted.
-      case Kind.KEYS -> {}
+      case Kind.KEYS, SimulatedKind.SLOW -> {}
       default -> throw new IllegalArgumentException("the simulation lacks " + fault.kind.word());
     }
   }

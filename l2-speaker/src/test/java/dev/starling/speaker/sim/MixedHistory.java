@@ -94,6 +94,16 @@ final class MixedHistory {
     player.run(() -> IntStream.range(0, DISTURBANCES).forEach(_ -> disturb()));
   }
 
+  /** Runs a history of overlapping faults while one host is slow. */
+  void runOnABusyHost() {
+    player.run(
+        () -> {
+          begin(SimulatedKind.SLOW, any(hosts), random.nextLong(4_000, 20_000));
+          pass(random.nextLong(500));
+          disturb();
+        });
+  }
+
   private void mix() {
     player.play(Mark.STRICT);
     for (int i = 0; i < OPERATIONS; i++) {

@@ -7,7 +7,9 @@ import dev.starling.chaos.history.script.Line.Limit;
 import dev.starling.chaos.history.script.Line.Mark;
 import dev.starling.chaos.history.script.SimulatedKind;
 import dev.starling.chaos.history.script.Words;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which invariants apply at each moment of a mixed history, and what a fault excuses. */
@@ -16,6 +18,9 @@ final class MixedJudge {
 
   /** An owner that is cut off for this long runs {@code onRelease}. */
   private static final long CUT_OFF_MILLIS = 1_700;
+
+  /** A lost lease causes {@code onRelease} after 1 s, which a slow loop can use up. */
+  private static final long FENCED_MILLIS = 600;
 
   final MixedInvariants invariants;
   final MixedClients clients;
@@ -33,6 +38,9 @@ final class MixedJudge {
   private boolean strict = true;
 
   private long ticks;
+
+  /** For how long each slow host has lacked its lease. */
+  private final Map<MixedHost, Long> lapsedMillis = new HashMap<>();
 
   MixedJudge(
       Cluster cluster,
@@ -70,10 +78,6 @@ final class MixedJudge {
 
   void allow(Limit limit) {
     excuses.count("waiver", "allow " + Words.of(limit));
-    if (limit == Limit.EMPTY_RING) {
-      clients.excuseRouted("allow empty-ring");
-      return;
-    }
     invariants.release("allow " + Words.of(limit));
     if (moves != null) {
       moves.allow(limit);
@@ -147,9 +151,19 @@ final class MixedJudge {
     }
     invariants.checkRecovery();
     outages.check();
+    hosts.forEach(this::excuseFencing);
     clients.check();
     if (strict && ++ticks % VERDICT_TICKS == 0) {
       invariants.checkVerdicts();
+    }
+  }
+
+  private void excuseFencing(MixedHost host) {
+    if (host.node().permitHeld
+        || !faults.any(it -> it.kind == SimulatedKind.SLOW && it.strikes(host))) {
+      lapsedMillis.remove(host);
+    } else if (lapsedMillis.merge(host, MixedPlayer.TICK_MILLIS, Long::sum) >= FENCED_MILLIS) {
+      clients.excuseDatabase(host, "a slow owner is fenced");
     }
   }
 

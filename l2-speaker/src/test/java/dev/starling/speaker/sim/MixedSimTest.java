@@ -40,6 +40,14 @@ class MixedSimTest {
         .isEmpty();
   }
 
+  @Test
+  void aFitPrimaryStaysBesideABusyHost() {
+    assertThat(
+            Histories.firstFailure(
+                Seeds.share(20), seed -> new MixedHistory(seed, EXCUSES).runOnABusyHost()))
+        .isEmpty();
+  }
+
   /** {@code -Dscript=NAME} or {@code -Dscript=FILE} selects one. */
   static List<ScriptFile> scripts() {
     return ScriptFile.select(Path.of(".."), System.getProperty("script", ScriptFile.ALL));

@@ -60,12 +60,7 @@ class StarvedStartSimTest {
         node -> cluster.loops.starve(node, random.nextLong(20, 400), random.nextLong(3_000, 8_000));
     cluster.afterStep =
         cluster.afterStep.andThen(
-            (node, _) -> {
-              // A loop that stays behind repeats its probes of the segment, and misses the judge's
-              // time.
-              if (node.speaker.isSettled()) {
-                cluster.loops.endStarvation(node);
-              }
+            (_, _) -> {
               for (MixedHost host : standbys) {
                 if (host.promoted || cluster.addresses.has(host.index, MixedSettings.EXTRA)) {
                   throw new AssertionError("needless move to " + host);

@@ -217,6 +217,7 @@ public final class Detector {
           hostProbes.repliedOnLink(member, nowNanos);
         }
       }
+      case LINKS_SILENT -> stalls.linksSilent(member);
       case REVOKE -> stalls.revoke(member);
       case WITNESS_SILENT -> subjects.outage.awaitWitness(true);
       case WITNESS_CHECK_ENDED -> subjects.outage.awaitWitness(false);

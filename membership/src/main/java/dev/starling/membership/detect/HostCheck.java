@@ -109,6 +109,11 @@ final class HostCheck {
     return dueNanos;
   }
 
+  /** Whether one more miss causes the first report of this check. */
+  boolean isAboutToReport() {
+    return misses == MISSES - 1;
+  }
+
   /** Whether the last step has made the first report of this check. */
   boolean isFirstReport() {
     return misses == MISSES;

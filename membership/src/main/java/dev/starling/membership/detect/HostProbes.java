@@ -175,7 +175,8 @@ final class HostProbes {
   private boolean step(
       MemberId member, HostCheck host, boolean allRead, long nowNanos, List<Effect> effects) {
     Subject subject = Objects.requireNonNull(subjects.get(member));
-    HostCheck.Step step = host.step(subject.lastProbe, allRead, nowNanos);
+    boolean complete = allRead && !(host.isAboutToReport() && stalls.awaitsLinks(member));
+    HostCheck.Step step = host.step(subject.lastProbe, complete, nowNanos);
     switch (step) {
       case NOTHING -> {}
       case PROBE -> host.probed(send(member, host, effects), 0, nowNanos);

@@ -28,6 +28,9 @@ final class KernelWatch {
 
   boolean revoked;
 
+  /** Whether our speaker has found that the kernel answers no ARP or NDP either. */
+  boolean linksSilent;
+
   /** Whether this observer was cut off in this silence, so that it may have been evicted. */
   boolean cutOff;
 

@@ -4,6 +4,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -159,8 +160,20 @@ final class StallProbes {
     if (subject == null || watch == null || (subject.echoes && !linkReplies)) {
       return false;
     }
+    watch.linksSilent = false;
     kernelReplied(member, watch, watch.lastProbe(), watch.dueNanos - settings.intervalNanos() / 2);
     return true;
+  }
+
+  void linksSilent(MemberId member) {
+    Optional.ofNullable(watches.get(member)).ifPresent(watch -> watch.linksSilent = true);
+    subjects.timeoutShortened(member);
+  }
+
+  /** Whether our speaker, which may be late, has yet to probe the member by ARP or NDP. */
+  boolean awaitsLinks(MemberId member) {
+    KernelWatch watch = watches.get(member);
+    return watch != null && !watch.linksSilent;
   }
 
   private void kernelReplied(MemberId member, KernelWatch watch, int index, long sentNanos) {

@@ -250,7 +250,9 @@ final class Subjects {
       return longestNanos;
     }
     long answeredNanos = kernel.heardNanos() - subject.lastAckNanos;
-    return Math.clamp(answeredNanos + timeoutNanos, plainNanos, longestNanos);
+    // A firewall may drop the pings, and a late event loop has not sent its ARP requests yet.
+    int timeouts = kernel.linksSilent ? 1 : StarvationDetector.TIMEOUTS;
+    return Math.clamp(answeredNanos + timeouts * timeoutNanos, plainNanos, longestNanos);
   }
 
   /** Sets how long a member may be silent while its kernel answers. */

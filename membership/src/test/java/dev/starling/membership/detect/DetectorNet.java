@@ -306,9 +306,10 @@ final class DetectorNet {
   private void probeLink(MemberId from, MemberId to) {
     Stall.Phase phase = phases.get(List.of(from, to));
     if (phase == Stall.Phase.LATE || phase == Stall.Phase.STALLED) {
-      if (answersArp.test(from, to)) {
-        judge(from, to, Stall.Finding.HOST_ANSWERS);
-      }
+      judge(
+          from,
+          to,
+          answersArp.test(from, to) ? Stall.Finding.HOST_ANSWERS : Stall.Finding.LINKS_SILENT);
       at(20_000 * US, () -> probeLink(from, to));
     }
   }

@@ -261,8 +261,6 @@ final class Groups {
   private void take(SimNode node, View view) {
     node.speakersView = view;
     cluster.step(node, new Event.ViewInstalled(view));
-    node.detector.viewTaken(view.members(), cluster.nowNanos());
-    cluster.step(node, new Event.TimePassed());
   }
 
   private void hello(SimNode node) {

@@ -49,6 +49,23 @@ class RestartSimTest {
   }
 
   @Test
+  void aLatePeerHonoursTheGraceAndCountsAsNoOwnerMeanwhile() {
+    simulate(
+        3,
+        run -> {
+          SimNode late = run.cluster.nodes.get(run.anyPeer());
+          run.cluster.loops.starve(late, 400, 2_000);
+          run.crash(run.victim);
+          run.cluster.runMillis(5_000);
+          assertThat(run.given(run.ip)).containsExactly(run.macOf(run.name));
+          assertThat(run.cluster.nodes)
+              .filteredOn(node -> node.alive)
+              .extracting(node -> Objects.requireNonNull(node.speaker.owners()).byIp().get(run.ip))
+              .containsOnly(run.name);
+        });
+  }
+
+  @Test
   void aSpeakerThatJoinsBeforeItsLinkIsOpenKeepsItsIps() {
     simulate(
         2,

@@ -136,10 +136,7 @@ final class SimConnections {
               watch.probed().stream()
                   .collect(
                       Collectors.toMap(
-                          it -> it,
-                          it ->
-                              passes(node.index, hostOf(it.address()))
-                                  && passes(hostOf(it.address()), node.index)))));
+                          it -> it, it -> answersArp(node.index, hostOf(it.address()))))));
     }
     if (watch != null && !watch.counted().isEmpty() && round % 10 == 0) {
       report(
@@ -154,6 +151,13 @@ final class SimConnections {
         SECOND_NANOS / 10, () -> cluster.whenAwake(node, () -> poll(node, round + 1)));
   }
 
+  /** The real probes use ARP and NDP too, which a firewall passes. */
+  private boolean answersArp(int from, int to) {
+    return cluster.faults.shareSegment(from, to)
+        && cluster.network.passes(from, to)
+        && cluster.network.passes(to, from);
+  }
+
   boolean passes(int from, int to) {
     return cluster.faults.carriesIp(from, to) && cluster.network.passes(from, to);
   }
@@ -162,7 +166,8 @@ final class SimConnections {
     switch (request) {
       case KernelRequest.Forward forward -> {
         pending.put(node, forward);
-        cluster.timeline.in(1 + random.nextLong(applyNanos), () -> apply(node));
+        cluster.timeline.in(
+            1 + random.nextLong(applyNanos) + cluster.loops.waitNanos(node), () -> apply(node));
       }
       case KernelRequest.Divide divide -> buckets.divide(node, divide);
       case KernelRequest.DeleteClosed(var ips) -> buckets.deleteClosed(node.index, ips);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /** The event loops of the simulated speakers. A step takes no time, unless the loop is starved. */
@@ -22,11 +23,18 @@ final class SimLoops {
 
   private record Starvation(long stepNanos, long untilNanos) {}
 
+  /** The steps that a loop on a busy host manages before it loses its core. */
+  private static final int STEPS_PER_SLICE = 16;
+
+  private final SplittableRandom waits = new SplittableRandom(0);
   private final Cluster cluster;
   private final Map<SimNode, Starvation> starved = new HashMap<>();
 
   /** The queue of each loop that is in a slow step. */
   private final Map<SimNode, Queue<Waiting>> busy = new HashMap<>();
+
+  /** The longest wait for a core on each busy host, in ms, whichever speaker runs there. */
+  final Map<Integer, Long> slowHosts = new HashMap<>();
 
   /** Hears of each speaker that starts. */
   Consumer<SimNode> onStart = _ -> {};
@@ -46,20 +54,25 @@ final class SimLoops {
     starved.put(node, new Starvation(stepMillis * MS, cluster.nowNanos() + millis * MS));
   }
 
-  void endStarvation(SimNode node) {
-    starved.remove(node);
-  }
-
   void post(SimNode node, Event event) {
     Queue<Waiting> queue = busy.get(node);
     if (queue != null) {
       queue.add(new Waiting(event, cluster.nowNanos()));
+    } else if (slowHosts.getOrDefault(node.index, 0L) > 0) {
+      busy.put(node, new ArrayDeque<>(List.of(new Waiting(event, cluster.nowNanos()))));
+      cluster.timeline.in(waitNanos(node), () -> cluster.whenAwake(node, () -> turn(node, 1)));
     } else if (stepNanos(node) == 0) {
       step(node, event);
     } else {
       busy.put(node, new ArrayDeque<>(List.of(new Waiting(event, cluster.nowNanos()))));
-      turn(node);
+      turn(node, 1);
     }
+  }
+
+  /** How long a thread of this speaker waits for a core this time. */
+  long waitNanos(SimNode node) {
+    long millis = slowHosts.getOrDefault(node.index, 0L);
+    return millis == 0 ? 0 : 1 + waits.nextLong(millis * MS);
   }
 
   private long stepNanos(SimNode node) {
@@ -67,7 +80,7 @@ final class SimLoops {
     return known != null && known.untilNanos - cluster.nowNanos() > 0 ? known.stepNanos : 0;
   }
 
-  private void turn(SimNode node) {
+  private void turn(SimNode node, int steps) {
     Waiting next = Objects.requireNonNull(busy.get(node)).poll();
     if (next == null) {
       busy.remove(node);
@@ -77,11 +90,11 @@ final class SimLoops {
       node.speaker.fellBehind();
     }
     step(node, next.event);
-    long nanos = stepNanos(node);
+    long nanos = stepNanos(node) + (steps % STEPS_PER_SLICE == 0 ? waitNanos(node) : 0);
     Runnable end =
         () -> {
           node.speaker.worked(nanos);
-          turn(node);
+          turn(node, steps + 1);
         };
     cluster.timeline.in(nanos, () -> cluster.whenAwake(node, end));
   }
@@ -101,6 +114,10 @@ final class SimLoops {
     }
     cluster.act(node, node.step(event, cluster.nowNanos()));
     wakeSpeaker(node);
+    if (event instanceof Event.ViewInstalled(var view)) {
+      node.detector.viewTaken(view.members(), cluster.nowNanos());
+      step(node, new Event.TimePassed());
+    }
   }
 
   private void look(SimNode node) {

@@ -353,6 +353,20 @@ class StallSimTest {
         });
   }
 
+  @Test
+  void aStalledOwnerThatAnotherMoveEvictsKeepsItsNewClients() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.pause(run.victim, 2_700);
+          run.cluster.runMillis(100);
+          run.cluster.drain(run.peer, true);
+          run.cluster.runMillis(1_500);
+          assertThat(run.cluster.segment.given(run.cluster.ips.getFirst()))
+              .containsExactly(run.cluster.segment.macOf(run.victim));
+        });
+  }
+
   private static void simulate(int sizeMin, Consumer<Run> history) {
     simulate(sizeMin, RESTART_GRACE_NANOS, history);
   }

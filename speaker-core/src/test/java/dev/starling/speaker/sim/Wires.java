@@ -11,6 +11,9 @@ final class Wires {
 
   private static final int RESENDS_MAX = 20;
 
+  /** JGroups goes on for as long as the receiver is a member, as through a stall grace. */
+  private static final int MEMBER_RESENDS_MAX = 60;
+
   private final Cluster cluster;
   private final SplittableRandom random;
 
@@ -40,7 +43,9 @@ final class Wires {
   }
 
   private void attempt(SimNode from, SimNode to, Runnable action, int left) {
-    if (!from.alive || !to.alive || left == 0) {
+    boolean graced =
+        cluster.stallNanos > 0 && from.view != null && from.view.members().contains(to.id);
+    if (!from.alive || !to.alive || left <= (graced ? -MEMBER_RESENDS_MAX : 0)) {
       return;
     }
     if (random.nextDouble() < cluster.loss || !cluster.faults.passes(from.index, to.index)) {

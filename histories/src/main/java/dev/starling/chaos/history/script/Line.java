@@ -66,8 +66,6 @@ public sealed interface Line {
     /** A standby returns while the primary's speaker is away, and waits only for its head start. */
     EARLY_RETURN,
     /** A fault begins before a join or a merge has finished. */
-    UNFINISHED_MERGE,
-    /** Waives only the routed connections: a host returns from behind a firewall without a ring. */
-    EMPTY_RING
+    UNFINISHED_MERGE
   }
 }

@@ -15,7 +15,9 @@ public enum SimulatedKind implements FaultKind {
   /** A speaker that another fault has ended does not start before this one ends. */
   LATE_START,
   /** The host's firewall drops the services' ports, while their checks pass. */
-  CLOSED_PORTS;
+  CLOSED_PORTS,
+  /** The host's event loop and its changes of the kernel are slow. Its heartbeats are on time. */
+  SLOW;
 
   @Override
   public String word() {
@@ -32,7 +34,7 @@ public enum SimulatedKind implements FaultKind {
       case APPS -> List.of(Kind.WEB, Kind.DB);
       case OWNER_CHECK -> List.of(Kind.DB);
       case PARTITION, ROUTE -> List.of(Kind.DATAGRAMS);
-      case LATE_START, CLOSED_PORTS -> List.of();
+      case LATE_START, CLOSED_PORTS, SLOW -> List.of();
     };
   }
 }

@@ -118,10 +118,15 @@ public final class HeadStart {
     reservations.cancel(
         node -> !present.contains(node), Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
     reservations.cancel(_ -> step.viewChange().complete(), Reason.RECONNECTED);
+    // A speaker that resumes after its eviction has the other group's members in its last view.
+    Set<MemberId> ownGroup = new HashSet<>();
+    view.subgroups().stream()
+        .filter(group -> group.stream().anyMatch(members::isSelf))
+        .forEach(ownGroup::addAll);
     for (MemberId member : members.others()) {
       PeerProgress peer = peer(member);
       boolean joins = !before.contains(member);
-      peer.justMerged = joins && view.isMerge();
+      peer.justMerged = view.isMerge() && (joins || !ownGroup.contains(member));
       peer.state = view.isMerge() ? State.MERGED : joins ? State.STARTING : peer.state;
       if (joins) {
         reservations.put(Reason.STARTING.of(members.nameOf(member)), nowNanos + START_NANOS);

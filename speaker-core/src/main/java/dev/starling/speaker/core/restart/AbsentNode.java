@@ -4,6 +4,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.PeerWait;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,8 +60,8 @@ final class AbsentNode {
   /** By link, for each of the monitors. */
   final Map<String, DeadHostCheck> checks = new HashMap<>();
 
-  /** When the peers must have declared the grace too; {@code NEVER} after that time. */
-  long declaredByNanos;
+  /** The wait for the peers to declare the grace too. */
+  final PeerWait declarations = new PeerWait(AbsentNodes.SKEW_NANOS);
 
   /** The node that answers for each IP in the absent node's name, by the last election. */
   SortedMap<ServiceIp, String> proxies = new TreeMap<>();
@@ -74,11 +75,9 @@ final class AbsentNode {
   /** When its kernel last answered this speaker; 0 if never. */
   long lastHeardNanos;
 
-  AbsentNode(
-      Departure departure, Set<MemberId> peersAtDeparture, long declaredByNanos, long nowNanos) {
+  AbsentNode(Departure departure, Set<MemberId> peersAtDeparture, long nowNanos) {
     this.peersAtDeparture = peersAtDeparture;
     this.departure = departure;
-    this.declaredByNanos = declaredByNanos;
     endNanos = Instants.after(nowNanos, departure.graceMillis);
   }
 

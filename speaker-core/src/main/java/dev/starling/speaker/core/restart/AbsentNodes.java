@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when the grace of a peer begins and ends. */
 final class AbsentNodes {
-  static final long DECLARE_NANOS = 500_000_000L;
+  /** How much later than this speaker a prompt peer may act on the same news. */
+  static final long SKEW_NANOS = 500_000_000L;
 
   private final MemberTable members;
   private final PeerField<RestartField> peers;
@@ -101,11 +102,10 @@ final class AbsentNodes {
         continue;
       }
       if (!known) {
-        missed.interrupted(
-            new AbsentNode(departure, peersAtDeparture, Instants.NEVER, nowNanos), nowNanos);
+        missed.interrupted(new AbsentNode(departure, peersAtDeparture, nowNanos), nowNanos);
         continue;
       }
-      var absent = new AbsentNode(departure, peersAtDeparture, nowNanos + DECLARE_NANOS, nowNanos);
+      var absent = new AbsentNode(departure, peersAtDeparture, nowNanos);
       absent.moved.addAll(owners.unclaimedBy(node, nowNanos));
       begin(absent, nowNanos, out);
     }
@@ -114,11 +114,12 @@ final class AbsentNodes {
   /** For a settled speaker; see {@link MissedRestarts#resume}. */
   void resume(
       Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos, StepEffects out) {
-    missed.resume(addresses, nowNanos + DECLARE_NANOS).forEach(each -> begin(each, nowNanos, out));
+    missed.resume(addresses).forEach(each -> begin(each, nowNanos, out));
   }
 
   private void begin(AbsentNode absent, long nowNanos, StepEffects out) {
     AbsentNode.Departure left = absent.departure;
+    absent.declarations.start(nowNanos);
     if (byNode.size() < RestartField.ABSENT_MAX
         && byNode.putIfAbsent(left.node(), absent) == null) {
       revision++;
@@ -150,10 +151,7 @@ final class AbsentNodes {
           && isGranted(members, member, node)) {
         possible.add(
             new AbsentNode(
-                departure(members, member, addresses.apply(node), List.of()),
-                Set.of(),
-                Instants.NEVER,
-                nowNanos));
+                departure(members, member, addresses.apply(node), List.of()), Set.of(), nowNanos));
       }
     }
     return possible;
@@ -175,7 +173,7 @@ final class AbsentNodes {
                 peer.macs(),
                 peer.addresses(),
                 peer.owned());
-        var absent = new AbsentNode(departure, Set.of(), Instants.NEVER, nowNanos);
+        var absent = new AbsentNode(departure, Set.of(), nowNanos);
         absent.restored = true;
         byNode.put(peer.node(), absent);
       }
@@ -212,11 +210,15 @@ final class AbsentNodes {
         merged.members().stream()
             .filter(member -> isArrival(member) && !isNewSpeaker(member))
             .toList();
+    // A speaker that resumes after its eviction still lists the members of the other group.
+    List<MemberId> elsewhere =
+        members.previous().unconfirmed().stream().filter(it -> !isNewSpeaker(it)).toList();
     interrupt(
         each -> !each.restored && !each.peersAtDeparture.containsAll(arrivals), nowNanos, out);
     for (AbsentNode each : all()) {
       each.rejoined.addAll(each.restored ? List.of() : arrivals);
-      each.declaredByNanos = nowNanos + DECLARE_NANOS;
+      each.rejoined.addAll(each.restored ? List.of() : elsewhere);
+      each.declarations.start(nowNanos);
     }
     return arrivals.isEmpty();
   }
@@ -235,11 +237,11 @@ final class AbsentNodes {
     return peers.of(peer).absent().containsKey(absent.departure.member().node());
   }
 
-  private boolean isDeniedAfterMerge(AbsentNode absent, long nowNanos) {
-    return Instants.hasCome(absent.declaredByNanos, nowNanos)
-        && absent.rejoined.stream()
-            .filter(members.members()::contains)
-            .anyMatch(member -> !honours(members.nameOf(member), absent));
+  /** Whether a member of another group has not declared the grace, and so may serve the IPs. */
+  boolean isDisputed(AbsentNode absent) {
+    return absent.rejoined.stream()
+        .filter(members.members()::contains)
+        .anyMatch(member -> !honours(members.nameOf(member), absent));
   }
 
   /* A new speaker may join before a view has dropped its crashed predecessor. */
@@ -260,13 +262,12 @@ final class AbsentNodes {
         && table.nodesKnownToLack(Capability.RESTART_GRACE).isEmpty();
   }
 
-  /** A stalled peer declares a grace only when it wakes up, so the wait for that starts again. */
-  void awaitDeclarations(long nowNanos) {
-    for (AbsentNode each : all()) {
-      if (each.declaredByNanos != Instants.NEVER) {
-        each.declaredByNanos = nowNanos + DECLARE_NANOS;
-      }
-    }
+  /** A starved or stalled peer declares a grace only when it has handled the view. */
+  private boolean isDeclarationOwed(AbsentNode absent) {
+    List<MemberId> unconfirmed = members.unconfirmed();
+    return members.others().stream()
+        .filter(it -> absent.peersAtDeparture.contains(it) && !isNewSpeaker(it))
+        .anyMatch(it -> unconfirmed.contains(it) || !members.hasFields(it));
   }
 
   /**
@@ -274,7 +275,7 @@ final class AbsentNodes {
    *
    * @param isDead tests whether the host of a node has stopped answering
    */
-  void update(Predicate<AbsentNode> isDead, long nowNanos, StepEffects out) {
+  void update(Predicate<AbsentNode> isDead, boolean anyStalled, long nowNanos, StepEffects out) {
     if (byNode.isEmpty()) {
       return;
     }
@@ -291,11 +292,10 @@ final class AbsentNodes {
         out);
     end(each -> Instants.hasCome(each.endNanos, nowNanos), Grace.End.EXPIRED, out);
     end(isDead, Grace.End.HOST_SILENT, out);
-    interrupt(each -> isDeniedAfterMerge(each, nowNanos), nowNanos, out);
-    for (AbsentNode each : all()) {
-      if (Instants.hasCome(each.declaredByNanos, nowNanos)) {
+    for (AbsentNode each : List.copyOf(all())) {
+      if (each.declarations.ends(anyStalled || isDeclarationOwed(each), nowNanos)) {
+        interrupt(it -> it.equals(each) && isDisputed(each), nowNanos, out);
         each.rejoined.clear();
-        each.declaredByNanos = Instants.NEVER;
         revision++;
       }
     }

@@ -68,6 +68,11 @@ public final class HostMonitor {
     return unanswered >= limit && Instants.hasCome(dueNanos, nowNanos);
   }
 
+  /** Like {@link #isSilent}, but it stays true while the next probe is under way. */
+  public boolean hasMissed(int limit, long nowNanos) {
+    return unanswered > limit || isSilent(limit, nowNanos);
+  }
+
   /** Returns how many probes have been sent since the last reply. */
   public int unanswered() {
     return unanswered;

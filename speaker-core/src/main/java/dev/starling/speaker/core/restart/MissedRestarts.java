@@ -104,7 +104,7 @@ final class MissedRestarts {
     declared.clear();
     // A peer may learn that a speaker has settled a moment before this one does.
     table.reservations.limit(
-        Reason.RESTARTING, node -> nowNanos + (isStarting(node) ? AbsentNodes.DECLARE_NANOS : 0));
+        Reason.RESTARTING, node -> nowNanos + (isStarting(node) ? AbsentNodes.SKEW_NANOS : 0));
     boolean joining = merged && peers.all().anyMatch(each -> !each.absent().isEmpty());
     merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));
     if (byNode.isEmpty() && !joining) {
@@ -160,8 +160,7 @@ final class MissedRestarts {
    * Returns the graces that this speaker and exactly the settled peers have declared, and forgets
    * them.
    */
-  List<AbsentNode> resume(
-      Function<String, SortedMap<String, ServiceIp>> addresses, long declaredByNanos) {
+  List<AbsentNode> resume(Function<String, SortedMap<String, ServiceIp>> addresses) {
     List<AbsentNode> resumed = new ArrayList<>();
     for (Departed each : List.copyOf(byNode.values())) {
       long hash = each.departure.member().node();
@@ -177,8 +176,7 @@ final class MissedRestarts {
         long leftNanos = Instants.after(each.endNanos, -each.departure.graceMillis());
         // The link may have been down at the departure.
         var departure = each.departure.at(addresses.apply(each.departure.node()));
-        var absent =
-            new AbsentNode(departure, Set.copyOf(members.members()), declaredByNanos, leftNanos);
+        var absent = new AbsentNode(departure, Set.copyOf(members.members()), leftNanos);
         table.rankings().keySet().stream()
             .filter(ip -> !each.ips.contains(ip))
             .forEach(absent.moved::add);

@@ -15,7 +15,6 @@ import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.ProxyRule;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
-import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.Collections;
 import java.util.HashMap;
@@ -142,7 +141,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
         proxy.equals(node)
             ? service.isProvided() || !sharedLinks(absent, service).isEmpty()
             : absent.restored
-                || absent.declaredByNanos != Instants.NEVER
+                || absent.declarations.isRunning()
                 || grace.absent.honours(proxy, absent);
     return able ? proxy : null;
   }
@@ -202,7 +201,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
                 if (service.isProvided()) {
                   pinged.add(proxy.owner());
                 } else {
-                  elected.put(ip, proxy.mayAnswer() ? sharedLinks(absent, service) : List.of());
+                  boolean answers = proxy.mayAnswer() && !grace.absent.isDisputed(absent);
+                  elected.put(ip, answers ? sharedLinks(absent, service) : List.of());
                 }
               }
             });

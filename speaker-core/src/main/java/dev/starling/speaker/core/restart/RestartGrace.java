@@ -21,6 +21,7 @@ import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
+import dev.starling.speaker.core.time.PeerWait;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.ArrayList;
@@ -45,9 +46,6 @@ public final class RestartGrace implements Part, FieldSource {
   /** The default grace. A speaker that settles for much longer counts as stuck. */
   private static final long AWAIT_NANOS = 30_000_000_000L;
 
-  /** A starved speaker may read the first descriptions of its peers seconds after the view. */
-  private static final long HEAR_NANOS = 8_000_000_000L;
-
   private final String node;
   private final long nodeHash;
   private final OwnerTable table;
@@ -63,6 +61,7 @@ public final class RestartGrace implements Part, FieldSource {
   private final int missesWithinTimeout;
   private final long timeoutNanos;
   private final OwnRestart own;
+  private final CatchUp catchUp;
   private final PeerField<RestartField> peers =
       new PeerField<>(FieldCodec.RESTART, RestartField::parse, RestartField.NONE);
   private final MissedRestarts missed;
@@ -120,6 +119,7 @@ public final class RestartGrace implements Part, FieldSource {
     drain = self.drain();
     isolation = self.isolation();
     own = new OwnRestart(members, drain);
+    catchUp = new CatchUp(listening);
     missed = new MissedRestarts(members, peers, table);
     absent = new AbsentNodes(members, peers, missed, table, step.crashHints());
     timeoutNanos = step.leaseNanos();
@@ -166,9 +166,6 @@ public final class RestartGrace implements Part, FieldSource {
       }
     }
     boolean cutOff = isolation.isCutOff() || evidence.allLate.getAsBoolean();
-    if (evidence.anyStalled.getAsBoolean()) {
-      absent.awaitDeclarations(nowNanos);
-    }
     if (peers.update(members)) {
       peersRevision += absent.all().isEmpty() ? 0 : 1;
       List<List<ServiceIp>> ours =
@@ -189,7 +186,11 @@ public final class RestartGrace implements Part, FieldSource {
     if (local.effective().settled()) {
       absent.resume(linkChecks::addressesOf, nowNanos, out);
     }
-    absent.update(each -> isDead(each, cutOff, listening.at(nowNanos), out), nowNanos, out);
+    absent.update(
+        each -> isDead(each, cutOff, listening.at(nowNanos), out),
+        evidence.anyStalled.getAsBoolean(),
+        nowNanos,
+        out);
     SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
     absent
         .all()
@@ -211,10 +212,11 @@ public final class RestartGrace implements Part, FieldSource {
             ? Math.min(AWAIT_NANOS, own.graceMillis() * 2_000_000L / 3)
             : AWAIT_NANOS;
     awaitEndNanos = awaits ? Instants.earlier(awaitEndNanos, nowNanos + waitNanos) : Instants.NEVER;
+    catchUp.update(resuming && !local.wanted().settled(), own.graceMillis(), nowNanos);
     mayListen &= !local.wanted().settled() && !Instants.hasCome(hearEndNanos, nowNanos);
     hearEndNanos =
         mayListen && mayInherit()
-            ? Instants.earlier(hearEndNanos, nowNanos + HEAR_NANOS)
+            ? Instants.earlier(hearEndNanos, nowNanos + PeerWait.LIMIT_NANOS)
             : Instants.NEVER;
   }
 
@@ -302,7 +304,11 @@ public final class RestartGrace implements Part, FieldSource {
    * own grace before it knows its IPs.
    */
   public boolean delaysCandidacy() {
-    return awaitEndNanos != Instants.NEVER || hearEndNanos != Instants.NEVER;
+    return waitEndNanos() != Instants.NEVER;
+  }
+
+  private long waitEndNanos() {
+    return Instants.earlier(catchUp.deadlineNanos(), Instants.earlier(awaitEndNanos, hearEndNanos));
   }
 
   /** Whether this speaker has joined a running group that keeps no IP for it. */
@@ -415,10 +421,11 @@ public final class RestartGrace implements Part, FieldSource {
 
   @Override
   public long deadlineNanos() {
-    long next =
-        Instants.earlier(own.deadlineNanos(), Instants.earlier(awaitEndNanos, hearEndNanos));
+    long next = Instants.earlier(own.deadlineNanos(), waitEndNanos());
     for (AbsentNode each : absent.all()) {
-      next = Instants.earlier(next, Instants.earlier(each.endNanos, each.declaredByNanos));
+      next =
+          Instants.earlier(
+              next, Instants.earlier(each.endNanos, each.declarations.deadlineNanos()));
       next = Instants.earlier(next, listening.when(each.echo.deadlineNanos()));
       for (HostMonitor monitor : each.monitors.values()) {
         next = Instants.earlier(next, listening.when(monitor.deadlineNanos()));

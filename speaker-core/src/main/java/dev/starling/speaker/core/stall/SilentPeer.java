@@ -1,10 +1,13 @@
 package dev.starling.speaker.core.stall;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.time.Instants;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,6 +34,15 @@ final class SilentPeer {
 
   boolean revoked;
 
+  /** Whether it has left the view. */
+  boolean evicted;
+
+  /** The MAC address that has answered on each link. It outlasts the monitors. */
+  final Map<String, MacAddress> macs = new HashMap<>();
+
+  /** Whether the detector knows that its host answers on no link. */
+  boolean linksSilent;
+
   /** When it was last heard. */
   long sinceNanos;
 
@@ -53,6 +65,13 @@ final class SilentPeer {
     this.member = member;
     this.node = node;
     this.knownOwners = knownOwners;
+  }
+
+  /** Returns a new set of the IPs that its host serves. */
+  Set<ServiceIp> servedIps() {
+    Set<ServiceIp> ips = new HashSet<>(knownOwners.keySet());
+    ips.removeIf(ip -> !node.equals(knownOwners.get(ip)) || unclaimed.contains(ip));
+    return ips;
   }
 
   /** Updates {@link #nearEviction}, and returns whether it has changed. */

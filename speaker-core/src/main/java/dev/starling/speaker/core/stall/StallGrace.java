@@ -24,8 +24,6 @@ import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.ownership.Reservation;
-import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.restart.RestartGrace;
@@ -37,7 +35,6 @@ import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,6 +61,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   /** The inputs of the proxy answers, apart from the silent peers. */
   private record Input(
       long election,
+      long serving,
       Standings standings,
       SortedMap<String, SortedSet<String>> usableLinks,
       boolean proxiesUnique,
@@ -85,8 +83,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       new PeerField<>(FieldCodec.STALL, StallField::parse, StallField.OFF);
   private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
 
-  /** The stalled peers whose hosts still serve, even after their grace was revoked. */
-  private final Map<MemberId, SilentPeer> serving = new TreeMap<>();
+  private final ServingPeers serving;
 
   /** The last takeover of an IP of this node, and the last of any other. */
   private final Map<Boolean, Takeover> takeovers = new TreeMap<>();
@@ -127,6 +124,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
     this.links = links;
     this.table = table;
     this.guard = guard;
+    serving = new ServingPeers(table);
     history = new OwnerHistory(2 * timeoutNanos);
   }
 
@@ -157,23 +155,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
         && silent.values().stream().noneMatch(peer -> peer.stalled);
   }
 
-  /**
-   * Reserves the IPs of each stalled peer that a view evicts before the end of its grace, because
-   * another node's IPs needed a running speaker.
-   */
+  /** See {@link ServingPeers}. */
   public void reserveForEvicted(View view, long nowNanos) {
-    serving.values().removeIf(peer -> Instants.hasCome(peer.endNanos, nowNanos));
-    int misses = HostMonitor.missesWithin(timeoutNanos);
-    for (SilentPeer peer : serving.values()) {
-      if (!view.members().contains(peer.member) && !peer.hasFailingLink(misses)) {
-        Set<ServiceIp> ips = new HashSet<>(peer.knownOwners.keySet());
-        ips.removeIf(
-            ip -> !peer.node.equals(peer.knownOwners.get(ip)) || uniqueRoutes.contains(ip));
-        ips.removeAll(peer.unclaimed);
-        table.reservations.put(new Reservation(Reason.STALLED, peer.node, ips), peer.endNanos);
-      }
-    }
-    serving.keySet().retainAll(view.members());
+    serving.viewInstalled(view, uniqueRoutes, HostMonitor.missesWithin(timeoutNanos), nowNanos);
   }
 
   public StallStatus stalls() {
@@ -199,6 +183,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
       case Event.ProbeAnswered reply -> answered(reply, nowNanos, out);
       case Event.ForeignClaim claim when claim.states() && isActive() -> {
+        serving.announced(claim.ip(), claim.mac());
         MemberId member = members.memberWithMac(claim.mac());
         if (member != null && isOwnedByAnother(claim.ip(), member)) {
           takeovers.put(isOwn(claim.ip()), new Takeover(member, claim.ip(), nowNanos));
@@ -251,11 +236,12 @@ public final class StallGrace implements ElectionPart, FieldSource {
     } else {
       peer = silent.remove(stall.member());
     }
-    if (stall.phase() != Stall.Phase.REVOKED) {
-      boolean mayResume =
-          stall.phase() == Stall.Phase.STALLED
-              && !step.crashHints().hasCrashed(stall.member(), nowNanos);
-      serving.compute(stall.member(), (_, _) -> mayResume ? peer : null);
+    if (peer != null
+        && stall.phase() == Stall.Phase.STALLED
+        && !step.crashHints().hasCrashed(stall.member(), nowNanos)) {
+      serving.put(peer);
+    } else if (stall.phase() != Stall.Phase.REVOKED) {
+      serving.remove(stall.member());
     }
     if (peer != null && peer.stalled && !peer.inOtherView) {
       var entry = new StallStatus.Entry(peer.node, stall.phase(), sinceNanos, stall.silentNanos());
@@ -297,6 +283,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
         continue;
       }
       if (first) {
+        peer.macs.put(reply.link(), reply.mac());
         // A switch with ARP suppression answers a broadcast for a dead host.
         input = null;
         out.frame(new Effect.ProbeLink(reply.link(), reply.target(), reply.mac()));
@@ -323,7 +310,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
     history.update(assignment.owners(), nowNanos);
     checkOutage(nowNanos, out);
     ElectionInputs now = conditions;
-    if (silent.isEmpty() || now == null) {
+    serving.expire(nowNanos);
+    if ((silent.isEmpty() && serving.all().isEmpty()) || now == null) {
       proxied = Map.of();
       return;
     }
@@ -332,6 +320,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
     var next =
         new Input(
             assignment.election(),
+            serving.revision(),
             table.standings(),
             links.resolve(now.usableLinks()),
             proxiesUnique,
@@ -345,6 +334,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
           proxyFor(peer, next, now.self(), nowNanos);
         }
       }
+      serving.all().stream()
+          .filter(peer -> peer.revoked || peer.evicted)
+          .forEach(peer -> proxyAsSuccessor(peer, next, now.facts()));
     }
   }
 
@@ -445,8 +437,22 @@ public final class StallGrace implements ElectionPart, FieldSource {
         input = null;
         out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.REVOKE));
       }
+      reportSilentLinks(peer, listeningNanos, out);
       peer.monitors.values().forEach(monitor -> monitor.probe(listeningNanos, out));
       input = peer.foreseeEviction(misses, nowNanos) ? null : input;
+    }
+  }
+
+  /* The detector waits for this, because a firewall may drop its pings. */
+  private void reportSilentLinks(SilentPeer peer, long listeningNanos, StepEffects out) {
+    boolean before = peer.linksSilent;
+    peer.linksSilent =
+        !policy.linkReplies()
+            || peer.monitors.entrySet().stream()
+                .filter(on -> !linkChecks.heartbeatsUseOtherLink(peer.node, on.getKey()))
+                .allMatch(on -> on.getValue().hasMissed(2, listeningNanos));
+    if (peer.linksSilent && !before) {
+      out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.LINKS_SILENT));
     }
   }
 
@@ -468,7 +474,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
         // This speaker cannot take over from a dead node while stalled observers withhold its
         // lease.
         boolean orphaned = before != null && !before.equals(owner) && !others.containsKey(before);
-        if (orphaned && !now.leased && !ranking.service().unique()) {
+        // After an outage no kernel renews the lease, so one of a pair must go on alone.
+        boolean stuck = orphaned || (node.equals(owner) && others.size() == 1);
+        if (stuck && !now.leased && !ranking.service().unique()) {
           neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
         } else if (now.draining
             && node.equals(owner)
@@ -488,6 +496,18 @@ public final class StallGrace implements ElectionPart, FieldSource {
         neededNanos == Instants.NEVER
             ? neededNanos
             : Instants.earlier(peer.neededNanos, neededNanos);
+  }
+
+  private void proxyAsSuccessor(SilentPeer peer, Input now, SortedMap<String, NodeFacts> facts) {
+    for (ServiceIp ip : peer.servedIps()) {
+      IpRanking ranking = table.rankings().get(ip);
+      if (ranking != null
+          && !uniqueRoutes.contains(ip)
+          && table.owners().getOrDefault(ip, peer.node).equals(peer.node)
+          && node.equals(ranking.successor(peer.node, facts))) {
+        proxyOnLinks(peer, ranking, now, !ranking.service().unique() || now.proxiesUnique);
+      }
+    }
   }
 
   /*
@@ -527,8 +547,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
     for (String name : own.isEmpty() ? ranking.service().linksOf(peer.node) : own) {
       for (String link : now.usableLinks.getOrDefault(name, Collections.emptySortedSet())) {
         peer.servedLinks.add(link);
-        HostMonitor monitor = peer.monitors.get(link);
-        MacAddress mac = monitor == null ? null : monitor.mac();
+        MacAddress mac = peer.macs.get(link);
         if (mac != null && mayAnswer) {
           proxied.computeIfAbsent(link, _ -> new TreeMap<>()).put(ranking.ip(), mac);
         }
@@ -539,6 +558,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   @Override
   public long deadlineNanos() {
     long next = outage == null ? Instants.NEVER : listening.when(outage.deadlineNanos());
+    next = Instants.earlier(next, serving.deadlineNanos());
     for (SilentPeer peer : silent.values()) {
       next = Instants.earlier(next, peer.neededNanos);
       next = Instants.earlier(next, peer.lastTimeoutNanos);

@@ -19,7 +19,7 @@ public final class StepContext {
   private final String node;
   private final long leaseNanos;
   private final ListeningClock listening = new ListeningClock();
-  private final CrashHints crashHints = new CrashHints();
+  private final CrashHints crashHints = new CrashHints(listening);
   private @Nullable Plan plan;
   private @Nullable ViewChange viewChange;
   private boolean viewIsNew;

@@ -1,0 +1,93 @@
+package dev.starling.speaker.core.stall;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.ownership.Reservation;
+import dev.starling.speaker.core.ownership.Reservation.Reason;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The stalled peers whose hosts still serve. A view may evict one before the end of its grace,
+ * because another node's IPs need a running speaker. Its own IPs then stay reserved, and the
+ * successor of each goes on answering in its name.
+ */
+final class ServingPeers {
+  private final OwnerTable table;
+  private final Map<MemberId, SilentPeer> peers = new TreeMap<>();
+  private long revision;
+
+  ServingPeers(OwnerTable table) {
+    this.table = table;
+  }
+
+  void put(SilentPeer peer) {
+    peers.put(peer.member, peer);
+  }
+
+  void remove(MemberId member) {
+    revision += peers.remove(member) == null ? 0 : 1;
+  }
+
+  private void removeIf(Predicate<SilentPeer> test) {
+    revision += peers.values().removeIf(test) ? 1 : 0;
+  }
+
+  Collection<SilentPeer> all() {
+    return peers.values();
+  }
+
+  /** Returns a counter that grows whenever an answer must end. */
+  long revision() {
+    return revision;
+  }
+
+  /** Reserves the IPs of each peer that {@code view} evicts, except for {@code ungraced}. */
+  void viewInstalled(View view, Set<ServiceIp> ungraced, int misses, long nowNanos) {
+    expire(nowNanos);
+    removeIf(
+        peer ->
+            peer.evicted
+                ? view.isMerge()
+                    || view.members().stream().anyMatch(it -> it.node() == peer.member.node())
+                : !view.members().contains(peer.member) && peer.hasFailingLink(misses));
+    for (SilentPeer peer : all()) {
+      if (!peer.evicted && !view.members().contains(peer.member)) {
+        peer.evicted = true;
+        Set<ServiceIp> ips = peer.servedIps();
+        ips.removeAll(ungraced);
+        table.reservations.put(new Reservation(Reason.STALLED, peer.node, ips), peer.endNanos);
+      }
+    }
+  }
+
+  /** Clients follow an announcement, so no answer may lead them back. */
+  void announced(ServiceIp ip, String mac) {
+    removeIf(
+        peer ->
+            peer.evicted
+                && peer.node.equals(peer.knownOwners.get(ip))
+                && MacAddress.parse(mac).filter(peer.macs::containsValue).isEmpty());
+  }
+
+  void expire(long nowNanos) {
+    if (!peers.isEmpty()) {
+      removeIf(peer -> Instants.hasCome(peer.endNanos, nowNanos));
+    }
+  }
+
+  long deadlineNanos() {
+    long next = Instants.NEVER;
+    for (SilentPeer peer : all()) {
+      next = Instants.earlier(next, peer.endNanos);
+    }
+    return next;
+  }
+}
