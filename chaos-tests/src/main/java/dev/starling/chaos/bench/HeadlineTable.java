@@ -48,10 +48,14 @@ final class HeadlineTable {
     return out.toString();
   }
 
-  /** The summary. keepalived's column has two settings, because each wins some rows. */
+  /** The summary. Two columns have two settings, because each wins some rows. */
   static String summaryOf(JsonNode results) {
     StringBuilder out =
-        header(List.of("Starling", "MetalLB", "keepalived: default (1 s) / fastest (10 ms)"));
+        header(
+            List.of(
+                "Starling: default / fast (90 ms)",
+                "MetalLB",
+                "keepalived: default (1 s) / fastest (10 ms)"));
     for (TableRow row : SUMMARY_ROWS) {
       String keepalived =
           row.cell(results, Summary.KEEPALIVED)
@@ -61,7 +65,9 @@ final class HeadlineTable {
           line(
               row.title() + runs(row, results),
               Stream.of(
-                  row.cell(results, Summary.STARLING),
+                  row.cell(results, Summary.STARLING)
+                      + " / "
+                      + row.cell(results, Summary.FAST_STARLING),
                   row.cell(results, Summary.METALLB),
                   keepalived)));
     }

@@ -12,10 +12,12 @@ import java.util.function.Consumer;
  */
 record Summary(int runs, double restMinutes) {
   static final String STARLING = "starling-package";
+  static final String FAST_STARLING = "starling-fast";
   static final String METALLB = "metallb";
   static final String KEEPALIVED = "keepalived-1s";
   static final String FAST_KEEPALIVED = "keepalived-10ms";
-  static final List<String> PRODUCTS = List.of(STARLING, METALLB, KEEPALIVED, FAST_KEEPALIVED);
+  static final List<String> PRODUCTS =
+      List.of(STARLING, FAST_STARLING, METALLB, KEEPALIVED, FAST_KEEPALIVED);
 
   /** Longer than a run of MetalLB whose members must find each other again after both faults. */
   private static final Duration RUN_LIMIT = Duration.ofMinutes(4);

@@ -61,10 +61,10 @@ class HeadlineTableTest {
 
     assertThat(HeadlineTable.summaryOf(run))
         .contains(
-            "wait, ms (7 to 10 runs) | 201 (230) | not measured | 2,900 (3,100) / 25 (35) |",
-            "| crash of the daemon: client's wait, ms | not measured |",
-            "1 s: TCP connections reset (2 runs) | not measured | 3 of 1,200 |",
-            "| CPU at rest, % of a core (2 periods) | 1.5 |");
+            "wait, ms (7 to 10 runs) | 201 (230) / not measured | not measured | 2,900 (3,100) / 25 (35) |",
+            "| crash of the daemon: client's wait, ms | not measured / not measured |",
+            "1 s: TCP connections reset (2 runs) | not measured / not measured | 3 of 1,200 |",
+            "| CPU at rest, % of a core (2 periods) | 1.5 / not measured |");
   }
 
   @Test

@@ -53,6 +53,7 @@ class ProductFilesTest {
             "keepalived-1s",
             "metallb",
             "starling-baseline",
+            "starling-fast",
             "starling-kubernetes",
             "starling-package",
             "starling-probe");
@@ -67,6 +68,7 @@ class ProductFilesTest {
             "keepalived-100ms",
             "keepalived-10ms",
             "keepalived-1s",
+            "starling-fast",
             "starling-package",
             "starling-probe");
   }

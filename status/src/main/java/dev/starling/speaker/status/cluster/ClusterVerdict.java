@@ -304,8 +304,7 @@ final class ClusterVerdict {
           ProblemCode.SETTINGS_REFUSED.word(),
           nodes,
           "The speaker has refused its changed settings: " + faults.getFirst(),
-          "Do as the message says; `starling check` tests a file. The earlier settings stay in force."
-              + " Correct them before a restart or a new Pod, which may not start.");
+          "Do as the message says; `starling check` tests a file. The earlier settings stay in force.");
     }
     if (!report.apiServer().isEmpty()) {
       findings.add(
@@ -357,7 +356,8 @@ final class ClusterVerdict {
                 ? "Run `starling doctor` on the node whose link has the address."
                 : group.reason().equals("PREFER_NODE")
                     ? "Name only Nodes of the cluster in `prefer`."
-                    : "`starling status` lists the objects, and `starling why` explains a Service.");
+                    : "`starling status` lists the objects,"
+                        + " and `starling why` explains a Service.");
   }
 
   private List<String> inState(String name) {
