@@ -66,7 +66,9 @@ class UntrackedConnectionsIT extends KernelCase {
 
   @Test
   void aConnectionOfWhichConntrackHasSeenOnlyTheClientIsKept() throws IOException {
-    KernelHost old = withoutPort("n1", false);
+    // A plan comes later, because its test of the kernel turns conntrack on for a moment.
+    var old = new KernelHost("n1", lab.network().node("n1"), false);
+    opened.add(old.worker::close);
     addAddresses(old);
     List<Stream> streams = connect(old);
     old.run(
@@ -82,6 +84,7 @@ class UntrackedConnectionsIT extends KernelCase {
                 .filter(it -> it.matches(".*ESTABLISHED.*UNREPLIED.*"))
                 .count();
     soon().until(() -> unreplied.get() == 2);
+    old.plan(IPS);
     old.worker.begin();
     soon().until(() -> unreplied.get() == 0);
     old.run("nft", "flush chain inet t o");

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * Shares the cluster port with JGroups' socket, and reads with {@code recvmmsg}. JGroups binds the
+ * Shares the cluster port with JGroups' socket, and reads and sends in batches. JGroups binds the
  * port without {@code SO_REUSEPORT} and gets that option only here, so a second speaker still finds
  * the port in use.
  */
@@ -71,9 +71,9 @@ public final class BatchSocket implements HeartbeatSocket {
   private BatchSocket(int socket, RefusalWatch refusals) {
     this.socket = socket;
     this.refusals = refusals;
-    ByteBuffer own = SocketCalls.nameOf(socket);
-    ipEnd = own.getShort(0) == SocketCalls.AF_INET ? 8 : 24;
-    ipBytes = SocketCalls.parse(own, 0).getAddress().getAddress().length;
+    byte[] own = SocketCalls.nameOf(socket);
+    ipEnd = SocketCalls.familyOf(own) == SocketCalls.AF_INET ? 8 : 24;
+    ipBytes = SocketCalls.parse(own).getAddress().getAddress().length;
     for (int i = 0; i < ALL_SLOTS; i++) {
       int header = i * HEADER_BYTES;
       long slot = address + slot(i);
@@ -84,7 +84,7 @@ public final class BatchSocket implements HeartbeatSocket {
       memory.putLong(header + CONTROL, slot + SLOT_CONTROL);
       memory.putLong(header + CONTROL_LENGTH, i < SLOTS ? SLOT_DATA - SLOT_CONTROL : 0);
       // A peer has the family, the scope and the IPv4 prefix of this address.
-      memory.put(slot(i) + SLOT_NAME, own.array());
+      memory.put(slot(i) + SLOT_NAME, own);
       memory.putLong(slot(i), slot + SLOT_DATA).putLong(slot(i) + Long.BYTES, BYTES_MAX);
     }
   }
@@ -114,8 +114,8 @@ public final class BatchSocket implements HeartbeatSocket {
 
   private static int join(int first) throws IOException {
     SocketCalls.set(first, SO_REUSEPORT, 1);
-    ByteBuffer name = SocketCalls.nameOf(first);
-    int family = name.getShort(0);
+    byte[] name = SocketCalls.nameOf(first);
+    int family = SocketCalls.familyOf(name);
     int socket = SocketCalls.socket(family, SOCK_DGRAM_NONBLOCK | SocketCalls.SOCK_CLOEXEC, 0);
     SocketCalls.check("socket", socket);
     int[][] steering = {
@@ -132,7 +132,7 @@ public final class BatchSocket implements HeartbeatSocket {
       SocketCalls.set(socket, SO_REUSEPORT, 1);
       SocketCalls.set(socket, SO_TIMESTAMPNS, 1);
       SocketCalls.set(socket, SO_RCVBUF, BUFFER_BYTES);
-      SocketCalls.check("bind", SocketCalls.bind(socket, name.array(), name.capacity()));
+      SocketCalls.check("bind", SocketCalls.bind(socket, name, name.length));
       // This fails unless the kernel has put both sockets into one group.
       SocketCalls.attach(first, SO_ATTACH_REUSEPORT_CBPF, steering);
     } catch (IOException e) {

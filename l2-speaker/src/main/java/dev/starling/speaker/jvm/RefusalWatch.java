@@ -1,11 +1,9 @@
 package dev.starling.speaker.jvm;
 
-import dev.starling.arpndp.link.RawSocket;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -57,11 +55,11 @@ final class RefusalWatch implements AutoCloseable {
   }
 
   private void run(Consumer<InetAddress> refused) {
-    ByteBuffer source = RawSocket.struct(SocketCalls.SOCKADDR_BYTES);
+    byte[] source = new byte[SocketCalls.SOCKADDR_BYTES];
     while (!isClosed()) {
-      int[] length = {source.capacity()};
-      if (SocketCalls.recvfrom(socket, new byte[1], 1, 0, source.array(), length) > 0) {
-        refused.accept(SocketCalls.parse(source, 0).getAddress());
+      int[] length = {source.length};
+      if (SocketCalls.recvfrom(socket, new byte[1], 1, 0, source, length) > 0) {
+        refused.accept(SocketCalls.parse(source).getAddress());
       }
       LockSupport.parkNanos(GAP_NANOS);
     }

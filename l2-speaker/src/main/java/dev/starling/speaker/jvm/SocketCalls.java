@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 
 /** The calls of the C library that Java's sockets lack. For 64-bit Linux. */
@@ -57,7 +58,7 @@ final class SocketCalls {
   /** Returns the lowest descriptor of a UDP socket at {@code local}, or -1. Java hides it. */
   static int find(InetSocketAddress local) {
     return IntStream.range(0, PortDescriptor.NUMBER)
-        .filter(it -> isUdp(it) && local.equals(parse(nameOf(it), 0)))
+        .filter(it -> isUdp(it) && local.equals(parse(nameOf(it))))
         .findFirst()
         .orElse(-1);
   }
@@ -68,10 +69,22 @@ final class SocketCalls {
     return protocol[0] == IPPROTO_UDP;
   }
 
-  static ByteBuffer nameOf(int socket) {
-    ByteBuffer name = RawSocket.struct(SOCKADDR_BYTES);
-    getsockname(socket, name.array(), new int[] {SOCKADDR_BYTES});
+  static byte[] nameOf(int socket) {
+    byte[] name = new byte[SOCKADDR_BYTES];
+    getsockname(socket, name, new int[] {name.length});
     return name;
+  }
+
+  static int familyOf(byte[] name) {
+    return wrap(name).getShort();
+  }
+
+  private static ByteBuffer wrap(byte[] struct) {
+    return ByteBuffer.wrap(struct).order(ByteOrder.nativeOrder());
+  }
+
+  static InetSocketAddress parse(byte[] name) {
+    return parse(wrap(name), 0);
   }
 
   /** Reads a {@code sockaddr_in} or {@code sockaddr_in6}. An IPv4-mapped address becomes IPv4. */
@@ -101,8 +114,8 @@ final class SocketCalls {
     byte[] program = RawSocket.program(lines);
     try (Memory memory = new Memory(program.length)) {
       memory.write(0, program, 0, program.length);
-      ByteBuffer header = RawSocket.struct(2 * Long.BYTES).putShort((short) lines.length);
-      byte[] bytes = header.putLong(Long.BYTES, Pointer.nativeValue(memory)).array();
+      byte[] bytes = new byte[2 * Long.BYTES];
+      wrap(bytes).putShort((short) lines.length).putLong(Long.BYTES, Pointer.nativeValue(memory));
       check("setsockopt " + option, setsockopt(socket, SOL_SOCKET, option, bytes, bytes.length));
     }
   }

@@ -149,7 +149,8 @@ public final class Detector {
       }
       case Signal.Ack(long number) -> {
         ackReceived(from, number, arrivedNanos, nowNanos, effects);
-        if (subjects.get(from) instanceof Subject subject && subject.batched != null) {
+        Subject subject = subjects.get(from);
+        if (subject != null && subject.batched != null) {
           subject.batched.acknowledgedAlone();
         }
       }
@@ -177,7 +178,8 @@ public final class Detector {
    */
   @Internal
   public void batchWith(MemberId peer, long nowNanos) {
-    if (subjects.get(peer) instanceof Subject subject) {
+    Subject subject = subjects.get(peer);
+    if (subject != null) {
       subject.beginBatches(nowNanos);
     }
   }
@@ -192,7 +194,8 @@ public final class Detector {
   public List<Effect> receivedRoutine(
       MemberId from, Signal signal, long arrivedNanos, long nowNanos) {
     batchWith(from, nowNanos);
-    if (!(subjects.get(from) instanceof Subject subject) || subject.batched == null) {
+    Subject subject = subjects.get(from);
+    if (subject == null || subject.batched == null) {
       return List.of();
     }
     subject.batched.arrivedNanos = arrivedNanos;

@@ -61,7 +61,8 @@ final class Batches {
 
   private void received(InetSocketAddress source, byte[] datagram, int length, long arrivedNanos) {
     var it = transport.openRoutine(new IpAddress(source), datagram, length);
-    if (it != null && it.header().signal().orElse(null) instanceof Signal signal) {
+    Signal signal = it == null ? null : it.header().signal().orElse(null);
+    if (it != null && signal != null) {
       effects.addAll(detector.receivedRoutine(it.from(), signal, arrivedNanos, System.nanoTime()));
     }
   }

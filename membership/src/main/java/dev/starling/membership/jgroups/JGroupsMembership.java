@@ -493,7 +493,8 @@ public final class JGroupsMembership implements Membership {
       HostProbeSocket probing = prober;
       Optional.ofNullable(probing).ifPresent(HostProbeSocket::open);
       Optional.ofNullable(stack).ifPresent(ProtocolStack::followHosts);
-      if (!evictsEarly && batches instanceof HeartbeatSocket.Opener opener) {
+      HeartbeatSocket.Opener opener = batches;
+      if (!evictsEarly && opener != null) {
         Optional.ofNullable(stack).ifPresent(current -> current.detector().openBatches(opener));
       }
       return gate.isChangingKeys(newest)

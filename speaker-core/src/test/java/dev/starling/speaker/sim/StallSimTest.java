@@ -360,7 +360,10 @@ class StallSimTest {
         run -> {
           run.cluster.pause(run.victim, 2_700);
           run.cluster.runMillis(100);
-          run.cluster.drain(run.peer, true);
+          // All but one peer stop being candidates, so some IP is likely to need the stalled node.
+          run.cluster.nodes.stream()
+              .filter(node -> node.index != run.victim && node.index != run.peer)
+              .forEach(node -> run.cluster.drain(node.index, true));
           run.cluster.runMillis(1_500);
           assertThat(run.cluster.segment.given(run.cluster.ips.getFirst()))
               .containsExactly(run.cluster.segment.macOf(run.victim));

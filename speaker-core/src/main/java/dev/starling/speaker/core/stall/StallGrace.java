@@ -475,7 +475,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
         // lease.
         boolean orphaned = before != null && !before.equals(owner) && !others.containsKey(before);
         // After an outage no kernel renews the lease, so one of a pair must go on alone.
-        boolean stuck = orphaned || (node.equals(owner) && others.size() == 1);
+        boolean stuck = orphaned || (node.equals(owner) && others.size() == 1 && !sealedLease);
         if (stuck && !now.leased && !ranking.service().unique()) {
           neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
         } else if (now.draining
