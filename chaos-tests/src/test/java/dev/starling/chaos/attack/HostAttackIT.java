@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,14 +42,17 @@ class HostAttackIT extends AttackCase {
   void onlyTheDocumentedSocketsAreOpen() {
     for (String node : nodes) {
       String own = Pattern.quote(Plan.ipv4Of(node));
+      // The socket for routine heartbeats opens about a second after the join.
+      Awaitility.await()
+          .until(() -> sockets(node, "-uan").stream().filter(it -> it.endsWith(":*")).count() == 2);
       assertThat(sockets(node, "-uan"))
-          .as("UDP sockets of %s: one to talk, one for each peer that is watched", node)
+          .as("UDP sockets of %s: two on the cluster port, one for each peer that is watched", node)
           .allMatch(
               socket ->
                   socket.matches(own + ":7946 \\S+:\\*")
                       || socket.matches(own + ":\\d+ 10\\.77\\.0\\.\\d:7946"))
           .filteredOn(socket -> socket.endsWith(":*"))
-          .hasSize(1);
+          .hasSize(2);
       assertThat(sockets(node, "-tan"))
           .as("TCP sockets of %s: the pages", node)
           .allMatch(socket -> socket.startsWith("127.0.0.1:7473 "))
