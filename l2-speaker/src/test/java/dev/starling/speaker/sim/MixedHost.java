@@ -359,23 +359,41 @@ final class MixedHost {
     long now = cluster.nowNanos();
     long stallNanos = node.speaker.diagnosis().stalls().graceNanos();
     for (var start : commands.update(election, node.hasPermit(now), stallNanos, now)) {
-      promoted = start.run().change().owned();
-      promotions += promoted ? 1 : 0;
-      if (promoted && !hasRoute()) {
-        throw new AssertionError(name + " runs onClaim without the route");
+      // A stopping speaker waits for its onRelease.
+      long waitNanos = start.run().change().owned() ? cluster.loops.waitNanos(node) : 0;
+      if (waitNanos == 0) {
+        run(start);
+      } else {
+        later(node, waitNanos, () -> runLate(start));
       }
-      cluster.say(
-          name
-              + (promoted ? " runs onClaim: " : " runs onRelease: ")
-              + start.run().change().reason());
-      later(
-          node,
-          random.nextLong(1, 200) * MS,
-          () -> {
-            commands.ended(start);
-            runCommands();
-          });
     }
+  }
+
+  private void runLate(CommandScheduler.Start<Hooks> start) {
+    runCommands();
+    if (commands.confirm(start, node().hasPermit(cluster.nowNanos()))) {
+      run(start);
+    } else {
+      ended(start);
+    }
+  }
+
+  private void run(CommandScheduler.Start<Hooks> start) {
+    promoted = start.run().change().owned();
+    promotions += promoted ? 1 : 0;
+    if (promoted && !hasRoute()) {
+      throw new AssertionError(name + " runs onClaim without the route");
+    }
+    cluster.say(
+        name
+            + (promoted ? " runs onClaim: " : " runs onRelease: ")
+            + start.run().change().reason());
+    later(node(), random.nextLong(1, 200) * MS, () -> ended(start));
+  }
+
+  private void ended(CommandScheduler.Start<Hooks> start) {
+    commands.ended(start);
+    runCommands();
   }
 
   private void later(SimNode node, long nanos, Runnable action) {

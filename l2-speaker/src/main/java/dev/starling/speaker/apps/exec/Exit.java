@@ -13,6 +13,8 @@ public record Exit(Kind kind, String error) {
     EXIT_CODE,
     TIMEOUT,
     /** The program could not start, or a signal ended it. */
-    ABORTED
+    ABORTED,
+    /** The caller did not want it any more, so it never started. */
+    WITHDRAWN
   }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -43,10 +44,26 @@ public final class Launcher {
   public static Exit run(
       Program program, Map<String, String> variables, Duration timeout, Leftovers leftovers)
       throws InterruptedException {
+    return run(program, variables, timeout, leftovers, () -> true);
+  }
+
+  /** Asks {@code wanted} as late as possible, because a busy host delays the preparations. */
+  public static Exit run(
+      Program program,
+      Map<String, String> variables,
+      Duration timeout,
+      Leftovers leftovers,
+      BooleanSupplier wanted)
+      throws InterruptedException {
     try (Output output = new Output()) {
       Descendants descendants = new Descendants();
       ProcessBuilder builder = builder(program, variables).redirectOutput(output.target());
       descendants.mark(builder.environment());
+      // A child inherits the capabilities of the thread that starts it.
+      Libc.clearAmbientCapabilities();
+      if (!wanted.getAsBoolean()) {
+        return new Exit(Exit.Kind.WITHDRAWN, "not started");
+      }
       Process process = start(builder);
       boolean ended = false;
       try {
@@ -96,9 +113,8 @@ public final class Launcher {
     return Stream.concat(Stream.of(SHELL, "-c", script, "starling"), line.stream()).toList();
   }
 
-  /** A child inherits the scheduling policy and the capabilities of the thread that starts it. */
+  /** A child inherits the scheduling policy of the thread that starts it. */
   private static Process start(ProcessBuilder builder) throws IOException {
-    Libc.clearAmbientCapabilities();
     Runnable restore = Libc.leaveRealTime(0);
     try {
       Process process = builder.start();

@@ -41,7 +41,7 @@ interface Prober {
     return switch (exit.kind()) {
       case SUCCESS -> CheckResult.PASSED;
       case EXIT_CODE -> CheckResult.down(exit.error());
-      case TIMEOUT, ABORTED -> CheckResult.failed(exit.error());
+      case TIMEOUT, ABORTED, WITHDRAWN -> CheckResult.failed(exit.error());
     };
   }
 }

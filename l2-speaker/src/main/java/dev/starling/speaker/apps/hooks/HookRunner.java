@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public final class HookRunner {
   private final String node;
   private final BooleanSupplier permitHeld;
   private final Predicate<String> healthy;
-  private final Function<Invocation, Exit> executor;
+  private final BiFunction<Invocation, BooleanSupplier, Exit> executor;
   private final CommandScheduler<Hooks> scheduler;
 
   /** By service and command. */
@@ -73,7 +73,7 @@ public final class HookRunner {
       String node,
       BooleanSupplier permitHeld,
       Predicate<String> healthy,
-      Function<Invocation, Exit> executor) {
+      BiFunction<Invocation, BooleanSupplier, Exit> executor) {
     this.node = node;
     this.permitHeld = permitHeld;
     this.healthy = healthy;
@@ -246,9 +246,16 @@ public final class HookRunner {
           if (invocation.isClaim()) {
             beforeClaim.run();
           }
-          ended(start, invocation, executor.apply(invocation));
+          ended(start, invocation, executor.apply(invocation, () -> confirm(start)));
         };
     running.put(Thread.ofPlatform().daemon().name("command").start(task), invocation);
+  }
+
+  private synchronized boolean confirm(CommandScheduler.Start<Hooks> start) {
+    // A permit that returns during the update may belong to a later election.
+    boolean held = permitHeld.getAsBoolean();
+    update();
+    return scheduler.confirm(start, held && permitHeld.getAsBoolean());
   }
 
   private synchronized void ended(

@@ -31,6 +31,9 @@ public record HookStatus(
   }
 
   HookStatus ended(Exit exit, long nowNanos) {
+    if (exit.kind() == Exit.Kind.WITHDRAWN) {
+      return new HookStatus(service, command, false, reason, nowNanos, last, successes, failures);
+    }
     int good = exit.kind() == Exit.Kind.SUCCESS ? 1 : 0;
     return new HookStatus(
         service, command, false, reason, nowNanos, exit, successes + good, failures + 1 - good);

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.health.Transitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,16 +64,19 @@ record Invocation(
   }
 
   /** Runs the command. An interrupt kills it. */
-  Exit execute() {
+  Exit execute(BooleanSupplier wanted) {
     long start = System.nanoTime();
     Exit exit;
     try {
-      exit = Launcher.run(program, environment(), timeout, Launcher.Leftovers.KEEP);
+      exit = Launcher.run(program, environment(), timeout, Launcher.Leftovers.KEEP, wanted);
     } catch (InterruptedException _) {
       exit = new Exit(Exit.Kind.ABORTED, "killed, because the speaker stops");
     } catch (RuntimeException e) {
       // An uncaught exception ends the speaker, and a command is not worth an outage.
       exit = new Exit(Exit.Kind.ABORTED, "internal error: " + e);
+    }
+    if (exit.kind() == Exit.Kind.WITHDRAWN) {
+      return exit;
     }
     long now = System.nanoTime();
     long tookMillis = (now - start) / 1_000_000;

@@ -60,7 +60,8 @@ public final class RouteRunner {
     var program = new Program(command.argv(), command.user());
     status.computeIfPresent(service, (_, it) -> it.started(request.reason(), System.nanoTime()));
     Exit exit =
-        new Invocation(node, service, COMMAND, program, command.timeout(), run, true).execute();
+        new Invocation(node, service, COMMAND, program, command.timeout(), run, true)
+            .execute(() -> true);
     status.computeIfPresent(service, (_, it) -> it.ended(exit, System.nanoTime()));
     return exit;
   }

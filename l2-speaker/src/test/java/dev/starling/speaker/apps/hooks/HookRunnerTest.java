@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,28 @@ class HookRunnerTest {
     assertThat(next()).isEqualTo("web release BACKUP moved");
     runner.stop(Duration.ofSeconds(10));
     assertThat(started).isEmpty();
+  }
+
+  @Test
+  void aClaimThatIsLateDoesNotRunAfterTheIpHasMoved() throws InterruptedException {
+    runner.beforeClaim(() -> own("n2"));
+    runner.configure(config(web(BOTH)));
+    own("n1");
+    assertThat(next()).isEqualTo("withdrawn");
+    assertThat(next()).isEqualTo("web release BACKUP moved");
+    assertThat(runner.status().getFirst().failures()).isZero();
+  }
+
+  @Test
+  void aClaimThatIsLateWaitsForThePermit() throws InterruptedException {
+    runner.tolerate(() -> TimeUnit.MINUTES.toNanos(1));
+    runner.beforeClaim(() -> permit = false);
+    runner.configure(config(web(BOTH)));
+    own("n1");
+    assertThat(next()).isEqualTo("withdrawn");
+    runner.beforeClaim(() -> {});
+    permit = true;
+    assertThat(next()).isEqualTo("web claim MASTER start");
   }
 
   @Test
@@ -190,7 +213,11 @@ class HookRunnerTest {
     return Configs.extended(ServiceFiles.text(service) + "\n" + setting + "\n");
   }
 
-  private Exit execute(Invocation invocation) {
+  private Exit execute(Invocation invocation, BooleanSupplier wanted) {
+    if (!wanted.getAsBoolean()) {
+      started.add("withdrawn");
+      return new Exit(Exit.Kind.WITHDRAWN, "");
+    }
     Map<String, String> environment = invocation.environment();
     started.add(
         Stream.of("SERVICE", "EVENT", "STATE", "REASON")

@@ -214,7 +214,26 @@ public final class CommandScheduler<T> {
     return waiting;
   }
 
-  /** Records the end of a command. */
+  /**
+   * Decides again, just before a command's process starts. The speaker may have stalled since the
+   * {@link #update} that asked for it, and a peer may be the primary by now.
+   *
+   * @return false if the command must not run; a later update asks again if it is still due
+   */
+  public boolean confirm(Start<T> start, boolean permitHeld) {
+    for (var each : running.entrySet()) {
+      Transitions transitions = each.getKey().tracker.transitions();
+      if (each.getValue().equals(start)
+          && start.run.change().owned()
+          && !(permitHeld && transitions.isCurrent(start.run))) {
+        transitions.putBack(start.run);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Records the end of a command, also of one that was not confirmed. */
   public void ended(Start<T> start) {
     running.values().remove(start);
   }

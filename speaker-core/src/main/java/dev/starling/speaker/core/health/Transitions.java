@@ -80,6 +80,18 @@ public final class Transitions {
     return change != null && !change.owned();
   }
 
+  /** Returns whether no IP of a run has changed since {@link #poll}. */
+  boolean isCurrent(Run run) {
+    return run.ips().stream().noneMatch(pending::containsKey);
+  }
+
+  /** Takes back a run whose command has not started. A later change replaces it. */
+  void putBack(Run run) {
+    run.ips().stream()
+        .filter(states::containsKey)
+        .forEach(ip -> pending.putIfAbsent(ip, run.change()));
+  }
+
   /** Returns whether no change waits. */
   public boolean isIdle() {
     return pending.isEmpty();
