@@ -1,6 +1,7 @@
 package dev.starling.speaker.sim;
 
 import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.script.SimulatedKind;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 
@@ -56,6 +57,10 @@ final class MixedOutages {
         recentFaults().stream().allMatch(MixedOutages::sparesClients)
             ? 0
             : FAILOVER_MILLIS + (causes > 1 ? HANDOVER_MILLIS : 0);
+    // An owner without a route cannot tell its peers, and its host still answers their ARP probes.
+    if (recentFaults().stream().anyMatch(it -> it.kind == SimulatedKind.ROUTE)) {
+      limit = Math.max(limit, MixedSettings.STALL_MILLIS);
+    }
     if (now - sinceMillis > limit) {
       throw new AssertionError(
           "outage: %s is dead for more than %s ms beside a fit host".formatted(ip, limit));

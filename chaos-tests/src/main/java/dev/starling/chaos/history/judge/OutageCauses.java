@@ -175,9 +175,12 @@ final class OutageCauses {
         if (ofOwner) {
           allowed.add(after(Excuse.UNTIL_A_PEER_ANSWERS, fault.from(), failover(fault)));
         }
-        if (ofOwner
-            && fault.kind() == Kind.STALL
-            && excuses.wasAnyCutOff(fault.from(), spell.from())) {
+        // A standby cannot answer for an owner that is outside its view.
+        boolean hidden =
+            fault.kind() == Kind.STALL
+                ? excuses.wasAnyCutOff(fault.from(), spell.from())
+                : beginsBeforeAMerge(fault);
+        if (ofOwner && hidden) {
           double until = Math.min(fault.to(), spell.from() + Timers.STALL_GRACE);
           allowed.add(new Allowance(Excuse.IN_A_HEAD_START, fault.from(), until, failover(fault)));
         }
@@ -193,6 +196,14 @@ final class OutageCauses {
       }
       default -> {}
     }
+  }
+
+  private boolean beginsBeforeAMerge(Episode fault) {
+    return seen.episodes().stream()
+        .anyMatch(
+            it ->
+                it.kind() == Kind.SWITCH
+                    && it.touches(fault.from() - Timers.TIMEOUT, fault.from()));
   }
 
   /** New clients wait while no speaker runs, and beside a unique service while most are stalled. */
