@@ -142,14 +142,16 @@ class StallSimTest {
 
   @Test
   void aStalledCoordinatorObserverOrSuccessorDoesNotHoldUpAFailover() {
-    simulate(
-        3,
+    Consumer<Run> history =
         run -> {
           run.cluster.pause(run.peer, 2_900);
           run.expectUnmoved(run.random.nextLong(500));
           run.cluster.faults.cut(run.victim);
           run.expectMovedAfter(1_000);
-        });
+        };
+    simulate(3, history);
+    // The stalled successor wins the IP, and its eviction leaves no quorum.
+    PlacedCluster.run(23, 3, it -> history.accept(new Run(it)));
   }
 
   @Test
@@ -302,7 +304,7 @@ class StallSimTest {
           run.rejoinSlowly(run.peer, 2_900);
           run.cluster.runMillis(run.random.nextLong(1_000));
           run.cluster.faults.cut(run.victim);
-          run.expectMovedAfter(700);
+          run.expectMovedAfter(550);
         });
   }
 

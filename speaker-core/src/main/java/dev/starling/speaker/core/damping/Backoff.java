@@ -48,13 +48,13 @@ final class Backoff {
     restore(0, false, 0);
   }
 
-  /** Advances the time. The delay must pass without a moment of unfitness. */
-  void update(boolean fit, long nowNanos) {
+  /** Advances the time. The delay must pass without a moment of unfitness, and ends in no pause. */
+  void update(boolean fit, boolean paused, long nowNanos) {
     if (waiting) {
       long end = Instants.earlier(dueNanos, Instants.after(nowNanos, delayMillis(failures)));
       dueNanos = fit ? end : Instants.NEVER;
     }
-    if (Instants.hasCome(dueNanos, nowNanos)) {
+    if (Instants.hasCome(dueNanos, nowNanos) && !(paused && isDamped())) {
       restore(waiting ? failures : 0, false, nowNanos);
     }
   }

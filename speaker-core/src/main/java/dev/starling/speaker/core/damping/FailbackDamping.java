@@ -242,14 +242,14 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
   }
 
   private void refresh(long nowNanos, StepEffects out) {
-    if (!countsAreStale && !fieldIsStale && !Instants.hasCome(deadlineNanos, nowNanos)) {
+    if (!countsAreStale && !fieldIsStale && !Instants.hasCome(deadlineNanos(), nowNanos)) {
       return;
     }
     if (!enabled || draining) {
       own.clear();
     }
     own.retain(this::isPlanned);
-    own.update(fit, this::isHealthy, nowNanos);
+    own.update(fit, this::isHealthy, placement.isFailbackPaused(), nowNanos);
     deadlineNanos = own.deadlineNanos();
     List<OwnFailures.Entry> next = own.delays();
     if (fieldIsStale || !next.equals(ownDelays) || !own.count().equals(count)) {
@@ -302,6 +302,6 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
 
   @Override
   public long deadlineNanos() {
-    return deadlineNanos;
+    return placement.isFailbackPaused() ? Instants.NEVER : deadlineNanos;
   }
 }

@@ -73,9 +73,11 @@ final class OwnFailures {
     awaitsLink = false;
   }
 
-  void update(boolean fit, Predicate<ServiceIp> healthy, long nowNanos) {
-    whole.update(fit, nowNanos);
-    services.values().forEach(each -> each.backoff.update(fit && healthy.test(each.ip), nowNanos));
+  void update(boolean fit, Predicate<ServiceIp> healthy, boolean paused, long nowNanos) {
+    whole.update(fit, paused, nowNanos);
+    for (Service each : services.values()) {
+      each.backoff.update(fit && healthy.test(each.ip), paused, nowNanos);
+    }
     services.values().removeIf(each -> each.backoff.failures() == 0);
   }
 

@@ -186,6 +186,11 @@ public final class HeadStart {
     return namesOf(PeerProgress::isSilent).size();
   }
 
+  /** Returns the silent members whose hosts answer, so that their announcements would arrive. */
+  public List<String> audible() {
+    return namesOf(peer -> peer.contact == Contact.STALLED || peer.contact == Contact.ANSWERING);
+  }
+
   /** Returns the stalled members whose speakers have not been seen to answer on the segment. */
   public Set<String> unproven() {
     return Set.copyOf(namesOf(peer -> peer.contact == Contact.STALLED));

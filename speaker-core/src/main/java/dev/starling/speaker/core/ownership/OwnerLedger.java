@@ -80,6 +80,11 @@ public final class OwnerLedger {
     entry(ip).announced = member;
   }
 
+  /** Believes the segment rather than the election: the last announcer has served the IP. */
+  public void servedByAnnouncer(ServiceIp ip) {
+    entry(ip).served = announcer(ip);
+  }
+
   public void restore(String node, List<ServiceIp> ips) {
     ips.forEach(ip -> entry(ip).stored = node);
   }

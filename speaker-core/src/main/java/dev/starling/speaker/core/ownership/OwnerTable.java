@@ -261,9 +261,10 @@ public final class OwnerTable {
    * Its host does not serve them yet, so a grace would be an outage.
    */
   public Set<ServiceIp> unclaimedBy(String owner, long nowNanos) {
-    return owners.keySet().stream()
+    return owners.entrySet().stream()
+        .filter(each -> owner.equals(each.getValue()))
+        .map(Map.Entry::getKey)
         .filter(ip -> !owner.equals(Objects.requireNonNullElse(ledger.announcer(ip), owner)))
-        .filter(ip -> owner.equals(owners.get(ip)))
         .filter(ip -> nowNanos - sinceNanos.getOrDefault(ip, nowNanos) < CLAIM_NANOS)
         .collect(Collectors.toSet());
   }

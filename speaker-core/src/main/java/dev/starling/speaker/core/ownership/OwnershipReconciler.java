@@ -100,13 +100,22 @@ public final class OwnershipReconciler implements ElectionPart {
       case Event.Suspected(MemberId member, long lastHeardNanos, _) ->
           failovers.suspected(members.nameOf(member), lastHeardNanos, nowNanos);
       case Event.Unsuspected(MemberId member) -> failovers.unsuspected(members.nameOf(member));
-      case Event.ForeignClaim claim when claim.states() && table.serviceOf(claim.ip()) != null -> {
-        MemberId member = members.memberWithMac(claim.mac());
-        table.ledger.announced(claim.ip(), member == null ? null : members.nameOf(member));
-      }
+      case Event.ForeignClaim claim when claim.states() && table.serviceOf(claim.ip()) != null ->
+          claimHeard(claim, nowNanos);
       case Event.Announced _ -> announced(nowNanos, out);
       case Event.RouteCommandEnded it when it.error().isEmpty() -> announced(nowNanos, out);
       default -> {}
+    }
+  }
+
+  private void claimHeard(Event.ForeignClaim claim, long nowNanos) {
+    MemberId member = members.memberWithMac(claim.mac());
+    String peer = member == null ? null : members.nameOf(member);
+    table.ledger.announced(claim.ip(), peer);
+    // After a long stall, this is the first news that a peer has taken over.
+    if (peer != null && !step.hasLease() && owned().contains(claim.ip())) {
+      table.ledger.servedByAnnouncer(claim.ip());
+      table.reservations.put(Reservation.Reason.ABSENT.of(peer), nowNanos + HeadStart.REJOIN_NANOS);
     }
   }
 

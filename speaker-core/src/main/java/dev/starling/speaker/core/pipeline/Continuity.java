@@ -12,6 +12,7 @@ import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
 import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.MergeCarryOver;
+import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.placement.ServingState;
@@ -85,11 +86,21 @@ final class Continuity implements ElectionPart, FieldSource {
       settlesAfterMerge = view.isMerge();
       carryOver.begin(change.carriesOver() ? ownership.owned() : Set.of(), nowNanos);
       stalls.reserveForEvicted(view, nowNanos);
+      forgetUnclaimed(change, nowNanos);
       headStart.viewInstalled(view, quorums.isQuorum(view), nowNanos);
     } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
       boolean majority = quorums.at(nowNanos).hasQuorum();
       headStart.outsiderHeard(members.nameOf(outsider.member()), majority, nowNanos);
     }
+  }
+
+  /** An evicted winner that never announced an IP is not its last owner. */
+  private void forgetUnclaimed(ViewChange change, long nowNanos) {
+    OwnerTable table = ownership.table();
+    headStart.audible().stream()
+        .filter(change.leavers()::containsKey)
+        .flatMap(leaver -> table.unclaimedBy(leaver, nowNanos).stream())
+        .forEach(table.ledger::servedByAnnouncer);
   }
 
   @Override
@@ -114,7 +125,10 @@ final class Continuity implements ElectionPart, FieldSource {
     // If this speaker hears none of its peers, its health checks may fail for the same cause. That
     // does not apply when it is alone, because it has no peer to compare its checks with.
     int peers = Math.min(local.members().others().size(), 2);
-    boolean deaf = peers > 0 && (!step.hasLease() || headStart.stalledPeers() >= peers);
+    int stalled = headStart.stalledPeers();
+    boolean deaf = peers > 0 && (!step.hasLease() || stalled >= peers);
+    // A restarted speaker takes no IP from a peer, and must rank as it did before.
+    placement.pauseFailback(hasSettled && stalled > 0, nowNanos);
     placement.challenges().followNetwork(deaf, nowNanos, out);
     placement.follow(
         new ServingState(

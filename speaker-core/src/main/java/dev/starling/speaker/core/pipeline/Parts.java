@@ -97,7 +97,7 @@ final class Parts {
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
     restarts = new RestartGrace(step, local, table, linkChecks, placement, failovers, peers);
     stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts);
-    var proxies = new ProxyAdvertiser(step, restarts, links, stalls::proxiedIps);
+    var proxies = new ProxyAdvertiser(step, restarts, links, guard, stalls::proxiedIps);
     var carryOver = new MergeCarryOver(node, members, local.own(), placement);
     var rules = new ClaimRules(step, members, guard, placement, table.reservations, l2.segment());
     ownership =

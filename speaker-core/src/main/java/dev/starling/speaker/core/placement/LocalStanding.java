@@ -38,6 +38,7 @@ final class LocalStanding {
   private Description last = Description.UNKNOWN;
   private long fitNanos = Instants.NEVER;
   private long stableNanos = Instants.NEVER;
+  private long pausedNanos = Instants.NEVER;
   private int digest;
   private boolean cutShort;
   private long recoveries;
@@ -142,6 +143,17 @@ final class LocalStanding {
     return fitNanos != before;
   }
 
+  /** Stops or resumes the failback times, and returns whether that is a change. */
+  boolean pause(boolean paused, long nowNanos) {
+    long before = pausedNanos;
+    pausedNanos = paused ? Instants.earlier(before, nowNanos) : Instants.NEVER;
+    return pausedNanos != before;
+  }
+
+  boolean isPaused() {
+    return pausedNanos != Instants.NEVER;
+  }
+
   /** Sets whether all members read the weights of checks, and returns whether that is a change. */
   boolean weigh(boolean supported) {
     boolean changed = weighs != supported;
@@ -164,7 +176,7 @@ final class LocalStanding {
         .flatMap(
             each ->
                 health
-                    .confirmed(each.name(), entry(each, nowNanos))
+                    .confirmed(each.name(), entry(each, election, nowNanos))
                     .map(
                         it ->
                             new Standing.Entry(
@@ -231,7 +243,7 @@ final class LocalStanding {
         || health.ofAddresses(service.name()) != ServiceHealth.HEALTHY;
   }
 
-  private Standing.Entry entry(ServicePlan service, long nowNanos) {
+  private Standing.Entry entry(ServicePlan service, Holds.Election election, long nowNanos) {
     ServiceRule rule = ruleOf(service);
     ServiceHealth state = health.declared(service.name());
     long recovered = health.recoveredNanos(service.name());
@@ -242,7 +254,13 @@ final class LocalStanding {
       since = recovered;
     }
     Preference preference = rule.preference().orElse(rules.defaults());
-    Bid bid = bid(state, preference, damped.covers(service.name()), since, nowNanos);
+    boolean recoversInPause =
+        state == ServiceHealth.HEALTHY
+            && recovered != Instants.NEVER
+            && Instants.hasCome(pausedNanos, recovered)
+            && service.ips().stream().noneMatch(election.owned().or(election.inherited()));
+    boolean waits = recoversInPause || damped.covers(service.name());
+    Bid bid = bid(state, preference, waits, since, nowNanos);
     bid = weighs ? bid.withWeight(health.weight(service.name())) : bid;
     ServiceIp leader = rule.leader();
     List<ServiceIp> ips = new ArrayList<>(service.ips());
@@ -280,6 +298,9 @@ final class LocalStanding {
       return false;
     }
     long end = sinceNanos + time.toNanos();
+    if (isPaused()) {
+      return Instants.hasCome(end, pausedNanos);
+    }
     boolean passed = Instants.hasCome(end, nowNanos);
     stableNanos = passed ? stableNanos : Instants.earlier(stableNanos, end);
     return passed;

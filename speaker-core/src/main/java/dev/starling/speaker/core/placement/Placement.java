@@ -140,6 +140,18 @@ public final class Placement implements Part, FieldSource {
     ownIsStale |= local.holds.follow(state) && local.hasFailback();
   }
 
+  /**
+   * Sets whether failback waits, because a peer is silent. The owner would release its IPs at once,
+   * and this node would lack an acknowledgement to claim them.
+   */
+  public void pauseFailback(boolean paused, long nowNanos) {
+    ownIsStale |= local.pause(paused, nowNanos);
+  }
+
+  public boolean isFailbackPaused() {
+    return local.isPaused();
+  }
+
   /** Whether a peer holds an IP that this node has the senior hold on. */
   public boolean outranks(String peer, ServiceIp ip) {
     Holds.Peer holder = holders.get(peer);

@@ -7,6 +7,7 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionInputs;
@@ -42,6 +43,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final RestartGrace grace;
   private final LinkTable links;
   private final ListeningClock listening;
+  private final UniqueGuard guard;
+  private final HandBack handBack = new HandBack();
 
   /** The answers for stalled peers, which share the table of each link. */
   private final Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled;
@@ -53,6 +56,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private SortedMap<String, SortedSet<String>> usable = Collections.emptySortedMap();
   private SortedMap<String, Map<ServiceIp, MacAddress>> published = Collections.emptySortedMap();
   private Map<String, Map<ServiceIp, MacAddress>> lastStalled = Map.of();
+  private Map<ServiceIp, Assignment.Proxy> lastProxies = Map.of();
   private long election;
   private long revision;
   private boolean stale;
@@ -61,8 +65,10 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       StepContext step,
       RestartGrace grace,
       LinkTable links,
+      UniqueGuard guard,
       Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled) {
     this.stalled = stalled;
+    this.guard = guard;
     node = step.node();
     this.grace = grace;
     this.links = links;
@@ -77,6 +83,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
               .filter(RoutedService::ownerOnly)
               .flatMap(each -> each.ips().stream())
               .collect(Collectors.toSet());
+    } else if (event instanceof Event.ForeignClaim claim && claim.states()) {
+      stale |= handBack.announced(claim.ip());
     }
     for (AbsentNode each : grace.absent.all()) {
       if (event instanceof Event.ProbeAnswered reply) {
@@ -173,8 +181,10 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   public void emit(Assignment assignment, long nowNanos, StepEffects out) {
     if (assignment.election() != election) {
       election = assignment.election();
+      handBack(assignment, nowNanos);
       adopt(assignment, listening.at(nowNanos));
     }
+    stale |= handBack.expire(nowNanos);
     if (stale || !stalled.get().equals(lastStalled)) {
       stale = false;
       publish(out);
@@ -184,6 +194,28 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       each.monitors.values().forEach(monitor -> monitor.probe(listening.at(nowNanos), out));
       each.echo.probe(each.departure.node(), listening.at(nowNanos), out);
     }
+  }
+
+  private void handBack(Assignment next, long nowNanos) {
+    for (ServiceIp ip : answered.keySet()) {
+      ServicePlan service = next.services().apply(ip);
+      // In a large cluster, an answer for a unique IP would need the quorum lease.
+      if (!next.proxies().containsKey(ip)
+          && service != null
+          && !(service.unique() && guard.isSparse())) {
+        handBack.begin(
+            ip, Objects.requireNonNull(lastProxies.get(ip)).owner(), published, nowNanos);
+      }
+    }
+    lastProxies = next.proxies();
+    stale |=
+        handBack.retain(
+            (ip, owner) -> owner.equals(next.owners().get(ip)) && !lastProxies.containsKey(ip));
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return handBack.deadlineNanos();
   }
 
   private void adopt(Assignment assignment, long listeningNanos) {
@@ -220,6 +252,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private void publish(StepEffects out) {
     SortedMap<String, Map<ServiceIp, MacAddress>> next = new TreeMap<>();
     stalled.get().forEach((link, ips) -> next.put(link, new TreeMap<>(ips)));
+    handBack.addTo(next);
     for (AbsentNode each : grace.absent.all()) {
       each.answered = new HashSet<>();
       for (ServiceIp ip : each.proxies.keySet()) {

@@ -22,6 +22,7 @@ public final class StepContext {
   private final CrashHints crashHints = new CrashHints(listening);
   private @Nullable Plan plan;
   private @Nullable ViewChange viewChange;
+  private long descriptionsDueNanos;
   private boolean viewIsNew;
   private boolean hasLease = true;
   private boolean hasRegainedLease;
@@ -56,6 +57,13 @@ public final class StepContext {
   }
 
   public void viewChanged(ViewChange change) {
+    // Descriptions outlast a view that only drops members, so a failover starts no new wait.
+    if (viewChange == null
+        || change.view().isMerge()
+        || change.resettling() != ViewChange.Resettling.NONE
+        || !viewChange.view().members().containsAll(change.view().members())) {
+      descriptionsDueNanos = change.nanos() + DESCRIPTIONS_NANOS;
+    }
     viewChange = change;
     viewIsNew = true;
   }
@@ -110,7 +118,7 @@ public final class StepContext {
 
   /** Returns when the wait for the members' descriptions in the current view ends. */
   public long descriptionsDueNanos() {
-    return viewNanos() + DESCRIPTIONS_NANOS;
+    return descriptionsDueNanos;
   }
 
   /** Whether {@link #descriptionsDueNanos} has passed. */

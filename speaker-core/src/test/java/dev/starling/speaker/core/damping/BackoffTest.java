@@ -86,8 +86,8 @@ class BackoffTest {
   }
 
   private void pass(long millis, boolean fit) {
-    backoff.update(fit, nowNanos);
+    backoff.update(fit, false, nowNanos);
     nowNanos += millis * 1_000_000;
-    backoff.update(fit, nowNanos);
+    backoff.update(fit, false, nowNanos);
   }
 }
