@@ -122,7 +122,7 @@ final class SimNode {
       return of(DetectorSettings.standard());
     }
 
-    private static Timing of(DetectorSettings detector) {
+    static Timing of(DetectorSettings detector) {
       return new Timing(detector, 1_000_000_000L, detector.timeoutNanos());
     }
 
