@@ -31,12 +31,12 @@ class OwnFailuresTest {
   void theDelayOfALinkRunsFromItsReturnThoughOtherLinksWork() {
     own.adopt(new Count(1, 1, false), 0);
     own.linkFailed();
-    own.update(true, _ -> true, 0);
-    own.update(true, _ -> true, 60 * SECOND);
+    own.update(true, _ -> true, false, 0);
+    own.update(true, _ -> true, false, 60 * SECOND);
     assertThat(own.delays()).isEmpty();
 
     own.linksChanged(LinkFailures.Change.REGAINED);
-    own.update(true, _ -> true, 60 * SECOND);
+    own.update(true, _ -> true, false, 60 * SECOND);
     assertThat(own.delays().getFirst().delay())
         .isEqualTo(new FailbackDelay("n1", "", 2, 65 * SECOND));
   }
