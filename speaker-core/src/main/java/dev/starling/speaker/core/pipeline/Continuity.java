@@ -98,7 +98,7 @@ final class Continuity implements ElectionPart, FieldSource {
   private void forgetUnclaimed(ViewChange change, long nowNanos) {
     OwnerTable table = ownership.table();
     headStart.audible().stream()
-        .filter(change.leavers()::containsKey)
+        .filter(peer -> change.leavers().containsKey(peer))
         .flatMap(leaver -> table.unclaimedBy(leaver, nowNanos).stream())
         .forEach(table.ledger::servedByAnnouncer);
   }
