@@ -176,10 +176,11 @@ final class OutageCauses {
           allowed.add(after(Excuse.UNTIL_A_PEER_ANSWERS, fault.from(), failover(fault)));
         }
         // A standby cannot answer for an owner that is outside its view.
+        boolean cutOff = excuses.wasAnyCutOff(fault.from(), spell.from());
         boolean hidden =
             fault.kind() == Kind.STALL
-                ? excuses.wasAnyCutOff(fault.from(), spell.from())
-                : beginsBeforeAMerge(fault);
+                ? cutOff
+                : beginsBeforeAMerge(fault) || (cutOff && setup.hostCount() == 2);
         if (ofOwner && hidden) {
           double until = Math.min(fault.to(), spell.from() + Timers.STALL_GRACE);
           allowed.add(new Allowance(Excuse.IN_A_HEAD_START, fault.from(), until, failover(fault)));
