@@ -75,6 +75,15 @@ class SpeakerAddressTest {
   }
 
   @Test
+  void aBusyLoopDoesNotProlongTheGraceOfALostAddress() {
+    step(new Event.LinkAddressed("eth2", List.of(), List.of()));
+    hand.speaker.worked(400 * Cast.MILLI_NANOS);
+    hand.nowNanos += 1_000 * Cast.MILLI_NANOS;
+    step(new Event.TimePassed());
+    assertThat(demoted()).containsExactly(BACK);
+  }
+
+  @Test
   void anAddressMayMoveToAnotherCard() {
     address("eth2");
     address("eth1", "203.0.113.11/24", "2001:db8::11/64", "198.51.100.11/24");

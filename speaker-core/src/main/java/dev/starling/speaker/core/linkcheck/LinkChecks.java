@@ -120,11 +120,23 @@ public final class LinkChecks {
     stale = true;
   }
 
+  /** Ends the graces of lost addresses. They run in real time, because the peers do not wait. */
+  public void endGraces(boolean isAlone, long nowNanos) {
+    for (ServiceLink link : links.values()) {
+      stale |= link.endGrace(isAlone, nowNanos);
+    }
+  }
+
+  public long gracesDueNanos() {
+    long next = Instants.NEVER;
+    for (ServiceLink link : checked) {
+      next = Instants.earlier(next, link.graceNanos());
+    }
+    return next;
+  }
+
   /** Sends the probes that are due, and judges the links. */
   public void update(Group group, long nowNanos, StepEffects out) {
-    for (ServiceLink link : links.values()) {
-      stale |= link.endGrace(group.alone(), nowNanos);
-    }
     boolean changed = refresh();
     if (group.alone() && !alone) {
       checked.forEach(link -> link.path.verify());
@@ -308,7 +320,7 @@ public final class LinkChecks {
   public long deadlineNanos() {
     long next = unheard ? unheardNanos : Instants.NEVER;
     for (ServiceLink link : checked) {
-      next = Instants.earlier(next, Instants.earlier(link.graceNanos(), link.path.deadlineNanos()));
+      next = Instants.earlier(next, link.path.deadlineNanos());
     }
     return next;
   }

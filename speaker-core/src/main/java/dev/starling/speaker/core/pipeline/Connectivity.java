@@ -55,8 +55,7 @@ final class Connectivity implements Part, FieldSource {
   public void record(Event event, long nowNanos, StepEffects out) {
     // A witness's reply to a link check counts for the isolation detector too. The capture reports
     // only one reply of a witness in 100 ms, so the detector's own may be dropped.
-    if (linkChecks.handle(event, step.listening().at(nowNanos))
-        || event instanceof Event.WitnessHeard) {
+    if (linkChecks.handle(event, nowNanos) || event instanceof Event.WitnessHeard) {
       isolation.witnessHeard(step.listening().at(nowNanos));
     } else if (event instanceof Event.ViewInstalled) {
       ViewChange change = step.viewChange();
@@ -82,6 +81,7 @@ final class Connectivity implements Part, FieldSource {
     boolean reported = members.hasAllFields() || step.isViewOld(nowNanos);
     var group =
         new LinkChecks.Group(members.members().size(), alone, reported, local.isCandidate());
+    linkChecks.endGraces(alone, nowNanos);
     linkChecks.update(group, step.listening().at(nowNanos), out);
     links.demote(linkChecks.demotion());
     links.reachesRouter(bgp.reachesRouter());
@@ -116,7 +116,7 @@ final class Connectivity implements Part, FieldSource {
   public long deadlineNanos() {
     long probes = Instants.earlier(linkChecks.deadlineNanos(), isolation.deadlineNanos());
     return Instants.earlier(
-        step.listening().when(probes),
+        Instants.earlier(step.listening().when(probes), linkChecks.gracesDueNanos()),
         awaitsReports ? step.descriptionsDueNanos() : Instants.NEVER);
   }
 }
