@@ -37,6 +37,9 @@ public final class NotificationDispatcher implements AutoCloseable {
 
     /** Called four times a second for two seconds after the last note, and rarely after that. */
     void onIdle(long nanos);
+
+    /** Called after the last note. */
+    default void onClose(long nanos) {}
   }
 
   public NotificationDispatcher(Listener audience) {
@@ -81,6 +84,7 @@ public final class NotificationDispatcher implements AutoCloseable {
             audience.onNote(entry.note, entry.nanos);
           }
         } else if (closed) {
+          audience.onClose(System.nanoTime());
           return;
         } else {
           looks = Math.min(looks + 1, LOOKS_AFTER_NOTE);

@@ -47,6 +47,34 @@ class LapseSummaryTest {
   }
 
   @Test
+  void aPeersShortStallsAreCountedAlsoDuringALapseAndAtAStop() {
+    summary.write(new Note.PermitChanged(false, 900), 30 * SECOND);
+    stall("resumed", 300);
+    summary.write(new Note.PermitChanged(true, 5), 30 * SECOND);
+    stall("resumed", 250);
+    summary.flush(31 * SECOND);
+
+    assertThat(lines)
+        .extracting(NoteLine::event)
+        .containsExactly("permit-lapses", "stalls-repeated");
+    assertThat(lines.getLast().fields())
+        .isEqualTo(Map.of("node", "n2", "count", 2, "longestMillis", 300L));
+  }
+
+  @Test
+  void aStallThatLastsOrEndsBadlyIsLogged() {
+    stall("resumed", 1_000);
+    stall("host-silent", 300);
+
+    assertThat(lines).hasSize(4);
+  }
+
+  private void stall(String outcome, long millis) {
+    summary.write(new Note.StallBegan("n2", 3_000), 30 * SECOND);
+    summary.write(new Note.StallEnded("n2", outcome, millis), 30 * SECOND);
+  }
+
+  @Test
   void aLastingLapseIsLogged() {
     lose(30 * SECOND);
     summary.settle(31 * SECOND);

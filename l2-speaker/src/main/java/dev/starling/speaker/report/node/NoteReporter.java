@@ -82,6 +82,11 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
     }
   }
 
+  @Override
+  public void onClose(long nanos) {
+    lapses.flush(nanos);
+  }
+
   private void countEarly(Consumer<Note> counting) {
     early.forEach(counting);
     early.clear();
