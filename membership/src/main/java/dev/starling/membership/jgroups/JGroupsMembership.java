@@ -416,8 +416,8 @@ public final class JGroupsMembership implements Membership {
     return List.of(
         ProblemCode.CANNOT_BIND.of(
             "This speaker " + failure + ".",
-            "Check that `bind` is an address of this host and that no other program has the port"
-                + " (`ss -ulpn`). For an address in a VRF, run the speaker under `ip vrf exec`."
+            "Stop any other speaker or program that has the port (`ss -ulpn`), and check that `bind`"
+                + " is an address of this host. In a VRF, run the speaker under `ip vrf exec`."
                 + " The speaker tries again every second."));
   }
 

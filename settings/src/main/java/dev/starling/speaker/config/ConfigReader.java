@@ -286,7 +286,9 @@ final class ConfigReader {
           Durations.text(timeout.toMillis())
               + " is too short for an interval of "
               + Durations.text(interval.toMillis());
-      String remedy = "give at least " + Durations.text(least) + ", or a shorter interval";
+      String most = Durations.text(leaseNanos / 3_000_000);
+      String remedy =
+          "give at least " + Durations.text(least) + ", or an interval of at most " + most;
       section.get(Settings.DETECTION_TIMEOUT).fault(problem, remedy);
     }
     return new Detection(

@@ -51,7 +51,8 @@ final class ControlSocket implements AutoCloseable {
             folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       if (!tryLock(lock)) {
-        throw new IOException("another speaker uses the folder; give each speaker its own");
+        throw new IOException(
+            "another speaker uses the folder; stop it, or give a speaker of another cluster its own");
       }
       Path path = folder.resolve(ControlRequest.SOCKET_NAME);
       Files.deleteIfExists(path);
