@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.sim.ServiceNetwork.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -226,6 +227,31 @@ class LinkCheckSimTest {
           }
           world.network.address(victim, true);
           world.expectPeace();
+        });
+  }
+
+  @Test
+  void aHostWithoutAddressDoesNotAnnounceTheIpsThatItHad() {
+    histories(
+        false,
+        world -> {
+          world.start(false);
+          world.run(10_000);
+          SimNode victim = world.cluster.nodes.get(world.anyOwner());
+          List<ServiceIp> had =
+              world.cluster.ips.stream()
+                  .filter(ip -> world.answering(ip).contains(victim))
+                  .toList();
+          world.cluster.afterStep =
+              (node, effects) -> {
+                for (Effect each : effects) {
+                  if (node.equals(victim) && each instanceof Effect.Announce it) {
+                    assertThat(it.items()).noneMatch(item -> had.contains(item.key()));
+                  }
+                }
+              };
+          world.network.address(victim.index, false);
+          world.run(1_000 + MOVE_MILLIS);
         });
   }
 

@@ -9,10 +9,12 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.step.StepEffects;
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ final class Deference {
   private List<ServicePlan> services = List.of();
   private @Nullable SortedSet<ServiceIp> allIps;
   private boolean stale;
+  private final Set<ServiceIp> unannounced = new HashSet<>();
 
   Deference(MemberTable members, HiddenOwners peers) {
     this.peers = peers;
@@ -57,6 +60,29 @@ final class Deference {
   /** Whether an expected node had this MAC address when it was last a member. */
   boolean isPeer(String mac) {
     return MacAddress.parse(mac).filter(macs::contains).isPresent();
+  }
+
+  /**
+   * Call it before {@link #update}. An IP that this speaker had when it began to defer is not
+   * announced: the clients know its MAC address, and the peer would take that for a sign of
+   * service.
+   *
+   * @param ips the deferred IPs for which the host cannot reply
+   * @return whether that has ended for some IP
+   */
+  boolean withhold(Set<ServiceIp> ips, Predicate<ServiceIp> answered) {
+    if (current.ips().isEmpty() && !ips.isEmpty()) {
+      ips.stream().filter(answered).forEach(unannounced::add);
+    }
+    return unannounced.retainAll(ips);
+  }
+
+  void claimedByAnother(ServiceIp ip) {
+    unannounced.remove(ip);
+  }
+
+  boolean announces(ServiceIp ip) {
+    return !unannounced.contains(ip);
   }
 
   boolean defers(ServiceIp ip) {

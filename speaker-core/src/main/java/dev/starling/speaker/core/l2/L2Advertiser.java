@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.l2;
 
+import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -243,6 +244,7 @@ public final class L2Advertiser implements Advertiser {
     boolean member = members.memberWithMac(claim.mac()) != null;
     probe.answeredBy(
         claim.ip(), claim.mac(), member, hidden.isByLastOwner(claim), listening.at(nowNanos));
+    deference.claimedByAnother(claim.ip());
     boolean defers = deference.defers(claim.ip());
     // The larger group may have a quorum, and then it does not yield to a lower MAC address.
     boolean losesTie = lower || defers || (segment.yields() && !member);
@@ -312,9 +314,7 @@ public final class L2Advertiser implements Advertiser {
         announcer.announceAgain(nowNanos);
       }
     }
-    SortedSet<ServiceIp> deferred =
-        lacksWitness ? deference.allIps() : links.demotion().unanswerable();
-    deference.update(segment.isRequired() ? deferred : Collections.emptySortedSet(), out);
+    defer(nowNanos, out);
     if (next.election() != assignment.election()) {
       assignment = next;
       moves.elected(
@@ -339,7 +339,7 @@ public final class L2Advertiser implements Advertiser {
     moves.reminders(nowNanos).forEach(each -> announcer.remind(each, nowNanos));
     if (step.hasLease()) {
       announcer.sendDelayedDefences(draining, nowNanos).forEach(claim -> noteConflict(claim, out));
-      announcer.due(nowNanos).forEach((link, due) -> out.frame(new Effect.Announce(link, due)));
+      announcer.due(nowNanos).forEach((link, due) -> announce(link, due, out));
     }
     // Look for address conflicts only with a quorum. Without one the duplicate address probe runs
     // instead, and this speaker yields to any reply.
@@ -347,6 +347,23 @@ public final class L2Advertiser implements Advertiser {
     conflicts.update(announcer.answers(), undisputed, nowNanos, out);
     sendProbes(nowNanos, out);
     noteAnsweredElsewhere(out);
+  }
+
+  private void defer(long nowNanos, StepEffects out) {
+    SortedSet<ServiceIp> unanswerable =
+        segment.isRequired() ? links.demotion().unanswerable() : Collections.emptySortedSet();
+    if (deference.withhold(unanswerable, advertised())) {
+      announcer.announceAgain(nowNanos);
+    }
+    deference.update(segment.isRequired() && lacksWitness ? deference.allIps() : unanswerable, out);
+  }
+
+  private void announce(
+      String link, List<AnnouncementSchedule.Due<ServiceIp>> due, StepEffects out) {
+    var items = due.stream().filter(it -> deference.announces(it.key())).toList();
+    if (!items.isEmpty()) {
+      out.frame(new Effect.Announce(link, items));
+    }
   }
 
   private SortedMap<ServiceIp, SortedSet<String>> ownedLinks(
