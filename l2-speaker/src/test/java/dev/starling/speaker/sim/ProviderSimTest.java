@@ -101,6 +101,19 @@ class ProviderSimTest {
   }
 
   @Test
+  void noRefreshRunsBesideAFormerOwnersCall() {
+    api.replies.put("n2", Reply.REFUSED);
+    drain(n1, true);
+    serve(500);
+    api.calls.clear();
+    api.replies.put("n2", Reply.after(15_000));
+    serve(1_500);
+    drain(n1, false);
+    serve(16_000);
+    assertThat(calls()).containsExactly("n2 retry", "n1 claim", "n1 repeat");
+  }
+
+  @Test
   void theOwnerOverridesALateCallAndNoVerdictIsHealthyBefore() {
     overtake(Reply.after(9_000));
     assertThat(verdictCauses(n1)).containsExactly("provider_pending");

@@ -173,6 +173,17 @@ final class ProvidedIp {
     return releaseNanos;
   }
 
+  /**
+   * No refresh runs beside a former owner's call, whose end causes a repeat anyway. That call may
+   * be waiting to see its route, which the refresh would take away.
+   */
+  long dueNanos(boolean minority, int ips) {
+    boolean waits =
+        !schedule.isOwed()
+            && peers.values().stream().anyMatch(it -> it.has(CALLING) && !it.has(OWNS));
+    return waits ? Instants.NEVER : schedule.dueNanos(minority, ips);
+  }
+
   Effect call(long nowNanos) {
     calling = true;
     mayReceive = true;

@@ -202,7 +202,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
   }
 
   private void callIfDue(ProvidedIp each, long nowNanos, StepEffects out) {
-    long dueNanos = each.schedule.dueNanos(minority, ips.size());
+    long dueNanos = each.dueNanos(minority, ips.size());
     boolean entitled = each.isOwned() && step.hasLease() && !local.drain().isDraining();
     if (!entitled || dueNanos == Instants.NEVER || running.contains(each.ip)) {
       return;
