@@ -9,12 +9,14 @@ import java.time.Instant;
 import org.pcap4j.core.BpfProgram;
 import org.pcap4j.core.NotOpenException;
 import org.pcap4j.core.PcapHandle;
+import org.pcap4j.core.PcapHandle.PcapDirection;
 import org.pcap4j.core.PcapNativeException;
 import org.pcap4j.core.PcapNetworkInterface.PromiscuousMode;
 import org.pcap4j.core.RawPacketListener;
 
 /** The card of a machine, for whole frames: what arrives there, and what is sent from there. */
 public final class RawPort implements AutoCloseable {
+  private static final String INBOUND = "inbound and ";
   private static final int SNAPSHOT_BYTES = 1_600;
 
   /** Room for 5,000 frames: the kernel gives each the whole snapshot's length. */
@@ -84,6 +86,8 @@ public final class RawPort implements AutoCloseable {
   }
 
   private static PcapHandle open(String filter) throws PcapNativeException, NotOpenException {
+    // libpcap filters the first frame in user space, where "inbound" matches nothing.
+    boolean inbound = filter.startsWith(INBOUND);
     PcapHandle handle =
         new PcapHandle.Builder(Network.CARD)
             .snaplen(SNAPSHOT_BYTES)
@@ -91,8 +95,10 @@ public final class RawPort implements AutoCloseable {
             .immediateMode(true)
             .timeoutMillis(0)
             .bufferSize(BUFFER_BYTES)
+            .direction(inbound ? PcapDirection.IN : PcapDirection.INOUT)
             .build();
-    handle.setFilter(filter, BpfProgram.BpfCompileMode.OPTIMIZE);
+    handle.setFilter(
+        inbound ? filter.substring(INBOUND.length()) : filter, BpfProgram.BpfCompileMode.OPTIMIZE);
     return handle;
   }
 
