@@ -1,6 +1,9 @@
 package dev.starling.chaos.attack;
 
+import dev.starling.membership.jgroups.HeartbeatSocket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
@@ -26,7 +29,15 @@ public final class Garbage implements IntFunction<byte[]> {
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < PREPARED; i++) {
       Datagram honest = overheard.get(random.nextInt(overheard.size()));
-      frames.addAll(stranger.frames(honest.carrying(payload(i, honest.payload(), random))));
+      byte[] heard = honest.payload();
+      int from = heard[0] == HeartbeatSocket.MARK ? 1 : 0;
+      byte[] forged = payload(i, Arrays.copyOfRange(heard, from, heard.length), random);
+      // Half of each kind goes to the socket of the routine heartbeats.
+      if (i / KINDS % 2 == 0) {
+        forged =
+            ByteBuffer.allocate(1 + forged.length).put(HeartbeatSocket.MARK).put(forged).array();
+      }
+      frames.addAll(stranger.frames(honest.carrying(forged)));
     }
   }
 
