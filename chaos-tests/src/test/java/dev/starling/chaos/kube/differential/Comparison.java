@@ -92,7 +92,7 @@ final class Comparison {
       }
     }
     if (!departed.isEmpty()) {
-      remove(departed);
+      remove(departed, before);
     }
     comparePoolStatus();
     return !hasMetalLbChanged();
@@ -127,7 +127,7 @@ final class Comparison {
   }
 
   /** Deletes the Services on which the allocators differ, so that the history can go on. */
-  private void remove(List<ServiceDraft> departed) {
+  private void remove(List<ServiceDraft> departed, World before) {
     World rest = world;
     for (ServiceDraft service : departed) {
       rest = rest.without(service);
@@ -137,8 +137,13 @@ final class Comparison {
     Patience.await(
         "the other Services have the same assignments",
         Side.LIMIT,
-        () -> readAssignments() && ours.equals(theirs),
+        () -> readAssignments() && differing().allMatch(each -> isExplained(each, before)),
         this::describeDifferences);
+    // MetalLB may repeat a failed write of the same step only now.
+    List<ServiceDraft> late = differing().toList();
+    if (!late.isEmpty()) {
+      remove(late, before);
+    }
   }
 
   private void comparePoolStatus() {
