@@ -101,8 +101,9 @@ final class Restores {
     holds.cancel(key);
     for (ServiceIp ip : book.holds().remove(key)) {
       recordEnd(key);
+      // The hold has also kept the obsolete entries of other Services.
+      releases.vacated(ip);
       if (!kept.contains(ip)) {
-        releases.vacated(ip);
         agenda.addressesChanged();
       }
     }

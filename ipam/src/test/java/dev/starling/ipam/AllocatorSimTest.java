@@ -20,12 +20,18 @@ class AllocatorSimTest {
   private static final int SEEDS = Seeds.of(500).length;
   private static final int SEEDS_TO_FIND_A_BREACH = 20_000;
 
+  /** A restored Service shares its claim with an obsolete entry. */
+  private static final long OBSOLETE_ENTRY_SEED = 342_471_686;
+
   private static long[] seeds() {
     Long seed = Long.getLong("seed");
-    LongStream ofShortcuts = Stream.of(Shortcut.values()).mapToLong(each -> each.seed);
+    LongStream kept =
+        LongStream.concat(
+            Stream.of(Shortcut.values()).mapToLong(each -> each.seed),
+            LongStream.of(OBSOLETE_ENTRY_SEED));
     return seed != null
         ? new long[] {seed}
-        : LongStream.concat(Seeds.first(SEEDS), ofShortcuts).distinct().toArray();
+        : LongStream.concat(Seeds.first(SEEDS), kept).distinct().toArray();
   }
 
   @ParameterizedTest(name = "calm: {0}")
@@ -81,7 +87,14 @@ class AllocatorSimTest {
   private static void assertNothingIsLeftToDo(ApiServerModel server) {
     List<Service> before = server.list();
     new Watcher(server, Role.LEADER, 0).runUntil(0, 60_000_000_000L, server::serve);
-    assertThat(server.list()).as("after a restart").isEqualTo(before);
+    // A new leader fences the claim of an allocator that has died, which changes only a version.
+    assertThat(server.list().stream().map(AllocatorSimTest::assignment))
+        .as("after a restart")
+        .isEqualTo(before.stream().map(AllocatorSimTest::assignment).toList());
+  }
+
+  private static List<?> assignment(Service service) {
+    return List.of(service.uid(), service.ips(), service.annotations(), service.leftovers());
   }
 
   private static void assertSettled(Simulation simulation, Watcher leader) {
