@@ -82,7 +82,7 @@ class DetectorCrowdTest {
 
   private static double detectionMillis(int size, long seed) {
     var net = new DetectorNet(size, seed);
-    net.runForMillis(500 + seed * 7);
+    net.runForMillis(500 + seed % 50 * 7);
     MemberId victim = net.member((int) (seed % size));
     MemberId next = net.member(seed % size == 0 ? 1 : 0);
     long cutNanos = net.nowNanos;

@@ -30,7 +30,7 @@ class DetectorTest {
   @Seeded(50)
   void aCutOffMemberIsSuspectedByTheOthersAfterItsOwnPermitEnded(long seed) {
     var net = new DetectorNet(3 + (int) (seed % 7), seed);
-    net.runForMillis(500 + seed);
+    net.runForMillis(500 + seed % 50);
     MemberId victim = net.member((int) (seed % net.members.size()));
     long cutNanos = net.nowNanos;
     net.passes = (from, to) -> !from.equals(victim) && !to.equals(victim);
@@ -126,7 +126,7 @@ class DetectorTest {
   void whoeverDoesNotAnswerIsKnockedForByItsObserversOnceAnInterval(long seed) {
     var net = new DetectorNet(5, seed);
     net.batching.clear();
-    net.runForMillis(500 + 3 * seed);
+    net.runForMillis(500 + seed % 50 * 3);
     MemberId dead = net.member(2);
     net.passes = (from, to) -> !to.equals(dead) && !from.equals(dead);
     net.runForMillis(56);

@@ -92,7 +92,7 @@ class FailoverTimesSimTest {
       ip = cluster.ips.getFirst();
       cluster.startTogether();
       // The seeds spread the fault over one interval of the heartbeats.
-      cluster.runMillis(4_000 + 13 * seed);
+      cluster.runMillis(4_000 + seed % 50 * 13);
       List<String> names = cluster.nodes.stream().map(node -> node.name).toList();
       List<SimNode> ranked =
           Rendezvous.order(ip, names).stream()
