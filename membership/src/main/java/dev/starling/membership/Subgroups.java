@@ -5,6 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Assigns each member of a merge to one subgroup. A member that was evicted without noticing it
@@ -28,12 +30,26 @@ public final class Subgroups {
 
   /** Returns the subgroups, newest view first, without empty ones. */
   public static List<List<MemberId>> of(List<Merged> views) {
+    return of(views, _ -> true);
+  }
+
+  /**
+   * The same for a merge that leaves members out. An outdated view does not count those: its
+   * speaker has missed their eviction too, and its side would seem larger than the one that serves.
+   */
+  @Internal
+  public static List<List<MemberId>> of(List<Merged> views, Predicate<MemberId> merges) {
     List<Merged> newestFirst = new ArrayList<>(views);
     newestFirst.sort(Comparator.comparingLong(Merged::sequence).reversed());
     Set<MemberId> placed = new TreeSet<>();
     List<List<MemberId>> groups = new ArrayList<>();
     for (Merged view : newestFirst) {
-      List<MemberId> group = view.members().stream().filter(placed::add).toList();
+      boolean outdated = view.members().stream().anyMatch(placed::contains);
+      List<MemberId> group =
+          view.members().stream()
+              .filter(it -> !outdated || merges.test(it))
+              .filter(placed::add)
+              .toList();
       if (!group.isEmpty()) {
         groups.add(group);
       }

@@ -25,6 +25,18 @@ class SubgroupsTest {
   }
 
   @Test
+  void onlyACurrentViewCountsAMemberThatTheMergeLeavesOut() {
+    MemberId away = MemberId.of("d", 1);
+    Merged serving = new Merged(6, List.of(B, C));
+    List<MemberId> merged = List.of(A, B, C);
+    assertThat(
+            Subgroups.of(List.of(new Merged(4, List.of(A, away, B, C)), serving), merged::contains))
+        .containsExactly(List.of(B, C), List.of(A));
+    assertThat(Subgroups.of(List.of(new Merged(5, List.of(A, away)), serving), merged::contains))
+        .containsExactly(List.of(B, C), List.of(A, away));
+  }
+
+  @Test
   void aViewOfWhichNobodyIsLeftIsNoGroup() {
     List<Merged> views = List.of(new Merged(4, List.of(A, B)), new Merged(5, List.of(B, A)));
     assertThat(Subgroups.of(views)).containsExactly(List.of(B, A));

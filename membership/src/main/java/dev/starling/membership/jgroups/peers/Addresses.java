@@ -49,7 +49,8 @@ public final class Addresses {
                         group ->
                             new Subgroups.Merged(
                                 group.getViewId().getId(), members(group.getMembers().stream())))
-                    .toList())
+                    .toList(),
+                members::contains)
             : List.of();
     return viewId(view.getViewId()).map(id -> new View(id, members, subgroups));
   }
