@@ -146,9 +146,8 @@ final class Excuses {
   /** How often the host or one of its checks has failed, at most. */
   long failures(String host) {
     return episodes.stream()
-        .filter(
-            each ->
-                each.kind() == Kind.SHARED || (each.strikes(host) && each.kind() != Kind.FIREWALL))
+        .filter(each -> each.kind() == Kind.SHARED || each.strikes(host))
+        .filter(each -> each.kind() != Kind.FIREWALL || outlasts(each, Timers.STALL_GRACE))
         .count();
   }
 
@@ -175,7 +174,8 @@ final class Excuses {
           !restartGrace || outlasts(episode, Timers.RESTART_GRACE) || allOthersHad(ENDED, episode);
       // Speakers that restart together store the owners in a file.
       case RESTART -> outlasts(episode, Timers.RESTART_GRACE) || allOthersHad(FORGOT, episode);
-      case FIREWALL, SWITCH, ROUTER, SHARED, EDIT, KEYS, RELOADS, DUPLICATES -> false;
+      case FIREWALL -> outlasts(episode, Timers.STALL_GRACE);
+      case SWITCH, ROUTER, SHARED, EDIT, KEYS, RELOADS, DUPLICATES -> false;
     };
   }
 

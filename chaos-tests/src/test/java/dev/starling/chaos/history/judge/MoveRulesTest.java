@@ -29,6 +29,14 @@ class MoveRulesTest {
   }
 
   @Test
+  void aFirewallCostsAnIpOnlyAfterTheStallGrace() {
+    MadeUp longer = new MadeUp(Setup.of(3)).fault(Kind.FIREWALL, "n1", 10, 13.7);
+    assertThat(longer.move(Service.WEB, 13.1, "n2").broken()).isEmpty();
+    assertThat(three.fault(Kind.FIREWALL, "n1", 10, 12.5).move(Service.WEB, 12, "n2").broken())
+        .containsExactly(Rule.NEEDLESS_MOVE);
+  }
+
+  @Test
   void anIpReturnsAtAnyTimeUnlessFailbackIsNever() {
     three.fault(Kind.STOP, "n1", 10, 14).move(Service.DNS, 10, "n2").move(Service.WEB, 10, "n2");
 
