@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Stall;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.placement.Preference;
 import java.util.Collections;
 import java.util.List;
@@ -68,6 +69,59 @@ class LastOwnerSimTest {
           cluster.faults.heal();
           cluster.runMillis(3_000);
           assertThat(placed.agreedOwners()).isEqualTo(owners);
+        });
+  }
+
+  @Test
+  void theLoneStandbyOfAPairAnswersForAStalledOwnerUntilItTakesOver() {
+    simulate(
+        2,
+        2,
+        placed -> {
+          startOnN1(placed);
+          Cluster cluster = placed.cluster;
+          ServiceIp ip = cluster.ips.getFirst();
+          cluster.faults.part(0, 1);
+          cluster.runMillis(placed.random.nextLong(8_000, 9_000));
+          cluster.pause(0, 12_000);
+          // The standby needs two rounds of probes to find the owner silent.
+          cluster.runMillis(1_900);
+          assertThat(cluster.segment.given(ip)).containsExactly(cluster.segment.macOf(0));
+          for (int millis = 0; millis < 4_000; millis += 10) {
+            cluster.runMillis(10);
+            assertThat(cluster.segment.given(ip)).as("after %d ms", millis).hasSize(1);
+          }
+          assertThat(placed.answering(ip)).containsExactly("n2");
+          cluster.faults.heal();
+          cluster.runMillis(10_000);
+        });
+  }
+
+  @Test
+  void aDeafOwnerStopsAnsweringWhenAReturnedNodeAnnouncesItsIp() {
+    simulate(
+        3,
+        3,
+        placed -> {
+          placed.cluster.configuration.unique = false;
+          startOnN1(placed);
+          Cluster cluster = placed.cluster;
+          SimNode owner = cluster.nodes.getFirst();
+          ServiceIp ip = cluster.ips.getFirst();
+          cluster.faults.cut(2);
+          cluster.runMillis(3_000);
+          cluster.faults.part(0, 1);
+          cluster.runMillis(500);
+          cluster.step(
+              owner, new Event.ForeignClaim(ip, SimNode.LINK, Segment.STRANGER.toString(), true));
+          cluster.runMillis(20);
+          assertThat(placed.answering(ip)).containsExactly("n1");
+          cluster.step(
+              owner, new Event.ForeignClaim(ip, SimNode.LINK, cluster.segment.macOf(2), true));
+          cluster.runMillis(20);
+          assertThat(placed.answering(ip)).isEmpty();
+          cluster.faults.heal();
+          cluster.runMillis(5_000);
         });
   }
 

@@ -63,13 +63,22 @@ final class Segment {
             asker,
             other,
             () -> {
-              if (other.answers(ip, cluster.nowNanos())
-                  && !cluster.network.defers(other, asker, ip)) {
-                frame(other, asker, () -> radar(asker, ip, other));
+              SimNode named = namedBy(other, ip);
+              if (named != null && named != asker && !cluster.network.defers(other, asker, ip)) {
+                frame(other, asker, () -> radar(asker, ip, named));
               }
             });
       }
     }
+  }
+
+  /** A proxy's reply names the owner, also to a peer that probes. */
+  private SimNode namedBy(SimNode node, ServiceIp ip) {
+    if (node.answers(ip, cluster.nowNanos())) {
+      return node;
+    }
+    MacAddress held = node.holds(ip, cluster.nowNanos());
+    return held == null ? null : cluster.nodes.get(macs.indexOf(held.toString()));
   }
 
   /** The stranger, and each node or kernel that has one of the IPs, replies to {@code asker}. */

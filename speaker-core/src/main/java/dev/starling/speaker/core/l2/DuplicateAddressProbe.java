@@ -176,6 +176,12 @@ public final class DuplicateAddressProbe {
     return check.phase == Phase.ELSEWHERE ? Silence.ANSWERED_ELSEWHERE : Silence.ASKING;
   }
 
+  /** Whether the IP was probed, and no host answers for it. */
+  boolean isUnanswered(ServiceIp ip) {
+    Check check = checks.get(ip);
+    return check != null && check.isClear();
+  }
+
   /** Returns the MAC address of the host whose answers keep this speaker from an IP, or null. */
   @Nullable String answeredElsewhereBy(ServiceIp ip) {
     Check check = checks.get(ip);

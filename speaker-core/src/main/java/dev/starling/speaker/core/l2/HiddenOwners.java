@@ -4,6 +4,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.ownership.OwnerTable;
@@ -12,8 +13,10 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +37,9 @@ public final class HiddenOwners implements Part {
     Set<MacAddress> macs = Set.of();
     Map<String, ServiceIp> addresses = Map.of();
     boolean hasHeadStart;
+
+    /** The MAC address that has replied on each link during the grace. */
+    final Map<String, MacAddress> replies = new HashMap<>();
   }
 
   private final StepContext step;
@@ -44,6 +50,7 @@ public final class HiddenOwners implements Part {
   private final SortedMap<String, Long> graceEnds = new TreeMap<>();
   private long membersRevision = -1;
   private long dueNanos = Instants.NEVER;
+  private boolean newReply;
 
   /** {@code addresses} finds a member's address on each local link. */
   public HiddenOwners(
@@ -61,6 +68,11 @@ public final class HiddenOwners implements Part {
   private boolean hasMac(@Nullable String node, String mac) {
     Host host = node == null ? null : hosts.get(node);
     return host != null && MacAddress.parse(mac).filter(host.macs::contains).isPresent();
+  }
+
+  /** Whether another node had this MAC address when it was last a member. */
+  public boolean isPeerMac(String mac) {
+    return hosts.keySet().stream().anyMatch(node -> !node.equals(step.node()) && hasMac(node, mac));
   }
 
   boolean isByLastOwner(Event.ForeignClaim claim) {
@@ -90,6 +102,8 @@ public final class HiddenOwners implements Part {
         if (hasMac(grace.getKey(), reply.mac().toString())) {
           long endNanos = Instants.earlier(grace.getValue(), nowNanos + 3 * INTERVAL_NANOS);
           table.reservations.put(Reservation.Reason.HIDDEN.of(grace.getKey()), endNanos);
+          Host host = Objects.requireNonNull(hosts.get(grace.getKey()));
+          newReply |= host.replies.put(reply.link(), reply.mac()) == null;
         }
       }
     }
@@ -122,12 +136,33 @@ public final class HiddenOwners implements Part {
           if (host.hasHeadStart && !before) {
             begin(node, nowNanos);
           }
+          if (!graceEnds.containsKey(node)) {
+            host.replies.clear();
+          }
           for (MacAddress mac :
               due && graceEnds.containsKey(node) ? host.macs : Set.<MacAddress>of()) {
             host.addresses.forEach((link, ip) -> out.frame(new Effect.ProbeLink(link, ip, mac)));
           }
         });
     dueNanos = graceEnds.isEmpty() ? Instants.NEVER : due ? nowNanos + INTERVAL_NANOS : dueNanos;
+  }
+
+  /** Returns true once after a host has first replied on a link. */
+  boolean pollNewReply() {
+    boolean before = newReply;
+    newReply = false;
+    return before;
+  }
+
+  /**
+   * Returns the MAC address by link with which this speaker may answer for a reserved IP. Only one
+   * of a pair may: a third speaker would take the answers for the owner's, and end its own grace.
+   */
+  Map<String, MacAddress> proxyMacs(ServiceIp ip) {
+    String owner = table.ledger.lastOwner(ip);
+    Host host = owner != null && table.reservations.isHidden(owner) ? hosts.get(owner) : null;
+    Plan plan = step.plan();
+    return host != null && plan != null && plan.expected().size() == 2 ? host.replies : Map.of();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.l2;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -27,6 +28,7 @@ import dev.starling.speaker.core.time.ListeningClock;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -61,6 +63,7 @@ public final class L2Advertiser implements Advertiser {
   private Assignment assignment = Assignment.NONE;
   private Set<ServiceIp> withheld = Set.of();
   private Set<String> staleNodes = Set.of();
+  private Map<String, Map<ServiceIp, MacAddress>> proxied = Map.of();
   private boolean draining;
   private boolean lacksWitness;
   private boolean mayKeepAnswering;
@@ -315,6 +318,9 @@ public final class L2Advertiser implements Advertiser {
       }
     }
     defer(nowNanos, out);
+    if (hidden.pollNewReply() || next.election() != assignment.election()) {
+      proxied = proxiesOfHiddenOwners();
+    }
     if (next.election() != assignment.election()) {
       assignment = next;
       moves.elected(
@@ -347,6 +353,30 @@ public final class L2Advertiser implements Advertiser {
     conflicts.update(announcer.answers(), undisputed, nowNanos, out);
     sendProbes(nowNanos, out);
     noteAnsweredElsewhere(out);
+  }
+
+  /** Returns, by link, the MAC addresses of hidden owners for which this speaker answers. */
+  public Map<String, Map<ServiceIp, MacAddress>> proxiedIps() {
+    return proxied;
+  }
+
+  private Map<String, Map<ServiceIp, MacAddress>> proxiesOfHiddenOwners() {
+    Map<String, Map<ServiceIp, MacAddress>> answers = new TreeMap<>();
+    for (ServiceIp ip : table.reservedIps()) {
+      ServicePlan service = table.serviceOf(ip);
+      if (service == null || service.isProvided() || !probe.isUnanswered(ip)) {
+        continue;
+      }
+      Map<String, MacAddress> macs = hidden.proxyMacs(ip);
+      configuration.linksOf(ip, service).stream()
+          .flatMap(
+              name ->
+                  segment.usableLinks().getOrDefault(name, Collections.emptySortedSet()).stream())
+          .filter(macs::containsKey)
+          .forEach(
+              link -> answers.computeIfAbsent(link, _ -> new TreeMap<>()).put(ip, macs.get(link)));
+    }
+    return answers;
   }
 
   private void defer(long nowNanos, StepEffects out) {

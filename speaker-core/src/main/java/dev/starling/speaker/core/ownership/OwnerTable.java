@@ -245,6 +245,11 @@ public final class OwnerTable {
     return refusals.getOrDefault(ip, Collections.emptySortedSet());
   }
 
+  /** Returns the IPs that this node has won, and leaves free for their last owners. */
+  public Set<ServiceIp> reservedIps() {
+    return reserved.keySet();
+  }
+
   Set<ServiceIp> withheld() {
     return withheld;
   }

@@ -44,6 +44,10 @@ public final class Reservations {
     return has(_ -> true, Reason.RECONNECTED) || has(node::equals, Reason.ABSENT);
   }
 
+  public boolean isHidden(String node) {
+    return untilNanos.containsKey(Reason.HIDDEN.of(node));
+  }
+
   void expire(long nowNanos) {
     untilNanos.values().removeIf(end -> Instants.hasCome(end, nowNanos));
   }

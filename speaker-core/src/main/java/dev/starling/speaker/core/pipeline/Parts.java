@@ -96,8 +96,11 @@ final class Parts {
     var peers =
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
     restarts = new RestartGrace(step, local, table, linkChecks, placement, failovers, peers);
-    stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts);
-    var proxies = new ProxyAdvertiser(step, restarts, links, guard, stalls::proxiedIps);
+    stalls =
+        new StallGrace(step, members, table, links, linkChecks, guard, restarts, hidden::isPeerMac);
+    var proxies =
+        new ProxyAdvertiser(
+            step, restarts, links, guard, () -> List.of(stalls.proxiedIps(), l2.proxiedIps()));
     var carryOver = new MergeCarryOver(node, members, local.own(), placement);
     var rules = new ClaimRules(step, members, guard, placement, table.reservations, l2.segment());
     ownership =
@@ -155,9 +158,9 @@ final class Parts {
         stale,
         // What this node answers, announces and asks of its kernel.
         stalls,
-        proxies,
         hidden,
         l2,
+        proxies,
         bgp,
         provider,
         connections,

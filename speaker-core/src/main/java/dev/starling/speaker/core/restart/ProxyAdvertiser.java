@@ -46,8 +46,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final UniqueGuard guard;
   private final HandBack handBack = new HandBack();
 
-  /** The answers for stalled peers, which share the table of each link. */
-  private final Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled;
+  /** The answers for stalled peers in and outside the view, which share the table of each link. */
+  private final Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled;
 
   /** Only a running speaker can announce the one route of such an IP. */
   private Set<ServiceIp> routedByOwner = Set.of();
@@ -55,7 +55,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private Map<ServiceIp, List<String>> answered = Map.of();
   private SortedMap<String, SortedSet<String>> usable = Collections.emptySortedMap();
   private SortedMap<String, Map<ServiceIp, MacAddress>> published = Collections.emptySortedMap();
-  private Map<String, Map<ServiceIp, MacAddress>> lastStalled = Map.of();
+  private List<Map<String, Map<ServiceIp, MacAddress>>> lastStalled = List.of();
   private Map<ServiceIp, Assignment.Proxy> lastProxies = Map.of();
   private long election;
   private long revision;
@@ -66,7 +66,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       RestartGrace grace,
       LinkTable links,
       UniqueGuard guard,
-      Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled) {
+      Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled) {
     this.stalled = stalled;
     this.guard = guard;
     node = step.node();
@@ -251,7 +251,9 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
 
   private void publish(StepEffects out) {
     SortedMap<String, Map<ServiceIp, MacAddress>> next = new TreeMap<>();
-    stalled.get().forEach((link, ips) -> next.put(link, new TreeMap<>(ips)));
+    for (var answers : stalled.get()) {
+      answers.forEach((link, ips) -> next.computeIfAbsent(link, _ -> new TreeMap<>()).putAll(ips));
+    }
     handBack.addTo(next);
     for (AbsentNode each : grace.absent.all()) {
       each.answered = new HashSet<>();

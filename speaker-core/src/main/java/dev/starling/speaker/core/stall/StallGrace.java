@@ -43,6 +43,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   private final OwnerTable table;
   private final UniqueGuard guard;
   private final RestartGrace restarts;
+  private final Predicate<String> isPeerMac;
   private final OwnerHistory history;
   private final PeerField<StallField> peerFields =
       new PeerField<>(FieldCodec.STALL, StallField::parse, StallField.OFF);
@@ -113,7 +115,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
       LinkTable links,
       LinkChecks linkChecks,
       UniqueGuard guard,
-      RestartGrace restarts) {
+      RestartGrace restarts,
+      Predicate<String> isPeerMac) {
+    this.isPeerMac = isPeerMac;
     this.step = step;
     this.members = members;
     this.linkChecks = linkChecks;
@@ -187,10 +191,20 @@ public final class StallGrace implements ElectionPart, FieldSource {
         MemberId member = members.memberWithMac(claim.mac());
         if (member != null && isOwnedByAnother(claim.ip(), member)) {
           takeovers.put(isOwn(claim.ip()), new Takeover(member, claim.ip(), nowNanos));
+        } else if (member == null
+            && isOwn(claim.ip())
+            && hearsNoPeer()
+            && isPeerMac.test(claim.mac())) {
+          // The silent members have merged with that node, and left this speaker out.
+          evictedNanos = nowNanos;
         }
       }
       default -> {}
     }
+  }
+
+  private boolean hearsNoPeer() {
+    return isAnyPeerSilent() && silent.keySet().containsAll(members.others());
   }
 
   private void encodeField() {
