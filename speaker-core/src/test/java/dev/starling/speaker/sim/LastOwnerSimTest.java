@@ -126,6 +126,33 @@ class LastOwnerSimTest {
   }
 
   @Test
+  void anOwnerResumesBesideAUniqueServiceIfItsLastPeerNeverConfirmsTheView() {
+    simulate(
+        3,
+        3,
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.configuration.unique = true;
+          // n2 is the coordinator, and so has the view first.
+          Collections.fill(placed.prefer, List.of("n2"));
+          start(placed);
+          SimNode owner = cluster.nodes.get(1);
+          cluster.afterStep =
+              (_, _) -> {
+                if (owner.view.members().size() == 2) {
+                  cluster.faults.part(0, 1);
+                }
+              };
+          cluster.kill(2);
+          cluster.runMillis(1_200);
+          assertThat(owner.published()).contains(cluster.ips.getFirst());
+          cluster.afterStep = (_, _) -> {};
+          cluster.faults.heal();
+          cluster.runMillis(5_000);
+        });
+  }
+
+  @Test
   void standbysThatWereAwayTogetherLeaveTheIpsToThePrimary() {
     simulate(
         3,

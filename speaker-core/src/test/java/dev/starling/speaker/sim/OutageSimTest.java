@@ -80,6 +80,22 @@ class OutageSimTest {
   }
 
   @Test
+  void aPowerCutJustAfterAPauseOfTheSwitchTakesOneTimeout() {
+    simulate(
+        3,
+        run -> {
+          run.forEachNode(run.cluster.faults::cut);
+          run.cluster.runMillis(run.random.nextLong(400, 500));
+          run.cluster.faults.heal();
+          run.cluster.runMillis(250);
+          run.cluster.faults.cut(run.owner);
+          // In a larger cluster, a speaker does not hear each peer again.
+          run.cluster.runMillis(run.placed.size <= 5 ? 300 : 1_500);
+          assertThat(run.placed.answering(run.ip)).hasSize(1).doesNotContain(run.ownerName());
+        });
+  }
+
+  @Test
   void aPowerCutDuringAFirewallReloadTakesOneTimeout() {
     simulate(
         3,

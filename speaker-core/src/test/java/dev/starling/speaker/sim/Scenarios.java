@@ -207,7 +207,8 @@ final class Scenarios {
     cluster.runMillis(4500);
     invariants.checkOneOwner();
     cluster.kill(random.nextInt(size));
-    cluster.runMillis(TAKE_OVER_MILLIS);
+    // The host still answers, so a peer outside its view grants it the stall grace.
+    cluster.runMillis(TAKE_OVER_MILLIS + cluster.stallNanos / MS);
     if (cluster.nodes.stream().anyMatch(node -> node.alive)) {
       invariants.checkOneOwner();
     }

@@ -205,6 +205,34 @@ class StallSimTest {
   }
 
   @Test
+  void newClientsOfARestartingNodeAreServedWhileItsProxyIsStalled() {
+    simulate(
+        3,
+        run -> {
+          Cluster cluster = run.cluster;
+          ServiceIp ip = cluster.ips.getFirst();
+          run.owners.keySet().retainAll(Set.of(ip));
+          cluster.step(cluster.nodes.get(run.victim), new Event.RestartRequested());
+          run.expectUnmoved(500);
+          SimNode proxy =
+              cluster.nodes.stream()
+                  .filter(it -> it.proxied.containsKey(ip))
+                  .findFirst()
+                  .orElseThrow();
+          cluster.pause(proxy.index, 2_500);
+          run.expectUnmoved(300);
+          // Beside a unique service, a speaker whose only observer is stalled has no lease.
+          run.expect(2_150, cluster.configuration.unique && run.placed.size == 3 ? 0 : 1);
+          run.expectUnmoved(300);
+          assertThat(cluster.nodes)
+              .filteredOn(it -> it.proxied.containsKey(ip))
+              .containsExactly(proxy);
+          run.placed.start(run.victim);
+          run.expectUnmoved(3_000);
+        });
+  }
+
+  @Test
   void theShortestGraceOfAllMembersApplies() {
     simulate(
         2,
@@ -258,8 +286,9 @@ class StallSimTest {
 
   @Test
   void anObserverLeavesItsOwnPauseOutOfAStall() {
+    // One of a pair may lack its lease after the pause, and then ends the other's grace.
     simulate(
-        2,
+        3,
         run -> {
           run.cluster.pause(run.peer, 1_500);
           run.cluster.pause(run.victim, 2_000);

@@ -44,8 +44,8 @@ public record Assignment(
   /**
    * The node that answers for an IP of a restarting owner.
    *
-   * @param mayAnswer false while the quorum rules or a lease of the owner forbid answers; has
-   *     meaning only if the proxy is this node
+   * @param mayAnswer false while the quorum rules or a lease of the owner forbid this node's
+   *     answers
    */
   public record Proxy(String owner, String node, boolean mayAnswer) {}
 }

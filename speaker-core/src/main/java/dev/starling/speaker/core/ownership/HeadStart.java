@@ -125,6 +125,7 @@ public final class HeadStart {
         .forEach(ownGroup::addAll);
     for (MemberId member : members.others()) {
       PeerProgress peer = peer(member);
+      peer.heardAgain = false;
       boolean joins = !before.contains(member);
       peer.justMerged = view.isMerge() && (joins || !ownGroup.contains(member));
       peer.state = view.isMerge() ? State.MERGED : joins ? State.STARTING : peer.state;
@@ -216,6 +217,8 @@ public final class HeadStart {
     if (isCutOff) {
       reservations.put(Reason.RECONNECTED.of(""), nowNanos + RECONNECT_NANOS);
       peers.values().forEach(peer -> peer.justMerged = false);
+    } else if (reservations.hasReconnected() && hasHeardAllAgain()) {
+      reservations.cancel(_ -> true, Reason.RECONNECTED);
     }
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
@@ -230,6 +233,13 @@ public final class HeadStart {
       }
       deadlineNanos = Instants.earlier(deadlineNanos, peer.assumedBackNanos);
     }
+  }
+
+  /** After an outage that has changed no view, a later silence is the peer's own failure. */
+  private boolean hasHeardAllAgain() {
+    return step.viewChange().complete()
+        && step.hasLease()
+        && members.others().stream().allMatch(it -> peer(it).heardAgain);
   }
 
   private void described(MemberId member, long nowNanos) {

@@ -42,6 +42,9 @@ final class PeerProgress {
   Contact contact = Contact.HEARD;
   boolean suspected;
 
+  /** Whether a heartbeat has ended its latest silence, in this view. */
+  boolean heardAgain;
+
   /** Whether the latest view has merged it in, and this speaker has not been cut off since. */
   boolean justMerged;
 
@@ -63,6 +66,7 @@ final class PeerProgress {
 
   void stallChanged(Stall stall, boolean crashed, long nowNanos) {
     Stall.Phase phase = stall.phase();
+    heardAgain = phase == Stall.Phase.RESUMED;
     if (phase == Stall.Phase.STALLED) {
       assumedBackNanos = Instants.NEVER;
       if (!crashed) {

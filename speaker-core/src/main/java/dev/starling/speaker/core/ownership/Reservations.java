@@ -40,8 +40,12 @@ public final class Reservations {
     return List.of(reasons).contains(it.reason()) && nodes.test(it.node());
   }
 
+  boolean hasReconnected() {
+    return !untilNanos.isEmpty() && has(_ -> true, Reason.RECONNECTED);
+  }
+
   public boolean hasHeadStart(String node) {
-    return has(_ -> true, Reason.RECONNECTED) || has(node::equals, Reason.ABSENT);
+    return hasReconnected() || has(node::equals, Reason.ABSENT);
   }
 
   public boolean isHidden(String node) {

@@ -100,7 +100,12 @@ final class Parts {
         new StallGrace(step, members, table, links, linkChecks, guard, restarts, hidden::isPeerMac);
     var proxies =
         new ProxyAdvertiser(
-            step, restarts, links, guard, () -> List.of(stalls.proxiedIps(), l2.proxiedIps()));
+            step,
+            restarts,
+            links,
+            guard,
+            () -> List.of(stalls.proxiedIps(), l2.proxiedIps()),
+            stalls::stalledNodes);
     var carryOver = new MergeCarryOver(node, members, local.own(), placement);
     var rules = new ClaimRules(step, members, guard, placement, table.reservations, l2.segment());
     ownership =

@@ -49,6 +49,9 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   /** The answers for stalled peers in and outside the view, which share the table of each link. */
   private final Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled;
 
+  private final Supplier<Set<String>> stalledNodes;
+  private Set<String> silentProxies = Set.of();
+
   /** Only a running speaker can announce the one route of such an IP. */
   private Set<ServiceIp> routedByOwner = Set.of();
 
@@ -66,7 +69,9 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       RestartGrace grace,
       LinkTable links,
       UniqueGuard guard,
-      Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled) {
+      Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled,
+      Supplier<Set<String>> stalledNodes) {
+    this.stalledNodes = stalledNodes;
     this.stalled = stalled;
     this.guard = guard;
     node = step.node();
@@ -117,7 +122,9 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   public void prepare(ElectionInputs inputs, long nowNanos, StepEffects out) {
     if (!grace.absent.all().isEmpty()) {
       var next = links.resolve(inputs.usableLinks());
-      revision += next.equals(usable) ? 0 : 1;
+      Set<String> silent = stalledNodes.get();
+      revision += next.equals(usable) && silent.equals(silentProxies) ? 0 : 1;
+      silentProxies = silent;
       usable = next;
     }
   }
@@ -227,7 +234,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
         .forEach(
             (ip, proxy) -> {
               proxies.computeIfAbsent(proxy.owner(), _ -> new TreeMap<>()).put(ip, proxy.node());
-              if (proxy.node().equals(node)) {
+              if (proxy.node().equals(node) || standsIn(proxy, assignment.services().apply(ip))) {
                 AbsentNode absent = Objects.requireNonNull(grace.absent.get(proxy.owner()));
                 ServicePlan service = Objects.requireNonNull(assignment.services().apply(ip));
                 if (service.isProvided()) {
@@ -247,6 +254,14 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       each.monitor(used, listeningNanos);
       each.echo.enable(used.isEmpty() && pinged.contains(each.departure.node()), listeningNanos);
     }
+  }
+
+  /** The observers of a stalled proxy answer in its place, as they do for a stalled owner. */
+  private boolean standsIn(Assignment.Proxy proxy, @Nullable ServicePlan service) {
+    return silentProxies.contains(proxy.node())
+        && service != null
+        && !service.unique()
+        && !service.isProvided();
   }
 
   private void publish(StepEffects out) {

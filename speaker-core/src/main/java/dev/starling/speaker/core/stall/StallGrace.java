@@ -152,6 +152,13 @@ public final class StallGrace implements ElectionPart, FieldSource {
     return !silent.isEmpty() && silent.values().stream().anyMatch(peer -> peer.stalled);
   }
 
+  public Set<String> stalledNodes() {
+    return silent.values().stream()
+        .filter(it -> it.stalled)
+        .map(it -> it.node)
+        .collect(Collectors.toSet());
+  }
+
   /** Whether the peers have just fallen silent together, as in a pause of the switch. */
   public boolean arePeersLate() {
     return !silent.isEmpty()
@@ -489,7 +496,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
         // lease.
         boolean orphaned = before != null && !before.equals(owner) && !others.containsKey(before);
         // After an outage no kernel renews the lease, so one of a pair must go on alone.
-        boolean stuck = orphaned || (node.equals(owner) && others.size() == 1 && !sealedLease);
+        // Beside a unique IP it waits for the sake of its quorum, but only while its host serves.
+        boolean own = owner == null ? node.equals(before) : node.equals(owner) && !sealedLease;
+        boolean stuck = orphaned || (own && others.size() == 1);
         if (stuck && !now.leased && !ranking.service().unique()) {
           neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
         } else if (now.draining
