@@ -62,6 +62,7 @@ final class OutageCauses {
       causes.allowed.add(after(Excuse.IN_A_HANDOVER, silent.from(), Timers.KERNEL));
     }
     seen.episodes().forEach(causes::addSilence);
+    seen.episodes().forEach(causes::addWithdrawnAlert);
     causes.addFaults();
     if (!excuses.hasQuorum(excuses.recentSince(silent.from()), silent.from())) {
       causes.allowed.add(after(Excuse.WHILE_A_LONE_OWNER_PROBES, silent.from(), Timers.FAILOVER));
@@ -172,7 +173,7 @@ final class OutageCauses {
     boolean ofOwner = strikesAServer(fault);
     switch (fault.kind()) {
       case STALL, CRASH, RESTART -> {
-        if (ofOwner) {
+        if (ofOwner || mayStallAProxy(fault)) {
           allowed.add(after(Excuse.UNTIL_A_PEER_ANSWERS, fault.from(), failover(fault)));
         }
         // A standby cannot answer for an owner that is outside its view.
@@ -199,12 +200,32 @@ final class OutageCauses {
     }
   }
 
+  /** Observers alert in a pause without a witness, and when a deaf one sees a handover. */
+  private void addWithdrawnAlert(Episode fault) {
+    boolean alerts =
+        switch (fault.kind()) {
+          case SWITCH -> occurred(Kind.ROUTER, excuses.recentSince(fault.from()), fault.to());
+          case FIREWALL, DATAGRAMS -> occurred(Kind.STOP, fault.from(), fault.to());
+          default -> false;
+        };
+    if (alerts) {
+      allowed.add(after(Excuse.AFTER_A_WITHDRAWN_ALERT, fault.to(), Timers.WITHDRAWN_ALERT));
+    }
+  }
+
+  private boolean occurred(Kind kind, double from, double to) {
+    return seen.episodes().stream().anyMatch(it -> it.kind() == kind && it.touches(from, to));
+  }
+
+  private boolean mayStallAProxy(Episode fault) {
+    return fault.kind() == Kind.STALL
+        && seen.episodes().stream()
+            .filter(it -> it.kind() == Kind.CRASH || it.kind() == Kind.RESTART)
+            .anyMatch(it -> strikesAServer(it) && it.touches(fault.from(), fault.from()));
+  }
+
   private boolean beginsBeforeAMerge(Episode fault) {
-    return seen.episodes().stream()
-        .anyMatch(
-            it ->
-                it.kind() == Kind.SWITCH
-                    && it.touches(fault.from() - Timers.TIMEOUT, fault.from()));
+    return occurred(Kind.SWITCH, fault.from() - Timers.TIMEOUT, fault.from());
   }
 
   /** New clients wait while no speaker runs, and beside a unique service while most are stalled. */

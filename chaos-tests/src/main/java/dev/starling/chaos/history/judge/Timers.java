@@ -12,6 +12,7 @@ final class Timers {
   static final double ASKING = 0.03;
   static final double KERNEL = 0.07;
   static final double HANDOVER = 1.25;
+  static final double WITHDRAWN_ALERT = 0.5;
   static final double PLANNED_MOVE = 3;
   static final double CHECK_INTERVAL = 0.5;
 

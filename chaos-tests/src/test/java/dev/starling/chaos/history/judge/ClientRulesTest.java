@@ -71,6 +71,14 @@ class ClientRulesTest {
   }
 
   @Test
+  void leasesReturnLateOnlyAfterAPauseWithoutAWitness() {
+    three.fault(Kind.SWITCH, ALL, 10, 10.3).silent(Service.DNS, 10, 10.75);
+    assertThat(three.broken()).containsExactly(Rule.NO_ANSWER);
+    assertThat(three.fault(Kind.ROUTER, ALL, 7, 9.9).broken()).isEmpty();
+    assertThat(three.silent(Service.DNS, 10, 11).broken()).containsExactly(Rule.NO_ANSWER);
+  }
+
+  @Test
   void aStopBesideAStallExcusesNoSecondsBesideAFitHost() {
     three.fault(Kind.STALL, "n2", 10, 14.4).fault(Kind.STOP, "n1", 10.1, 16);
 

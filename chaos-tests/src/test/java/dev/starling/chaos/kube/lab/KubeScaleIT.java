@@ -64,10 +64,10 @@ class KubeScaleIT extends SpeakersCase {
   private static final Duration LONG_QUIET = Duration.ofSeconds(61);
   private static final Duration QUIET_LIMIT = Duration.ofMinutes(5);
 
-  /** Measured 114 MiB, and up to 129 on a busy machine, where the speaker defers collections. */
+  /** Measured 119 to 125 MiB, and more on a busy machine, where the speaker defers collections. */
   private static final long RESIDENT_KIB = 136 * 1024;
 
-  /** With a heap at its limit; measured 117 to 129 MiB. */
+  /** With a heap at its limit; measured 134 to 146 MiB. */
   private static final long MANY_RESIDENT_KIB = 160 * 1024;
 
   /** Three times what was measured, with all on two cores. */
