@@ -139,7 +139,7 @@ class LastOwnerSimTest {
           SimNode owner = cluster.nodes.get(1);
           cluster.afterStep =
               (_, _) -> {
-                if (owner.view.members().size() == 2) {
+                if (owner.view != null && owner.view.members().size() == 2) {
                   cluster.faults.part(0, 1);
                 }
               };

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The layer 2 segment: frames that ask, answer and announce, whatever becomes of datagrams. */
 final class Segment {
@@ -73,7 +74,7 @@ final class Segment {
   }
 
   /** A proxy's reply names the owner, also to a peer that probes. */
-  private SimNode namedBy(SimNode node, ServiceIp ip) {
+  private @Nullable SimNode namedBy(SimNode node, ServiceIp ip) {
     if (node.answers(ip, cluster.nowNanos())) {
       return node;
     }
