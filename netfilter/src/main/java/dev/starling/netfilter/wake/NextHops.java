@@ -33,6 +33,7 @@ public final class NextHops implements AutoCloseable {
   private static final byte RTN_LOCAL = 2;
   private static final byte RTN_THROW = 9;
   private static final byte NTF_USE = 1;
+  private static final int NUD_INCOMPLETE = 0x01;
   private static final int NUD_STALE = 0x04;
 
   /** NUD_REACHABLE, NUD_NOARP and NUD_PERMANENT. */
@@ -101,6 +102,24 @@ public final class NextHops implements AutoCloseable {
   /** Whether a neighbour has answered so recently that the kernel would not ask for it. */
   public boolean isConfirmed(int link, ServiceIp neighbour) throws IOException {
     return lookUp(link, neighbour).stream().anyMatch(it -> (it.state() & NUD_CONNECTED) != 0);
+  }
+
+  /** Returns up to {@code limit} neighbours on a link whose replies the kernel awaits. */
+  public List<ServiceIp> unresolved(int link, int limit) throws IOException {
+    List<ServiceIp> found = new ArrayList<>();
+    kernel.attempt(
+        new Request().message(RTM_GETNEIGH, Request.DUMP, Request.struct(ENTRY_BYTES)),
+        in -> {
+          int ip = in.findAfter(ENTRY_BYTES, DESTINATION);
+          if (found.size() < limit
+              && ip != Reply.ABSENT
+              && in.hostInt(BODY, 4) == link
+              && in.hostShort(BODY, 8) == NUD_INCOMPLETE) {
+            found.add(ServiceIp.ofBytes(in.bytes(ip)));
+          }
+          return true;
+        });
+    return found;
   }
 
   private List<Neighbour> lookUp(int link, ServiceIp hop) throws IOException {

@@ -2,6 +2,7 @@ package dev.starling.speaker.announce.link;
 
 import dev.starling.membership.Membership;
 import java.net.InetAddress;
+import java.util.List;
 
 /**
  * Refreshes the kernel's neighbour entry of a peer by an ARP or NDP probe from the bind address.
@@ -21,7 +22,7 @@ public final class PeerSeeker implements Membership.Seeker {
   public void seek(InetAddress peer) {
     for (Port port : ports.all()) {
       if (port.info().addresses().contains(bind)) {
-        port.seek(peer, bind);
+        port.seek(peer, List.of(bind));
       }
     }
   }

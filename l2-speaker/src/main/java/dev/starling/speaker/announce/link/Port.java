@@ -420,12 +420,11 @@ public final class Port {
         .toList();
   }
 
-  /** Sends one probe for {@code peer}, with the card's address {@code from} as its source. */
-  void seek(InetAddress peer, InetAddress from) {
+  /** Sends one probe for {@code peer}, from one of these addresses of the card. */
+  void seek(InetAddress peer, List<InetAddress> from) {
     Link open = link;
     if (open != null) {
-      probeFrames(info, List.of(peer), List.of(from))
-          .forEach(frame -> open.send(frame, frame.length));
+      probeFrames(info, List.of(peer), from).forEach(frame -> open.send(frame, frame.length));
     }
   }
 

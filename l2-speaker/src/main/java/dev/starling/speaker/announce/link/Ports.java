@@ -106,6 +106,9 @@ public final class Ports {
   public interface Inspector {
     /** Posts the changes to the core, and returns whether the next inspection should come soon. */
     boolean inspect(Collection<Port> ports, boolean linksChanged, long nowNanos);
+
+    /** The port is usable again, and the core does not know it yet. */
+    default void recovered(Port port) {}
   }
 
   /** Joins the multicast groups that a link needs. */
@@ -333,6 +336,9 @@ public final class Ports {
     updateReserved();
     configure(port);
     host.groups.keep(info, solicited.of(port), recovered);
+    if (recovered) {
+      host.inspector.recovered(port);
+    }
     if (info.usable() && !port.subnetAddresses().isEmpty()) {
       // Check the routes before the link is posted as usable, so that the core claims nothing on a
       // link where the host cannot reply yet.

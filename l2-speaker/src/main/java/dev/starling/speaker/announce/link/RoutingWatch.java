@@ -5,6 +5,7 @@ import dev.starling.arpndp.link.HostRouting.Card;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.netfilter.wake.NextHops;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.link.LinkAddress;
 import dev.starling.speaker.core.linkcheck.ReplyPath;
@@ -34,10 +35,12 @@ final class RoutingWatch implements Ports.Inspector {
   static final long CONFIRM_NANOS = 200_000_000L;
 
   private static final int BOND_PORTS_MAX = 16;
+  private static final int NEIGHBOURS_MAX = 256;
   private static final Logger LOG = LoggerFactory.getLogger(RoutingWatch.class);
 
   private final HostRouting kernel;
   private final Consumer<Event> core;
+  private final NextHops neighbours = new NextHops();
   private final Map<String, History> histories = new HashMap<>();
   private Map<Integer, Card> cards = Map.of();
   private @Nullable Set<Integer> tentative;
@@ -88,6 +91,21 @@ final class RoutingWatch implements Ports.Inspector {
       core.accept(new Event.ReplyPathsChanged(paths));
     }
     return pending;
+  }
+
+  /**
+   * Repeats the requests that the kernel has sent without a carrier. The kernel would wait up to a
+   * second for that, and hold back the replies to those clients after a failback.
+   */
+  @Override
+  public void recovered(Port port) {
+    try (neighbours) {
+      for (ServiceIp ip : neighbours.unresolved(port.info().index(), NEIGHBOURS_MAX)) {
+        port.seek(ip.address(), port.info().addresses());
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot list the neighbours of {}: {}", port.name(), e.getMessage());
+    }
   }
 
   private void readCards() throws IOException {
