@@ -33,8 +33,7 @@ class StallSimTest {
             long millis = run.random.nextLong(400, 2_800);
             run.cluster.pause(node, millis);
             run.expectUnmoved(270);
-            run.expectServed(millis - 280);
-            run.expectUnmoved(400);
+            run.expectServed(millis + 120);
             assertThat(run.cluster.nodes).allMatch(each -> each.proxied.isEmpty());
             StallStatus.Entry seen = run.lastStallSeenBy((node + 1) % run.placed.size);
             assertThat(seen.node()).isEqualTo(SimNode.nameOf(node));

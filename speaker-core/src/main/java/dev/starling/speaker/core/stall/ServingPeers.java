@@ -36,6 +36,15 @@ final class ServingPeers {
     revision += peers.remove(member) == null ? 0 : 1;
   }
 
+  /** A speaker that wakes has no lease until the next heartbeats, so the answers go on briefly. */
+  void resumed(MemberId member, long untilNanos) {
+    SilentPeer peer = peers.get(member);
+    if (peer != null) {
+      peer.resumed = true;
+      peer.endNanos = Instants.earlier(peer.endNanos, untilNanos);
+    }
+  }
+
   private void removeIf(Predicate<SilentPeer> test) {
     revision += peers.values().removeIf(test) ? 1 : 0;
   }
@@ -57,7 +66,7 @@ final class ServingPeers {
             peer.evicted
                 ? view.isMerge()
                     || view.members().stream().anyMatch(it -> it.node() == peer.member.node())
-                : !view.members().contains(peer.member) && peer.hasFailingLink(misses));
+                : !view.members().contains(peer.member) && (peer.resumed || peer.hasFailingLink(misses)));
     for (SilentPeer peer : all()) {
       if (!peer.evicted && !view.members().contains(peer.member)) {
         peer.evicted = true;
@@ -72,7 +81,7 @@ final class ServingPeers {
   void announced(ServiceIp ip, String mac) {
     removeIf(
         peer ->
-            peer.evicted
+            (peer.evicted || peer.resumed)
                 && peer.node.equals(peer.knownOwners.get(ip))
                 && MacAddress.parse(mac).filter(peer.macs::containsValue).isEmpty());
   }

@@ -34,6 +34,9 @@ final class SilentPeer {
 
   boolean revoked;
 
+  /** Whether its speaker runs again. */
+  boolean resumed;
+
   /** Whether it has left the view. */
   boolean evicted;
 

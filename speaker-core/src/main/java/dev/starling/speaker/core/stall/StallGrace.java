@@ -261,6 +261,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
         && stall.phase() == Stall.Phase.STALLED
         && !step.crashHints().hasCrashed(stall.member(), nowNanos)) {
       serving.put(peer);
+    } else if (stall.phase() == Stall.Phase.RESUMED) {
+      serving.resumed(stall.member(), nowNanos + timeoutNanos);
     } else if (stall.phase() != Stall.Phase.REVOKED) {
       serving.remove(stall.member());
     }
@@ -356,7 +358,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
         }
       }
       serving.all().stream()
-          .filter(peer -> peer.revoked || peer.evicted)
+          .filter(peer -> peer.revoked || peer.evicted || peer.resumed)
           .forEach(peer -> proxyAsSuccessor(peer, next, now.facts()));
     }
   }
@@ -526,7 +528,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       IpRanking ranking = table.rankings().get(ip);
       if (ranking != null
           && !uniqueRoutes.contains(ip)
-          && table.owners().getOrDefault(ip, peer.node).equals(peer.node)
+          && table.owners().getOrDefault(ip, peer.resumed ? "" : peer.node).equals(peer.node)
           && node.equals(ranking.successor(peer.node, facts))) {
         proxyOnLinks(peer, ranking, now, !ranking.service().unique() || now.proxiesUnique);
       }
