@@ -131,6 +131,39 @@ class RestartSimTest {
   }
 
   @Test
+  void theGraceResumesIfTheOnlyPeerDiesAsItMerges() {
+    simulate(
+        3,
+        run -> {
+          if (run.placed.size > 3) {
+            return;
+          }
+          int peer = run.anyPeer();
+          SimNode last = run.cluster.nodes.get(3 - peer - run.victim);
+          run.cluster.faults.cut(peer);
+          run.cluster.runMillis(2_000);
+          run.restart(run.victim);
+          run.cluster.runMillis(1_000);
+          run.cluster.afterStep =
+              run.cluster.afterStep.andThen(
+                  (_, _) -> {
+                    if (!last.detector.subjects().isEmpty()) {
+                      run.cluster.faults.cut(peer);
+                    }
+                  });
+          run.cluster.faults.heal();
+          for (int i = 0; i < 3_000 && last.detector.subjects().isEmpty(); i++) {
+            run.cluster.runMillis(1);
+          }
+          assertThat(last.detector.subjects()).hasSize(1);
+          run.cluster.runMillis(600);
+          assertThat(last.proxied).isNotEmpty();
+          assertThat(run.given(run.ip)).containsExactly(run.macOf(run.name));
+          run.cluster.kill(peer);
+        });
+  }
+
+  @Test
   void theGraceEndsInAMergeWithAPeerThatHasEndedIt() {
     simulate(
         3,

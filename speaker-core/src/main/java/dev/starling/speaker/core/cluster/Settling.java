@@ -21,6 +21,7 @@ public final class Settling {
   private long sinceNanos;
   private boolean outsiderHeard;
   private boolean untilConnected;
+  private boolean afterMerge;
   private boolean hasSettled;
   private boolean metPeers;
 
@@ -39,6 +40,13 @@ public final class Settling {
     sinceNanos = nowNanos;
     outsiderHeard = false;
     untilConnected = false;
+    afterMerge = false;
+  }
+
+  /** Settles again, to learn what the other side of a merge owns. */
+  public void beginAfterMerge(long nowNanos) {
+    begin(nowNanos);
+    afterMerge = hasSettled;
   }
 
   /** Sets whether the view has other members, and all of them have described themselves. */
@@ -48,13 +56,15 @@ public final class Settling {
 
   /**
    * Settles again, but only until this speaker is known to be connected. A speaker that is already
-   * settling continues unchanged.
+   * settling continues unchanged, unless it waits for merged peers, which may be the ones that
+   * left.
    */
   public void beginUntilConnected(long nowNanos) {
     if (settled) {
       begin(nowNanos);
       untilConnected = true;
     }
+    untilConnected |= afterMerge;
   }
 
   /** Extends the settle time, because a speaker outside the view may merge soon. */

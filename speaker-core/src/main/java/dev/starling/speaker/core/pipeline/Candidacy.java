@@ -78,7 +78,7 @@ final class Candidacy implements Part {
     settling.viewInstalled(nowNanos);
     switch (resettling) {
       case FULL -> {
-        settling.begin(nowNanos);
+        settling.beginAfterMerge(nowNanos);
         local.own().startOver();
       }
       case UNTIL_CONNECTED -> settling.beginUntilConnected(nowNanos);

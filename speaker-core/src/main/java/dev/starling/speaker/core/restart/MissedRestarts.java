@@ -171,7 +171,7 @@ final class MissedRestarts {
                   && members.descriptionOf(it).settled()
                       == peers.of(members.nameOf(it)).absent().containsKey(hash);
       if (declared.containsKey(hash)
-          && isDeclared(each.departure.node())
+          && (isDeclared(each.departure.node()) || members.others().isEmpty())
           && members.others().stream().allMatch(agrees)) {
         long leftNanos = Instants.after(each.endNanos, -each.departure.graceMillis());
         // The link may have been down at the departure.

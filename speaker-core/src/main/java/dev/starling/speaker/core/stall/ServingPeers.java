@@ -66,7 +66,8 @@ final class ServingPeers {
             peer.evicted
                 ? view.isMerge()
                     || view.members().stream().anyMatch(it -> it.node() == peer.member.node())
-                : !view.members().contains(peer.member) && (peer.resumed || peer.hasFailingLink(misses)));
+                : !view.members().contains(peer.member)
+                    && (peer.resumed || peer.hasFailingLink(misses)));
     for (SilentPeer peer : all()) {
       if (!peer.evicted && !view.members().contains(peer.member)) {
         peer.evicted = true;
