@@ -110,16 +110,21 @@ public final class NextHops implements AutoCloseable {
     kernel.attempt(
         new Request().message(RTM_GETNEIGH, Request.DUMP, Request.struct(ENTRY_BYTES)),
         in -> {
-          int ip = in.findAfter(ENTRY_BYTES, DESTINATION);
-          if (found.size() < limit
-              && ip != Reply.ABSENT
-              && in.hostInt(BODY, 4) == link
-              && in.hostShort(BODY, 8) == NUD_INCOMPLETE) {
-            found.add(ServiceIp.ofBytes(in.bytes(ip)));
+          ServiceIp ip = awaited(in);
+          if (ip != null && in.hostInt(BODY, 4) == link && found.size() < limit) {
+            found.add(ip);
           }
           return true;
         });
     return found;
+  }
+
+  /** Returns the address of a neighbour whose reply the kernel awaits, or null for any other. */
+  static @Nullable ServiceIp awaited(Reply in) throws IOException {
+    int ip = in.findAfter(ENTRY_BYTES, DESTINATION);
+    return ip == Reply.ABSENT || in.hostShort(BODY, 8) != NUD_INCOMPLETE
+        ? null
+        : ServiceIp.ofBytes(in.bytes(ip, 0, in.length(ip) == 4 ? 4 : 16));
   }
 
   private List<Neighbour> lookUp(int link, ServiceIp hop) throws IOException {

@@ -20,10 +20,13 @@ final class GatewaysCheck {
           "(\\S+)\\s+0{8}\\s+([0-9a-fA-F]{8})" + WORD + "(?:\\s+\\S+){3}\\s+0{8}(?:\\s.*)?",
           Pattern.DOTALL);
 
-  /** A default route of /proc/net/ipv6_route: gateway, flags, interface. */
+  /**
+   * A default route of /proc/net/ipv6_route without the speaker's own metric: gateway, flags,
+   * interface.
+   */
   private static final Pattern IPV6 =
       Pattern.compile(
-          "0{32}\\s+00(?:\\s+\\S+){2}\\s+([0-9a-fA-F]{32})(?:\\s+\\S+){3}"
+          "0{32}\\s+00(?:\\s+\\S+){2}\\s+([0-9a-fA-F]{32})(?!\\s+000e7338\\s)(?:\\s+\\S+){3}"
               + WORD
               + WORD
               + "(?:\\s.*)?",
