@@ -310,6 +310,7 @@ public final class Detector {
     List<Effect> effects = new ArrayList<>();
     // Measures how late this tick is. A delayed port probe does not count: it misses no timeout.
     subjects.ticked(nextRoundNanos, nowNanos);
+    verdicts.ticked(nowNanos - nextRoundNanos, nowNanos);
     if (lease.awaitFirstPeer(nowNanos)) {
       updateLeaseEnd(nowNanos);
     }

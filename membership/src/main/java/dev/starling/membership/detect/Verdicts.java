@@ -5,6 +5,7 @@ import dev.starling.membership.ObserverRings;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Turns alerts, crash hints and reports of silent hosts into suspicions, and withdraws them. */
 final class Verdicts {
@@ -25,6 +26,7 @@ final class Verdicts {
   private final RefutedHints refutedHints;
   private final Suspicions suspicions;
   private List<MemberId> members;
+  private @Nullable Long backlogEndNanos;
 
   Verdicts(
       MemberId self,
@@ -52,6 +54,17 @@ final class Verdicts {
     alerts.retain(members);
     refutedHints.retain(members);
     suspicions.retain(members);
+  }
+
+  /**
+   * Drops the alerts that have waited in the socket during a long pause of this member. Their
+   * subjects may have leases again, and an alert that still holds is repeated.
+   */
+  void ticked(long lateNanos, long nowNanos) {
+    if (lateNanos > settings.timeoutNanos() - settings.intervalNanos()) {
+      alerts.retain(List.of());
+      backlogEndNanos = nowNanos + settings.intervalNanos() / 2;
+    }
   }
 
   /** Whether no alert and no suspicion is open. */
@@ -83,7 +96,8 @@ final class Verdicts {
   }
 
   void alerted(MemberId subject, MemberId from, long nowNanos, List<Effect> effects) {
-    if (!subject.equals(self) && members.containsAll(List.of(from, subject))) {
+    boolean fresh = backlogEndNanos == null || nowNanos - backlogEndNanos >= 0;
+    if (fresh && !subject.equals(self) && members.containsAll(List.of(from, subject))) {
       alerts.add(subject, from, nowNanos);
       evaluateAlerts(subject, nowNanos, effects);
     }

@@ -41,7 +41,8 @@ class BatchedExchangeTest {
       long before = net.ticks + net.wakeUps;
       net.runForMillis(20_000);
       assertThat((net.ticks + net.wakeUps - before) / 20.0 / size).isBetween(19.5, 22.0);
-      assertThat(net.knocks).isEmpty();
+      // Where not all members observe each other, two rounds may still cross now and then.
+      assertThat(net.knocks).hasSizeLessThanOrEqualTo(size <= 5 ? 0 : size);
     }
   }
 

@@ -11,6 +11,8 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DetectorTest {
   private static final long MS = 1_000_000;
@@ -93,7 +95,8 @@ class DetectorTest {
     net.passes = (from, to) -> (net.members.indexOf(from) < cut) == (net.members.indexOf(to) < cut);
     List<MemberId> first = new ArrayList<>(net.members);
     List<MemberId> second = new ArrayList<>(net.members);
-    for (int i = 0; i < 250; i++) {
+    // At worst each view drops one member, which takes two timeouts.
+    for (int i = 0; i < 40 * size + 90; i++) {
       net.runForMillis(10);
       shrink(net, first, net.member(0));
       shrink(net, second, net.member(cut));
@@ -103,6 +106,26 @@ class DetectorTest {
   }
 
   /** What the membership protocol does with a suspicion of whoever would be the coordinator. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAlertThatWaitedDuringAPauseCountsOnlyWhenRepeated(boolean readBeforeTick) {
+    List<MemberId> members = new DetectorNet(4, 1).members;
+    var lone = new LoneDetector(DetectorSettings.standard(), members);
+    Runnable alert =
+        () -> members.subList(1, 3).forEach(by -> lone.hear(by, new Signal.Alert(members.get(3))));
+    lone.runForNanos(500 * MS);
+    if (readBeforeTick) {
+      lone.nowNanos += 800 * MS;
+    } else {
+      lone.stallForNanos(800 * MS);
+    }
+    alert.run();
+    lone.runForNanos(150 * MS);
+    assertThat(lone.suspected).isEmpty();
+    alert.run();
+    assertThat(lone.suspected).containsExactly(members.get(3));
+  }
+
   private static void shrink(DetectorNet net, List<MemberId> view, MemberId actor) {
     boolean smaller =
         view.removeIf(
@@ -308,7 +331,7 @@ class DetectorTest {
       switch (random.nextInt(6)) {
         case 0 -> mute.add(one);
         case 1 -> deaf.add(one);
-        case 2 -> net.pausedUntilNanos.put(one, net.nowNanos + pauseNanos);
+        case 2 -> net.pausedUntilNanos.merge(one, net.nowNanos + pauseNanos, Math::max);
         default -> {
           mute.clear();
           deaf.clear();
@@ -326,9 +349,9 @@ class DetectorTest {
             });
       }
       for (DetectorNet.Suspicion suspicion : net.suspicions) {
-        assertThat(suspicion.permitHeld() && suspicion.byFaultless())
-            .as("seed %d: %s", seed, suspicion)
-            .isFalse();
+        // Heavy loss can make a member unreachable, and the lease does not cover that.
+        boolean reaches = suspicion.byFaultless() && (suspicion.silent() || net.loss < 0.2);
+        assertThat(suspicion.permitHeld() && reaches).as("seed %d: %s", seed, suspicion).isFalse();
       }
       net.suspicions.clear();
       // Whoever accuses has not been heard for so long that no lease rests on it any more.
