@@ -114,8 +114,7 @@ class LargeClusterSimTest {
 
   @Test
   void anOwnerKeepsAnsweringWhileOthersFailAndReturn() {
-    each(
-        12,
+    Consumer<LargeCluster> history =
         large -> {
           large.start();
           SimNode owner = large.owner();
@@ -126,7 +125,10 @@ class LargeClusterSimTest {
           large.cluster.runMillis(2_500);
           assertThat(large.owner()).isSameAs(owner);
           assertThat(large.unansweredMillis()).isZero();
-        });
+        };
+    each(12, history);
+    // The peers' descriptions overtake the merged view.
+    new LargeCluster(12, 623_175_787).play(history);
   }
 
   @Test

@@ -8,6 +8,9 @@ import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link QuorumStatus} from the current view, its age and the way it came about. */
 public final class QuorumTracker implements Part {
@@ -25,6 +28,12 @@ public final class QuorumTracker implements Part {
   private final long keepNanos;
   private boolean viewIsTrusted;
   private boolean hadQuorum;
+
+  /** The most members that have confirmed a view. */
+  private record Peak(@Nullable View view, Set<String> expected, int confirmed) {}
+
+  private Peak peak = new Peak(null, Set.of(), 0);
+  private long peakEndNanos = Instants.NEVER;
 
   public QuorumTracker(StepContext step, LocalNode local) {
     this.step = step;
@@ -51,11 +60,32 @@ public final class QuorumTracker implements Part {
   @Override
   public void derive(long nowNanos, StepEffects out) {
     holdDown.update(nowNanos);
+    int confirmed = members.confirmedMembers();
+    if (confirmed(nowNanos) == confirmed) {
+      peak = new Peak(members.view(), step.expected(), confirmed);
+      peakEndNanos = Instants.NEVER;
+    } else {
+      peakEndNanos = Instants.earlier(peakEndNanos, nowNanos + keepNanos);
+    }
+  }
+
+  /*
+   * The peers' descriptions for the next view may overtake that view. Their confirmations of this
+   * one count a little longer, as if the descriptions were still on their way.
+   */
+  private int confirmed(long nowNanos) {
+    int confirmed = members.confirmedMembers();
+    boolean overtaken =
+        confirmed < peak.confirmed
+            && !Instants.hasCome(peakEndNanos, nowNanos)
+            && Objects.equals(peak.view, members.view())
+            && peak.expected.equals(step.expected());
+    return overtaken ? peak.confirmed : confirmed;
   }
 
   @Override
   public long deadlineNanos() {
-    return holdDown.deadlineNanos();
+    return Instants.earlier(holdDown.deadlineNanos(), peakEndNanos);
   }
 
   /** Whether the view has more than half of the expected nodes. */
@@ -86,7 +116,7 @@ public final class QuorumTracker implements Part {
     long ageNanos = nowNanos - step.viewNanos();
     return new QuorumStatus(
         members.expectedMembers(),
-        members.confirmedMembers(),
+        confirmed(nowNanos),
         step.expected().size(),
         isolation.mayClaimAlone(),
         holdDown.isActive(nowNanos),
