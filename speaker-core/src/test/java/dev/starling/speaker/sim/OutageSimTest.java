@@ -81,8 +81,7 @@ class OutageSimTest {
 
   @Test
   void aPowerCutJustAfterAPauseOfTheSwitchTakesOneTimeout() {
-    simulate(
-        3,
+    Consumer<Run> history =
         run -> {
           run.forEachNode(run.cluster.faults::cut);
           run.cluster.runMillis(run.random.nextLong(400, 500));
@@ -92,7 +91,11 @@ class OutageSimTest {
           // In a larger cluster, a speaker does not hear each peer again.
           run.cluster.runMillis(run.placed.size <= 5 ? 300 : 1_500);
           assertThat(run.placed.answering(run.ip)).hasSize(1).doesNotContain(run.ownerName());
-        });
+        };
+    simulate(3, history);
+    // The view overtakes an alert, and a report of the host probe.
+    run(623_175_793, 3, _ -> {}, history);
+    run(623_175_827, 3, _ -> {}, history);
   }
 
   @Test

@@ -154,7 +154,9 @@ public final class HeadStart {
     // A member that was just stalled may have heard no peer and evicted them all.
     PeerProgress creator = peer(view.id().creator());
     if (creator.isSilent() || isRecent(creator.resumedNanos, nowNanos)) {
-      List<String> suspected = namesOf(peer -> peer.suspected);
+      // The view may overtake the alerts.
+      List<String> suspected =
+          namesOf(peer -> peer.suspected || peer.isTimingOut(step.leaseNanos(), nowNanos));
       for (var leaver : step.viewChange().leavers().entrySet()) {
         if (!leaver.getValue().draining() && !suspected.contains(leaver.getKey())) {
           reservations.putIfAbsent(Reason.ABSENT.of(leaver.getKey()), nowNanos + RESUME_NANOS);
@@ -219,6 +221,7 @@ public final class HeadStart {
       peers.values().forEach(peer -> peer.justMerged = false);
     } else if (reservations.hasReconnected() && hasHeardAllAgain()) {
       reservations.cancel(_ -> true, Reason.RECONNECTED);
+      peers.values().forEach(peer -> peer.resumedNanos = Instants.NEVER);
     }
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();

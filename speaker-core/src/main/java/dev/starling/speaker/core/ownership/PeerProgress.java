@@ -55,6 +55,15 @@ final class PeerProgress {
   /** When a silent member counts as heard, because the detector has stopped watching it. */
   long assumedBackNanos = Instants.NEVER;
 
+  /** When it was last heard, if its latest silence has not proved to be a stall. */
+  private long missingSinceNanos = Instants.NEVER;
+
+  /** Whether this speaker has itself missed its heartbeats for about one timeout. */
+  boolean isTimingOut(long timeoutNanos, long nowNanos) {
+    long silentNanos = missingSinceNanos == Instants.NEVER ? 0 : nowNanos - missingSinceNanos;
+    return silentNanos > 2 * timeoutNanos / 3 && silentNanos < 2 * timeoutNanos;
+  }
+
   boolean isSilent() {
     return contact != Contact.HEARD;
   }
@@ -67,6 +76,8 @@ final class PeerProgress {
   void stallChanged(Stall stall, boolean crashed, long nowNanos) {
     Stall.Phase phase = stall.phase();
     heardAgain = phase == Stall.Phase.RESUMED;
+    boolean missing = phase == Stall.Phase.LATE || phase == Stall.Phase.HOST_SILENT;
+    missingSinceNanos = missing ? nowNanos - stall.silentNanos() : Instants.NEVER;
     if (phase == Stall.Phase.STALLED) {
       assumedBackNanos = Instants.NEVER;
       if (!crashed) {
