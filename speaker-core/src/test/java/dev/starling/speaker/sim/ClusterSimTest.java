@@ -37,6 +37,11 @@ class ClusterSimTest {
   }
 
   @Test
+  void twoSidesThatYieldToAThirdDoNotBothAnswerWhenTheyMeet() {
+    assertThatNoException().isThrownBy(() -> Scenarios.run(623179207, _ -> {}));
+  }
+
+  @Test
   void aClaimJustBeforeAPartitionHealsYieldsToTheLargerGroup() {
     assertThatNoException().isThrownBy(() -> Scenarios.run(655643731, _ -> {}));
   }

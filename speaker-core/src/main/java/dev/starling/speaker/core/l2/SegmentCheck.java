@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.l2;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.cluster.QuorumStatus;
@@ -12,8 +13,10 @@ import dev.starling.speaker.core.ownership.SegmentProbe;
 import dev.starling.speaker.core.step.StepContext;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
@@ -38,6 +41,8 @@ public final class SegmentCheck implements SegmentProbe {
       long probeChanges,
       List<SortedSet<ServiceIp>> incomplete) {}
 
+  private static final int GROUPS_MAX = 16;
+
   private final StepContext step;
   private final LinkTable links;
   private final LinkConfiguration configuration;
@@ -49,6 +54,10 @@ public final class SegmentCheck implements SegmentProbe {
   /** The IPs of the last election that wait for something other than their own probe. */
   private final Map<ServiceIp, Silence> waiting = new HashMap<>();
 
+  /** The other views that were heard while this side yields. */
+  private final Set<ViewId> groups = new HashSet<>();
+
+  private boolean newGroup;
   private Input input = new Input(Collections.emptySortedMap(), false, false, false, 0, List.of());
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private long revision;
@@ -80,6 +89,11 @@ public final class SegmentCheck implements SegmentProbe {
     reserved = addresses;
   }
 
+  /** A side that yields already must also check its claims against each further group. */
+  void groupHeard(ViewId view) {
+    newGroup |= groups.size() < GROUPS_MAX && groups.add(view);
+  }
+
   void linksConfigured() {
     if (awaitsLinks) {
       awaitsLinks = false;
@@ -94,9 +108,12 @@ public final class SegmentCheck implements SegmentProbe {
     if (!quorum.mustProbe()) {
       probe.forget();
     }
-    if (quorum.yields() && !input.yields()) {
+    if (!quorum.yields()) {
+      groups.clear();
+    } else if (!input.yields() || (newGroup && verifies)) {
       verifies = probe.verify(listeningNanos);
     }
+    newGroup = false;
     probe.evaluate(quorum.isAlone(), listeningNanos);
     missingNodesAreQuorum = quorum.missingNodesAreQuorum();
     // Probes count only with a lease. Without one this speaker is silent, so a peer may have probed
