@@ -76,6 +76,10 @@ class DampingSimTest {
     simulate(
         run -> {
           Fault fault = anyFault(run);
+          if (fault == Fault.CHECK && run.order == DampedCluster.Order.SPREAD) {
+            // Checks count by service, and the spread may return a service that failed only once.
+            run.order = DampedCluster.Order.HASH;
+          }
           damp(run, fault);
           run.cluster.runMillis(3_000);
           others(run).forEach(index -> run.cluster.drain(index, true));
