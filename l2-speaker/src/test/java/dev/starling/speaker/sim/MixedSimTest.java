@@ -1,6 +1,7 @@
 package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.chaos.history.script.Script;
@@ -46,6 +47,11 @@ class MixedSimTest {
             Histories.firstFailure(
                 Seeds.share(20), seed -> new MixedHistory(seed, EXCUSES).runOnABusyHost()))
         .isEmpty();
+  }
+
+  @Test
+  void theSpreadStaysEvenWhenTwoNodesTakeOneIpAtOnce() {
+    assertThatNoException().isThrownBy(new MixedHistory(623_175_922, EXCUSES)::runDisturbances);
   }
 
   /** {@code -Dscript=NAME} or {@code -Dscript=FILE} selects one. */

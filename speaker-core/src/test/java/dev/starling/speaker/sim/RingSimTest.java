@@ -192,10 +192,7 @@ class RingSimTest {
     int kind = random.nextInt(3);
     long endNanos = random.nextLong(random.nextBoolean() ? 20 : 3_000) * MS;
     run.cluster.timeline.in(endNanos, () -> end(run.cluster, index, kind));
-    // Without a restart grace, the peers rely on a crashed speaker's rules for only 3 s.
-    long millisMax = kind == 1 && run.cluster.graceNanos == 0 ? 1_700 : 3_000;
-    long awayNanos = Math.min(random.nextLong(1_300, 3_000), millisMax) * MS;
-    run.cluster.timeline.in(endNanos + awayNanos, () -> run.start(index));
+    run.cluster.timeline.in(endNanos + random.nextLong(1_300, 3_000) * MS, () -> run.start(index));
   }
 
   private static void end(Cluster cluster, int index, int kind) {

@@ -38,7 +38,7 @@ final class Distribution {
         if (unit == null) {
           hasUnknownIps = true;
         } else {
-          unit.declaredBy(i, declared.getValue());
+          unit.declaredBy(nodes, i, declared.getValue());
         }
       }
     }

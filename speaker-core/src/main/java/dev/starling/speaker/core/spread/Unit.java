@@ -3,6 +3,7 @@ package dev.starling.speaker.core.spread;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.placement.Share;
+import java.util.List;
 
 /** An IP with the IPs that must share its owner, as the shares of the members declare it. */
 final class Unit {
@@ -24,12 +25,19 @@ final class Unit {
     return ranking.ip();
   }
 
-  void declaredBy(int node, int declared) {
+  void declaredBy(List<String> nodes, int node, int declared) {
     if (declared == Share.STANDBY) {
       standby = standby == NONE ? node : standby;
-    } else if (declared > generation) {
+    } else if (declared > generation || (declared == generation && precedesOwner(nodes, node))) {
       owner = node;
       generation = declared;
     }
+  }
+
+  /** If two nodes take a unit at once, the election's order decides. */
+  private boolean precedesOwner(List<String> nodes, int node) {
+    return owner != NONE
+        && owner != node
+        && ranking.order().indexOf(nodes.get(node)) < ranking.order().indexOf(nodes.get(owner));
   }
 }
