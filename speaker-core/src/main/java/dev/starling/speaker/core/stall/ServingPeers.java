@@ -37,10 +37,11 @@ final class ServingPeers {
   }
 
   /** A speaker that wakes has no lease until the next heartbeats, so the answers go on briefly. */
-  void resumed(MemberId member, long untilNanos) {
+  void resumed(MemberId member, Collection<Map<ServiceIp, MacAddress>> answers, long untilNanos) {
     SilentPeer peer = peers.get(member);
     if (peer != null) {
       peer.resumed = true;
+      answers.forEach(onLink -> peer.lastAnswered.addAll(onLink.keySet()));
       peer.endNanos = Instants.earlier(peer.endNanos, untilNanos);
     }
   }

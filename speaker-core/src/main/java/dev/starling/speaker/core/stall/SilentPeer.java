@@ -37,6 +37,9 @@ final class SilentPeer {
   /** Whether its speaker runs again. */
   boolean resumed;
 
+  /** The IPs for which this speaker was a proxy when it resumed. */
+  final Set<ServiceIp> lastAnswered = new HashSet<>();
+
   /** Whether it has left the view. */
   boolean evicted;
 
@@ -72,7 +75,7 @@ final class SilentPeer {
 
   /** Returns a new set of the IPs that its host serves. */
   Set<ServiceIp> servedIps() {
-    Set<ServiceIp> ips = new HashSet<>(knownOwners.keySet());
+    Set<ServiceIp> ips = new HashSet<>(resumed ? lastAnswered : knownOwners.keySet());
     ips.removeIf(ip -> !node.equals(knownOwners.get(ip)) || unclaimed.contains(ip));
     return ips;
   }

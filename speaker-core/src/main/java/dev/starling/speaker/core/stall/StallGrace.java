@@ -262,7 +262,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
         && !step.crashHints().hasCrashed(stall.member(), nowNanos)) {
       serving.put(peer);
     } else if (stall.phase() == Stall.Phase.RESUMED) {
-      serving.resumed(stall.member(), nowNanos + timeoutNanos);
+      serving.resumed(stall.member(), proxied.values(), nowNanos + timeoutNanos);
     } else if (stall.phase() != Stall.Phase.REVOKED) {
       serving.remove(stall.member());
     }
