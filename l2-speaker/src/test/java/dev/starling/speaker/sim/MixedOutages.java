@@ -24,6 +24,9 @@ final class MixedOutages {
   private long sinceMillis;
   private int causes;
 
+  /** Whether the IP has not been served since a file lacked it. */
+  private boolean unlisted;
+
   MixedOutages(
       Cluster cluster,
       MixedSettings settings,
@@ -41,6 +44,7 @@ final class MixedOutages {
   void check() {
     long now = faults.nowMillis();
     ServiceIp ip = cluster.ips.getFirst();
+    unlisted = !isServed(ip) && (unlisted || hosts.stream().anyMatch(it -> !it.ips.contains(ip)));
     if (isServed(ip) || !couldBeServed(ip)) {
       if (causes > 0) {
         excuses.count(
@@ -54,9 +58,9 @@ final class MixedOutages {
     }
     causes = Math.max(causes, recentFaults().size());
     long limit =
-        recentFaults().stream().allMatch(MixedOutages::sparesClients)
+        !unlisted && recentFaults().stream().allMatch(MixedOutages::sparesClients)
             ? 0
-            : FAILOVER_MILLIS + (causes > 1 ? HANDOVER_MILLIS : 0);
+            : FAILOVER_MILLIS + (causes > 1 || unlisted ? HANDOVER_MILLIS : 0);
     // An owner without a route cannot tell its peers, and its host still answers their ARP probes.
     if (recentFaults().stream().anyMatch(it -> it.kind == SimulatedKind.ROUTE)) {
       limit = Math.max(limit, MixedSettings.STALL_MILLIS);

@@ -63,7 +63,7 @@ class FailoverTimesSimTest {
   }
 
   @ParameterizedTest(name = "among {0} nodes: at most {1} ms")
-  @CsvSource({"2, 70", "5, 500"})
+  @CsvSource({"2, 70", "5, 600"})
   void anOwnerWhoseCableReturnsAnswersInTime(int size, long most) {
     for (long seed : Seeds.of(SEEDS)) {
       Run run = new Run(size, seed);

@@ -66,23 +66,9 @@ class RingSimTest {
 
   @Test
   void speakersMayStopCrashAndRestartInAnyOrder() {
-    Consumer<Run> history =
-        run -> {
-          if (!run.cluster.fromFiles) {
-            return;
-          }
-          spreadConnections(run);
-          for (int round = 0; round < 3; round++) {
-            for (int index = 0; index < run.placed.size; index++) {
-              if (run.placed.random.nextInt(4) > 0) {
-                replaceSpeaker(run, index);
-              }
-            }
-            run.talk(18_000);
-            run.expectDelivered();
-          }
-        };
-    simulate(DRAIN, history);
+    // Without a restart grace, a crashed speaker's rules may expire before a new group has settled.
+    simulate(DRAIN, run -> replaceSpeakers(run, run.cluster.graceNanos == 0 ? 1 : 0));
+    Consumer<Run> history = run -> replaceSpeakers(run, 0);
     // The first speaker to return saw only some of the others leave.
     PlacedCluster.run(32, 2, it -> history.accept(new Run(it, DRAIN)));
     // Two speakers crash 25 ms apart, and the second has no rule that leads to the first.
@@ -187,6 +173,22 @@ class RingSimTest {
   }
 
   /** Rules and addresses outlast a crash by 8 s, so the next speaker has settled by then. */
+  private static void replaceSpeakers(Run run, int first) {
+    if (!run.cluster.fromFiles) {
+      return;
+    }
+    spreadConnections(run);
+    for (int round = 0; round < 3; round++) {
+      for (int index = first; index < run.placed.size; index++) {
+        if (run.placed.random.nextInt(4) > 0) {
+          replaceSpeaker(run, index);
+        }
+      }
+      run.talk(18_000);
+      run.expectDelivered();
+    }
+  }
+
   private static void replaceSpeaker(Run run, int index) {
     var random = run.placed.random;
     int kind = random.nextInt(3);

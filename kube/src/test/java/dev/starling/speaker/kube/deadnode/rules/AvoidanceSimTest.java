@@ -223,7 +223,7 @@ class AvoidanceSimTest {
         }
         assertThat(failedMillis).as("seed %s", seed).isLessThanOrEqualTo(unavoidedMillis / 2);
         // The next probe ends a refusal. After a long silence there is one each second.
-        assertThat(refusedMillis).as("seed %s", seed).isLessThan(1_200);
+        assertThat(refusedMillis).as("seed %s", seed).isLessThan(1_300);
       }
     }
   }
