@@ -6,6 +6,7 @@ import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.View;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.stall.StallStatus;
 import java.time.Duration;
@@ -61,6 +62,36 @@ class OutageSimTest {
           for (int millis = 0; millis < 600; millis += 5) {
             run.cluster.runMillis(5);
             assertThat(run.placed.answering(run.ip)).containsExactly(run.owners.get(run.ip));
+          }
+        });
+  }
+
+  @Test
+  void aDeafNodeDoesNotAnswerForAnOwnerThatHasHandedOverAndStopped() {
+    simulate(
+        3,
+        cluster -> cluster.graceNanos = 30_000_000_000L,
+        run -> {
+          Cluster cluster = run.cluster;
+          SimNode owner = cluster.nodes.get(run.owner);
+          SimNode deaf = cluster.nodes.get(run.standby);
+          int next =
+              IntStream.range(0, 3)
+                  .filter(it -> it != run.owner && it != run.standby)
+                  .findFirst()
+                  .orElseThrow();
+          cluster.runMillis(11_000);
+          cluster.faults.part(run.standby, 1);
+          cluster.runMillis(500);
+          cluster.step(
+              deaf,
+              new Event.ForeignClaim(run.ip, SimNode.LINK, cluster.segment.macOf(next), true));
+          cluster.kill(run.owner);
+          cluster.detectors.portClosed(deaf, owner.id);
+          for (int millis = 0; millis < 2_000; millis += 10) {
+            cluster.runMillis(10);
+            assertThat(String.valueOf(deaf.holds(run.ip, cluster.nowNanos())))
+                .isNotEqualTo(cluster.segment.macOf(run.owner));
           }
         });
   }

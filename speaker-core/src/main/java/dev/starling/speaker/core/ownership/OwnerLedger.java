@@ -23,6 +23,9 @@ public final class OwnerLedger {
     /** The member that clients send to. */
     @Nullable String announced;
 
+    /** Whether another member has announced the IP after the election of its owner. */
+    boolean overtaken;
+
     /** The owner before this speaker restarted. */
     @Nullable String stored;
 
@@ -49,6 +52,7 @@ public final class OwnerLedger {
           Entry entry = entry(ip);
           entry.replaced = entry.elected;
           entry.elected = owner;
+          entry.overtaken = false;
           entry.announced = owner.equals(ballot.round.node()) ? owner : entry.announced;
         });
     // A restart of the last owner must not make a peer answer for an IP that is vacant on purpose.
@@ -77,7 +81,14 @@ public final class OwnerLedger {
   }
 
   public void announced(ServiceIp ip, @Nullable String member) {
-    entry(ip).announced = member;
+    Entry entry = entry(ip);
+    entry.announced = member;
+    entry.overtaken = member != null && !member.equals(entry.elected);
+  }
+
+  /** Whether the segment shows a move that this speaker's election has missed. */
+  boolean isOvertaken(ServiceIp ip) {
+    return entries.getOrDefault(ip, UNKNOWN).overtaken;
   }
 
   /** Believes the segment rather than the election: the last announcer has served the IP. */

@@ -270,7 +270,10 @@ public final class OwnerTable {
         .filter(each -> owner.equals(each.getValue()))
         .map(Map.Entry::getKey)
         .filter(ip -> !owner.equals(Objects.requireNonNullElse(ledger.announcer(ip), owner)))
-        .filter(ip -> nowNanos - sinceNanos.getOrDefault(ip, nowNanos) < CLAIM_NANOS)
+        .filter(
+            ip ->
+                ledger.isOvertaken(ip)
+                    || nowNanos - sinceNanos.getOrDefault(ip, nowNanos) < CLAIM_NANOS)
         .collect(Collectors.toSet());
   }
 
