@@ -54,6 +54,34 @@ class MixedSimTest {
     assertThatNoException().isThrownBy(new MixedHistory(623_175_922, EXCUSES)::runDisturbances);
   }
 
+  @Test
+  void aFirewallReloadDuringASlowMergePromotesNoStandby() {
+    String script =
+        """
+        hosts 4
+        options shared-check
+        prefer n4 n1
+        web-failback 2s
+        pace exact
+        simulate failing-minor-check link-address one-service provider
+        timing 623176046
+        slow n2 for 17.065s
+        wait 0.21s
+        stop n1 for 4.4s
+        wait 0.26s
+        switch for 1.944s
+        wait 3.14s
+        firewall n3 for 0.428s
+        allow unfinished-merge
+        wait 3s
+        """;
+    MixedPlayer player = MixedScripts.players(Script.parse("merge", script), EXCUSES).getFirst();
+    player.run();
+    String story = player.cluster.story();
+    assertThat(story.substring(story.indexOf("== firewall")))
+        .doesNotContain("runs onClaim", "suspects");
+  }
+
   /** {@code -Dscript=NAME} or {@code -Dscript=FILE} selects one. */
   static List<ScriptFile> scripts() {
     return ScriptFile.select(Path.of(".."), System.getProperty("script", ScriptFile.ALL));

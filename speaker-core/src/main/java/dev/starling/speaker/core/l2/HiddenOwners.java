@@ -75,6 +75,14 @@ public final class HiddenOwners implements Part {
     return hosts.keySet().stream().anyMatch(node -> !node.equals(step.node()) && hasMac(node, mac));
   }
 
+  public Set<MacAddress> macsOf(String node) {
+    return hosts.getOrDefault(node, new Host()).macs;
+  }
+
+  public Map<String, ServiceIp> addressesOf(String node) {
+    return hosts.getOrDefault(node, new Host()).addresses;
+  }
+
   boolean isByLastOwner(Event.ForeignClaim claim) {
     return hasMac(table.ledger.lastOwner(claim.ip()), claim.mac());
   }

@@ -34,6 +34,7 @@ import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
 import dev.starling.speaker.core.spread.EvenSpread;
 import dev.starling.speaker.core.stale.StalePlans;
+import dev.starling.speaker.core.stall.KnownHosts;
 import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
@@ -96,8 +97,9 @@ final class Parts {
     var peers =
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
     restarts = new RestartGrace(step, local, table, linkChecks, placement, failovers, peers);
-    stalls =
-        new StallGrace(step, members, table, links, linkChecks, guard, restarts, hidden::isPeerMac);
+    var hosts =
+        new KnownHosts(members, linkChecks, hidden::isPeerMac, hidden::macsOf, hidden::addressesOf);
+    stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts, hosts);
     var proxies =
         new ProxyAdvertiser(
             step,

@@ -41,9 +41,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +77,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   private final OwnerTable table;
   private final UniqueGuard guard;
   private final RestartGrace restarts;
-  private final Predicate<String> isPeerMac;
+  private final KnownHosts hosts;
   private final OwnerHistory history;
   private final PeerField<StallField> peerFields =
       new PeerField<>(FieldCodec.STALL, StallField::parse, StallField.OFF);
@@ -116,8 +114,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
       LinkChecks linkChecks,
       UniqueGuard guard,
       RestartGrace restarts,
-      Predicate<String> isPeerMac) {
-    this.isPeerMac = isPeerMac;
+      KnownHosts hosts) {
+    this.hosts = hosts;
     this.step = step;
     this.members = members;
     this.linkChecks = linkChecks;
@@ -196,12 +194,15 @@ public final class StallGrace implements ElectionPart, FieldSource {
       case Event.ForeignClaim claim when claim.states() && isActive() -> {
         serving.announced(claim.ip(), claim.mac());
         MemberId member = members.memberWithMac(claim.mac());
-        if (member != null && isOwnedByAnother(claim.ip(), member)) {
+        // A member that settles after a merge still announces its old IPs.
+        if (member != null
+            && members.descriptionOf(member).settled()
+            && isOwnedByAnother(claim.ip(), member)) {
           takeovers.put(isOwn(claim.ip()), new Takeover(member, claim.ip(), nowNanos));
         } else if (member == null
             && isOwn(claim.ip())
             && hearsNoPeer()
-            && isPeerMac.test(claim.mac())) {
+            && hosts.isPeerMac().test(claim.mac())) {
           // The silent members have merged with that node, and left this speaker out.
           evictedNanos = nowNanos;
         }
@@ -281,17 +282,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
     // The speaker may have run for up to an interval after its last heartbeat.
     var peer =
         new SilentPeer(member, members.nameOf(member), history.at(sinceNanos + timeoutNanos / 3));
-    Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
-    if (macs.isEmpty()) {
-      // Before its first description no reply could count, and its links would seem silent.
-      return peer;
-    }
-    linkChecks
-        .addressesOf(peer.node)
-        .forEach(
-            (link, address) ->
-                peer.monitors.put(
-                    link, new HostMonitor(link, address, macs, listening.at(nowNanos))));
+    peer.monitors.putAll(hosts.monitors(member, listening.at(nowNanos)));
     return peer;
   }
 
