@@ -63,11 +63,6 @@ final class MixedClients {
     withdraw(it -> it.host() == host.index && isDatabase(it), excuse);
   }
 
-  /** The same for all connections that the router divides among the hosts. */
-  void excuseRouted(String excuse) {
-    withdraw(it -> !isDatabase(it), excuse);
-  }
-
   private void withdraw(Predicate<Connection> test, String excuse) {
     if (promised.removeIf(test)) {
       excuses.count("unchecked connections", excuse);

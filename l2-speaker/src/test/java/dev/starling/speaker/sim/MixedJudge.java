@@ -39,7 +39,7 @@ final class MixedJudge {
 
   private long ticks;
 
-  /** For how long each slow host has lacked its lease. */
+  /** For how long each host has lacked its lease. */
   private final Map<MixedHost, Long> lapsedMillis = new HashMap<>();
 
   MixedJudge(
@@ -159,12 +159,25 @@ final class MixedJudge {
   }
 
   private void excuseFencing(MixedHost host) {
-    if (host.node().permitHeld
-        || !faults.any(it -> it.kind == SimulatedKind.SLOW && it.strikes(host))) {
+    if (!host.node().alive || (host.node().permitHeld && host.isAwake())) {
       lapsedMillis.remove(host);
-    } else if (lapsedMillis.merge(host, MixedPlayer.TICK_MILLIS, Long::sum) >= FENCED_MILLIS) {
+    } else if (lapsedMillis.merge(host, MixedPlayer.TICK_MILLIS, Long::sum) < FENCED_MILLIS) {
+      return;
+    } else if (!host.node().permitHeld
+        && faults.any(it -> it.kind == SimulatedKind.SLOW && it.strikes(host))) {
       clients.excuseDatabase(host, "a slow owner is fenced");
+    } else if (!strict && hosts.stream().anyMatch(other -> hasEvicted(other, host))) {
+      // It cannot rule out that a peer was the primary meanwhile.
+      clients.excuseDatabase(host, "an evicted owner is fenced");
     }
+  }
+
+  private static boolean hasEvicted(MixedHost other, MixedHost host) {
+    var view = other.node().view;
+    return other.isAwake()
+        && other.isConnected()
+        && view != null
+        && !view.members().contains(host.node().id);
   }
 
   void beginRest() {

@@ -90,6 +90,12 @@ final class Excuses {
     return 2 * present(from, to).count() > hosts.size();
   }
 
+  /** The same without the speakers behind a firewall, which confirm no lease. */
+  boolean hasHearingQuorum(double from, double to) {
+    return 2 * present(from, to).filter(host -> !had(host, Set.of(Kind.FIREWALL), from, to)).count()
+        > hosts.size();
+  }
+
   boolean wasAnyCutOff(double from, double to) {
     return hosts.stream().anyMatch(host -> had(host, CUT_OFF, from, to));
   }

@@ -232,7 +232,7 @@ final class OutageCauses {
   private void addAbsentSpeakers(double at) {
     double from = at - Timers.FAILOVER - seen.lateness().within(at - Timers.FAILOVER, at);
     if (setup.hosts().stream().noneMatch(host -> excuses.isPresent(host, from, at))
-        || (setup.has(Option.DB_UNIQUE) && !excuses.hasQuorum(from, at))) {
+        || (setup.has(Option.DB_UNIQUE) && !excuses.hasHearingQuorum(from, at))) {
       allowed.add(after(Excuse.WITH_TOO_FEW_SPEAKERS, at, 0));
     }
   }
