@@ -82,6 +82,26 @@ class MixedSimTest {
         .doesNotContain("runs onClaim", "suspects");
   }
 
+  @Test
+  void aPartitionedPrimaryIsDemotedSoonAfterItsSuccessorHasAnnounced() {
+    String script =
+        "hosts 3\npace exact\nsimulate one-service\npartition primary for 6s\nwait 6s\n";
+    for (MixedPlayer player : MixedScripts.players(Script.parse("deaf", script), EXCUSES)) {
+      player.run();
+      List<Long> millis =
+          player
+              .cluster
+              .story()
+              .lines()
+              .dropWhile(line -> !line.contains("== partition"))
+              .filter(line -> line.contains(" runs on"))
+              .map(line -> Long.valueOf(line.substring(0, line.indexOf(' '))))
+              .toList();
+      assertThat(millis).as("onClaim and onRelease").hasSize(2);
+      assertThat(Math.floorMod(millis.getLast() - millis.getFirst(), 1_000_000)).isLessThan(300);
+    }
+  }
+
   /** {@code -Dscript=NAME} or {@code -Dscript=FILE} selects one. */
   static List<ScriptFile> scripts() {
     return ScriptFile.select(Path.of(".."), System.getProperty("script", ScriptFile.ALL));

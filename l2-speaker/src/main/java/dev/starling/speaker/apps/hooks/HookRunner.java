@@ -213,8 +213,12 @@ public final class HookRunner {
 
   private void follow() {
     while (update()) {
-      LockSupport.parkNanos(this, CommandScheduler.TICK_NANOS);
+      LockSupport.parkNanos(this, restNanos());
     }
+  }
+
+  private synchronized long restNanos() {
+    return scheduler.restNanos(System.nanoTime());
   }
 
   /** Starts the commands that are due; returns false after the stop. */

@@ -283,19 +283,31 @@ public final class CommandScheduler<T> {
     return dispatch(held);
   }
 
+  /** Returns the time until the next {@link #update}. A late release prolongs two primaries. */
+  public long restNanos(long nowNanos) {
+    long next = nowNanos + TICK_NANOS;
+    for (Entry entry : entries.values()) {
+      long dueNanos = entry.tracker.deadlineNanos();
+      // A restart suspends the updates of a tracker, and leaves its deadline in the past.
+      next = Instants.hasCome(dueNanos, observedNanos) ? next : Instants.earlier(next, dueNanos);
+    }
+    return next - nowNanos;
+  }
+
   private void observe(Election election, @Nullable String silence, long nowNanos) {
     observed = election;
     observedNanos = nowNanos;
     Owners owners = election.owners;
     var situation =
         owners == null
-            ? new ServiceTracker.Situation(Map.of(), Set.of(), false, silence, Set.of())
+            ? new ServiceTracker.Situation(Map.of(), Set.of(), false, silence, Set.of(), Set.of())
             : new ServiceTracker.Situation(
                 owners.byIp(),
                 owners.nodes(),
                 election.settled,
                 silence,
-                silence == null || (stopped && leavesDrains) ? election.draining : Set.of());
+                silence == null || (stopped && leavesDrains) ? election.draining : Set.of(),
+                owners.takenOver());
     entries.forEach(
         (name, entry) -> {
           if (!restarting || !entry.service.survivesRestart) {

@@ -3,6 +3,7 @@ package dev.starling.speaker.core.health;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.health.Transitions.Change;
 import dev.starling.speaker.core.time.Delays;
+import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,13 +19,15 @@ public final class ServiceTracker {
    * @param settled false while the speaker settles, and so names other owners for its own IPs
    * @param silence why the node serves no IP, whatever the election says; null if it may serve
    * @param draining the lost IPs whose connections still need the application
+   * @param takenOver the IPs that a peer is known to have claimed, so that a loss is final
    */
   public record Situation(
       Map<ServiceIp, String> owners,
       Set<String> members,
       boolean settled,
       @Nullable String silence,
-      Set<ServiceIp> draining) {}
+      Set<ServiceIp> draining,
+      Set<ServiceIp> takenOver) {}
 
   private static final String START = "start";
 
@@ -76,6 +79,7 @@ public final class ServiceTracker {
   public void update(Situation now, boolean healthy, long nowNanos) {
     String shared = together ? sharedOwner(now.owners()) : null;
     boolean drains = together && ips.stream().anyMatch(now.draining()::contains);
+    boolean allTaken = together && ips.stream().anyMatch(now.takenOver()::contains);
     for (ServiceIp ip : ips) {
       String owner = together ? shared : now.owners().get(ip);
       if (!node.equals(owner) && (drains || now.draining().contains(ip))) {
@@ -83,7 +87,8 @@ public final class ServiceTracker {
         continue;
       }
       boolean first = transitions.owns(ip) == null;
-      if (now.silence() == null && isInDoubt(ip, owner, now.settled(), nowNanos)) {
+      boolean taken = allTaken || now.takenOver().contains(ip);
+      if (now.silence() == null && !taken && isInDoubt(ip, owner, now.settled(), nowNanos)) {
         continue;
       }
       doubtedNanos.remove(ip);
@@ -111,6 +116,15 @@ public final class ServiceTracker {
   /** Returns whether {@link #update} may record a change by time alone. */
   public boolean hasDoubts() {
     return !doubtedNanos.isEmpty();
+  }
+
+  /** Returns when the next doubt ends. */
+  long deadlineNanos() {
+    long next = Instants.NEVER;
+    for (long sinceNanos : doubtedNanos.values()) {
+      next = Instants.earlier(next, sinceNanos + Delays.RECLAIM_NANOS);
+    }
+    return next;
   }
 
   /** Returns whether the service has exactly these IPs. */

@@ -20,6 +20,7 @@ import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,6 +60,8 @@ public final class OwnershipReconciler implements ElectionPart {
   private Assignment assignment = Assignment.NONE;
   private List<Ballot.Objection> objections = List.of();
   private boolean answersUnique;
+  private final Set<ServiceIp> takenOver = new HashSet<>();
+  private Set<ServiceIp> takenOverAtElection = Set.of();
   private SortedSet<ServiceIp> linkless = new TreeSet<>();
   private @Nullable Owners owners;
 
@@ -102,6 +105,7 @@ public final class OwnershipReconciler implements ElectionPart {
       case Event.Unsuspected(MemberId member) -> failovers.unsuspected(members.nameOf(member));
       case Event.ForeignClaim claim when claim.states() && table.serviceOf(claim.ip()) != null ->
           claimHeard(claim, nowNanos);
+      case Event.PermitChanged _ when step.hasLease() -> takenOver.removeIf(owned()::contains);
       case Event.Announced _ -> announced(nowNanos, out);
       case Event.RouteCommandEnded it when it.error().isEmpty() -> announced(nowNanos, out);
       default -> {}
@@ -115,6 +119,7 @@ public final class OwnershipReconciler implements ElectionPart {
     // After a long stall, this is the first news that a peer has taken over.
     if (peer != null && !step.hasLease() && owned().contains(claim.ip())) {
       table.ledger.servedByAnnouncer(claim.ip());
+      takenOver.add(claim.ip());
       table.reservations.put(Reservation.Reason.ABSENT.of(peer), nowNanos + HeadStart.REJOIN_NANOS);
     }
   }
@@ -221,6 +226,9 @@ public final class OwnershipReconciler implements ElectionPart {
     table.apply(ballot, nowNanos);
     carryOver.release(ballot.lost);
     objections = ballot.objections;
+    takenOver.removeIf(
+        ip -> table.serviceOf(ip) == null || (step.hasLease() && table.owners().containsKey(ip)));
+    takenOverAtElection = Set.copyOf(takenOver);
     SortedSet<ServiceIp> without = table.linkless(inputs.facts());
     linkless = without.equals(linkless) ? linkless : without;
     claims.resume(inputs.resuming());
@@ -285,7 +293,8 @@ public final class OwnershipReconciler implements ElectionPart {
             linkless,
             Objects.requireNonNull(step.plan()),
             new TreeSet<>(members.names(members.members())),
-            own.effective().settled() && members.isOldest(table.stale()));
+            own.effective().settled() && members.isOldest(table.stale()),
+            takenOverAtElection);
     owners = next.equals(owners) ? owners : next;
   }
 

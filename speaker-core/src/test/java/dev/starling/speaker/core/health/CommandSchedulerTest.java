@@ -45,6 +45,35 @@ class CommandSchedulerTest {
     assertThat(commands(second, "b", Set.of())).containsExactly("onRelease");
   }
 
+  @Test
+  void anIpWithoutAnOwnerIsReleasedAfterExactlyOneSecond() {
+    var scheduler = started();
+    commands(scheduler, "a", Set.of());
+    assertThat(scheduler.update(vacant(Set.of()), true, 0, 0)).isEmpty();
+    long nanos = 950_000_000;
+    assertThat(scheduler.update(vacant(Set.of()), true, 0, nanos)).isEmpty();
+    nanos += scheduler.restNanos(nanos);
+    assertThat(nanos).isEqualTo(1_000_000_000);
+    assertThat(scheduler.update(vacant(Set.of()), true, 0, nanos)).hasSize(1);
+    assertThat(scheduler.restNanos(nanos)).isEqualTo(CommandScheduler.TICK_NANOS);
+  }
+
+  @Test
+  void anIpThatAPeerHasTakenOverIsReleasedAtOnce() {
+    var scheduler = started();
+    commands(scheduler, "a", Set.of());
+    assertThat(scheduler.update(vacant(Set.of(IP)), true, 0, 0))
+        .extracting(it -> it.run().change().owned())
+        .containsExactly(false);
+  }
+
+  private static CommandScheduler.Election vacant(Set<ServiceIp> takenOver) {
+    SortedSet<String> nodes = Cast.setOf("a");
+    var owners =
+        new Owners(new TreeMap<>(), new TreeSet<>(), Cast.plan(nodes), nodes, false, takenOver);
+    return CommandScheduler.Election.NONE.next(owners, true, false, Set.of());
+  }
+
   private static CommandScheduler<String> started() {
     var scheduler = new CommandScheduler<String>("a", _ -> true);
     var web =

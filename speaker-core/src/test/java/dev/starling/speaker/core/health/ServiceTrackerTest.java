@@ -114,7 +114,7 @@ class ServiceTrackerTest {
           fresh.configure(ips, false, 0);
         }
         fresh.update(
-            new ServiceTracker.Situation(owners, Set.of(), true, null, Set.of()),
+            new ServiceTracker.Situation(owners, Set.of(), true, null, Set.of(), Set.of()),
             true,
             step * Delays.RECLAIM_NANOS);
         Run run =
@@ -134,7 +134,8 @@ class ServiceTrackerTest {
   /** {@code letters} has the owner of each IP, or a hyphen; the node c is not in the view. */
   private void update(String letters, boolean healthy, long now) {
     var situation =
-        new ServiceTracker.Situation(owners(letters), Set.of("a", "b"), settled, null, draining);
+        new ServiceTracker.Situation(
+            owners(letters), Set.of("a", "b"), settled, null, draining, Set.of());
     tracker.update(situation, healthy, now);
   }
 
