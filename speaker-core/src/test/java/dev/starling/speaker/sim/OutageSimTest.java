@@ -88,8 +88,11 @@ class OutageSimTest {
               new Event.ForeignClaim(run.ip, SimNode.LINK, cluster.segment.macOf(next), true));
           cluster.kill(run.owner);
           cluster.detectors.portClosed(deaf, owner.id);
+          // The successor is silent for a moment, as it is without its lease.
+          cluster.pause(next, 800);
           for (int millis = 0; millis < 2_000; millis += 10) {
             cluster.runMillis(10);
+            assertThat(millis < 800 && deaf.answers(run.ip, cluster.nowNanos())).isFalse();
             assertThat(String.valueOf(deaf.holds(run.ip, cluster.nowNanos())))
                 .isNotEqualTo(cluster.segment.macOf(run.owner));
           }

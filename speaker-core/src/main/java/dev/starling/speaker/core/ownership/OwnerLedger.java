@@ -87,7 +87,7 @@ public final class OwnerLedger {
   }
 
   /** Whether the segment shows a move that this speaker's election has missed. */
-  boolean isOvertaken(ServiceIp ip) {
+  public boolean isOvertaken(ServiceIp ip) {
     return entries.getOrDefault(ip, UNKNOWN).overtaken;
   }
 

@@ -97,10 +97,22 @@ final class Continuity implements ElectionPart, FieldSource {
   /** An evicted winner that never announced an IP is not its last owner. */
   private void forgetUnclaimed(ViewChange change, long nowNanos) {
     OwnerTable table = ownership.table();
-    headStart.audible().stream()
+    List<String> audible = headStart.audible();
+    audible.stream()
         .filter(peer -> change.leavers().containsKey(peer))
         .flatMap(leaver -> table.unclaimedBy(leaver, nowNanos).stream())
         .forEach(table.ledger::servedByAnnouncer);
+    if (!audible.isEmpty()) {
+      // This speaker may be deaf, and have missed a handover between its peers.
+      table
+          .owners()
+          .forEach(
+              (ip, owner) -> {
+                if (change.leavers().containsKey(owner) && table.ledger.isOvertaken(ip)) {
+                  table.ledger.servedByAnnouncer(ip);
+                }
+              });
+    }
   }
 
   @Override
