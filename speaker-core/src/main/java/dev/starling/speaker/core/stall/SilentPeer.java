@@ -27,7 +27,7 @@ final class SilentPeer {
   final Set<String> servedLinks = new HashSet<>();
 
   /** The IPs that it has won but not claimed, so that its host does not serve them. */
-  Set<ServiceIp> unclaimed = Set.of();
+  final Set<ServiceIp> unclaimed = new HashSet<>();
 
   /** Whether the silence has lasted for the timeout. */
   boolean stalled;

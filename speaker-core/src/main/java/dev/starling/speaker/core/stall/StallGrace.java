@@ -199,6 +199,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
             && members.descriptionOf(member).settled()
             && isOwnedByAnother(claim.ip(), member)) {
           takeovers.put(isOwn(claim.ip()), new Takeover(member, claim.ip(), nowNanos));
+          stopAnswering(claim.ip());
         } else if (member == null
             && isOwn(claim.ip())
             && hearsNoPeer()
@@ -208,6 +209,15 @@ public final class StallGrace implements ElectionPart, FieldSource {
         }
       }
       default -> {}
+    }
+  }
+
+  /* If several peers are silent, this speaker may be deaf, and no view tells it of the move. */
+  private void stopAnswering(ServiceIp ip) {
+    for (SilentPeer peer : silent.values()) {
+      if (silent.size() > 1 && peer.node.equals(table.owners().get(ip)) && peer.unclaimed.add(ip)) {
+        input = null;
+      }
     }
   }
 
@@ -251,7 +261,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
     if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
       peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
       peer.stalled = stall.phase() == Stall.Phase.STALLED;
-      peer.unclaimed = peer.stalled ? table.unclaimedBy(peer.node, nowNanos) : Set.of();
+      peer.unclaimed.addAll(peer.stalled ? table.unclaimedBy(peer.node, nowNanos) : Set.of());
       peer.sinceNanos = sinceNanos;
       peer.endNanos = sinceNanos + policy.graceNanos();
       peer.lastTimeoutNanos = peer.endNanos - timeoutNanos;
