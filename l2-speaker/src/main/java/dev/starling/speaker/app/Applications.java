@@ -91,8 +91,13 @@ final class Applications {
     }
   }
 
-  void ownersChanged(Owners owners, boolean settled, boolean standby, Set<ServiceIp> draining) {
-    hooks.ownersChanged(owners, settled, standby, draining);
+  void ownersChanged(
+      Owners owners,
+      boolean settled,
+      boolean standby,
+      Set<ServiceIp> draining,
+      Set<ServiceIp> takenOver) {
+    hooks.ownersChanged(owners, settled, standby, draining, takenOver);
   }
 
   ApplicationStatus status() {

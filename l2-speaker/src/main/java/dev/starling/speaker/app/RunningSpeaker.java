@@ -428,7 +428,11 @@ final class RunningSpeaker {
     plans.ownersChanged(owners);
     warnings.ownersChanged(owners);
     applications.ownersChanged(
-        owners, loop.knowsOwners(), loop.knowsOwners() && !isSettled(), loop.draining());
+        owners,
+        loop.knowsOwners(),
+        loop.knowsOwners() && !isSettled(),
+        loop.draining(),
+        loop.takenOver());
   }
 
   private void warmUp() {

@@ -57,6 +57,7 @@ public final class Loop {
   private volatile boolean settled;
   private volatile boolean knowsOwners;
   private volatile Set<ServiceIp> draining = Set.of();
+  private volatile Set<ServiceIp> takenOver = Set.of();
   private volatile @Nullable SpeakerState transientState;
   private volatile long lagNanos;
   private volatile long turnNanos;
@@ -110,6 +111,11 @@ public final class Loop {
   /** Returns {@link Speaker#draining} as of the last step. */
   public Set<ServiceIp> draining() {
     return draining;
+  }
+
+  /** Returns {@link Speaker#takenOver} as of the last step. */
+  public Set<ServiceIp> takenOver() {
+    return takenOver;
   }
 
   /** Whether the speaker has settled, is confirmed by the others, and nothing waits for it. */
@@ -294,6 +300,7 @@ public final class Loop {
     knowsOwners = core.knowsOwners();
     Set<ServiceIp> drained = draining;
     draining = core.draining();
+    takenOver = core.takenOver();
     executor.owners(core.owners(), knowsOwners, !drained.equals(draining));
     transientState = core.transientState();
     diagnosis = core.diagnosis();

@@ -311,7 +311,13 @@ final class MixedHost {
         && (!owners.equals(election.owners())
             || settled != election.settled()
             || !draining.equals(election.draining()))) {
-      election = election.next(owners, settled, settled && !node.speaker.isSettled(), draining);
+      election =
+          election.next(
+              owners,
+              settled,
+              settled && !node.speaker.isSettled(),
+              draining,
+              node.speaker.takenOver());
       later(node, MS / 10, this::runCommands);
     }
     for (Effect effect : effects) {

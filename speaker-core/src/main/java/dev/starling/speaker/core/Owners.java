@@ -3,7 +3,6 @@ package dev.starling.speaker.core;
 import dev.starling.election.Election;
 import dev.starling.election.ServiceIp;
 import java.util.Collections;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -18,24 +17,13 @@ import java.util.TreeSet;
  * @param wanted the plan that the owners were elected for
  * @param nodes the nodes that have a member in the view
  * @param leader whether this speaker has settled and is the oldest member whose plan is not stale
- * @param takenOver the IPs of this node that a member has announced while this node had no lease
  */
 public record Owners(
     SortedMap<ServiceIp, String> byIp,
     SortedSet<ServiceIp> linkless,
     Plan wanted,
     SortedSet<String> nodes,
-    boolean leader,
-    Set<ServiceIp> takenOver) {
-  public Owners(
-      SortedMap<ServiceIp, String> byIp,
-      SortedSet<ServiceIp> linkless,
-      Plan wanted,
-      SortedSet<String> nodes,
-      boolean leader) {
-    this(byIp, linkless, wanted, nodes, leader, Set.of());
-  }
-
+    boolean leader) {
   /** Copies the nodes. The collections of IPs are shared, and must not be modified. */
   public Owners {
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));

@@ -102,6 +102,12 @@ public final class Speaker {
     return inspector.draining();
   }
 
+  /** Returns the IPs of this node that a member has announced while this node had no lease. */
+  @Internal
+  public Set<ServiceIp> takenOver() {
+    return inspector.takenOver();
+  }
+
   /** Returns the owners: the same object until they change, and null before the first election. */
   public @Nullable Owners owners() {
     return inspector.owners();

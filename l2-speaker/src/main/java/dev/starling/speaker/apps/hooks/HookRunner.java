@@ -140,8 +140,12 @@ public final class HookRunner {
 
   /** Takes the owners after a change, on the loop's thread. It never blocks. */
   public void ownersChanged(
-      Owners latest, boolean settled, boolean standby, Set<ServiceIp> draining) {
-    election.updateAndGet(last -> last.next(latest, settled, standby, draining));
+      Owners latest,
+      boolean settled,
+      boolean standby,
+      Set<ServiceIp> draining,
+      Set<ServiceIp> takenOver) {
+    election.updateAndGet(last -> last.next(latest, settled, standby, draining, takenOver));
     LockSupport.unpark(thread);
   }
 

@@ -241,7 +241,11 @@ class HookRunnerTest {
     var owners = new TreeMap<>(Map.of(ServiceIp.of("10.0.0.80"), node));
     Plan plan = new Plan(nodes, List.of(), "");
     runner.ownersChanged(
-        new Owners(owners, new TreeSet<>(), plan, nodes, false), settled, false, Set.of());
+        new Owners(owners, new TreeSet<>(), plan, nodes, false),
+        settled,
+        false,
+        Set.of(),
+        Set.of());
   }
 
   private @Nullable String next() throws InterruptedException {

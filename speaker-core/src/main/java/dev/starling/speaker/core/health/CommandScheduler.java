@@ -65,20 +65,26 @@ public final class CommandScheduler<T> {
    * @param unsettled how often the owners were not, which reveals an eviction between two updates
    * @param standby whether the speaker still starts, in a group that keeps no IP for it
    * @param draining the IPs whose release waits for their connections
+   * @param takenOver the IPs that a peer is known to have claimed
    */
   public record Election(
       @Nullable Owners owners,
       boolean settled,
       long unsettled,
       boolean standby,
-      Set<ServiceIp> draining) {
-    public static final Election NONE = new Election(null, false, 0, false, Set.of());
+      Set<ServiceIp> draining,
+      Set<ServiceIp> takenOver) {
+    public static final Election NONE = new Election(null, false, 0, false, Set.of(), Set.of());
 
     /** Returns the state after a step of the core. */
     public Election next(
-        Owners latest, boolean nowSettled, boolean nowStandby, Set<ServiceIp> drains) {
+        Owners latest,
+        boolean nowSettled,
+        boolean nowStandby,
+        Set<ServiceIp> drains,
+        Set<ServiceIp> taken) {
       return new Election(
-          latest, nowSettled, nowSettled ? unsettled : unsettled + 1, nowStandby, drains);
+          latest, nowSettled, nowSettled ? unsettled : unsettled + 1, nowStandby, drains, taken);
     }
   }
 
@@ -307,7 +313,7 @@ public final class CommandScheduler<T> {
                 election.settled,
                 silence,
                 silence == null || (stopped && leavesDrains) ? election.draining : Set.of(),
-                owners.takenOver());
+                election.takenOver);
     entries.forEach(
         (name, entry) -> {
           if (!restarting || !entry.service.survivesRestart) {

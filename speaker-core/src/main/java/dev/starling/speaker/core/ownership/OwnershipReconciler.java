@@ -293,14 +293,17 @@ public final class OwnershipReconciler implements ElectionPart {
             linkless,
             Objects.requireNonNull(step.plan()),
             new TreeSet<>(members.names(members.members())),
-            own.effective().settled() && members.isOldest(table.stale()),
-            takenOverAtElection);
+            own.effective().settled() && members.isOldest(table.stale()));
     owners = next.equals(owners) ? owners : next;
   }
 
   /** Returns the same object until an owner changes; null before the first election. */
   public @Nullable Owners owners() {
     return owners;
+  }
+
+  public Set<ServiceIp> takenOver() {
+    return takenOverAtElection;
   }
 
   public OwnerTable table() {

@@ -56,6 +56,10 @@ public final class Inspector {
     return open.isEmpty() ? parts.connections.status().draining().keySet() : open;
   }
 
+  public Set<ServiceIp> takenOver() {
+    return parts.ownership.takenOver();
+  }
+
   public @Nullable Owners owners() {
     return parts.ownership.owners();
   }

@@ -69,9 +69,8 @@ class CommandSchedulerTest {
 
   private static CommandScheduler.Election vacant(Set<ServiceIp> takenOver) {
     SortedSet<String> nodes = Cast.setOf("a");
-    var owners =
-        new Owners(new TreeMap<>(), new TreeSet<>(), Cast.plan(nodes), nodes, false, takenOver);
-    return CommandScheduler.Election.NONE.next(owners, true, false, Set.of());
+    var owners = new Owners(new TreeMap<>(), new TreeSet<>(), Cast.plan(nodes), nodes, false);
+    return CommandScheduler.Election.NONE.next(owners, true, false, Set.of(), takenOver);
   }
 
   private static CommandScheduler<String> started() {
@@ -94,7 +93,7 @@ class CommandSchedulerTest {
     var owners =
         new Owners(
             new TreeMap<>(Map.of(IP, owner)), new TreeSet<>(), Cast.plan(nodes), nodes, false);
-    return CommandScheduler.Election.NONE.next(owners, true, false, draining);
+    return CommandScheduler.Election.NONE.next(owners, true, false, draining, Set.of());
   }
 
   private static List<String> commands(

@@ -153,7 +153,8 @@ class OwnerCheckTest {
             new Owners(new TreeMap<>(owners), new TreeSet<>(), Cast.plan(nodes), nodes, false),
             true,
             false,
-            draining);
+            draining,
+            Set.of());
   }
 
   /** Lets time pass with a run every 100 ms, and returns the state. */
