@@ -2,10 +2,12 @@ package dev.starling.speaker.sim;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
+import dev.starling.membership.Subgroups;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.Event;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,12 +40,18 @@ final class Groups {
   /** When a member first compares its view with others; each further round waits twice as long. */
   private static final long RELAY_NANOS = 100 * MS;
 
+  /** How long a merge waits for the digest of a member, before it leaves that member out. */
+  private static final long DIGEST_NANOS = 600 * MS;
+
   private static final int RELAY_ROUNDS = 4;
 
   /** For how many milliseconds a cold JVM is silent after its request to join. */
   ToLongFunction<SimNode> joinPauseMillis = _ -> 0;
 
   private final Cluster cluster;
+
+  /** Since when each leader's merge has lacked a digest. */
+  private final Map<SimNode, Long> waitingNanos = new HashMap<>();
 
   Groups(Cluster cluster) {
     this.cluster = cluster;
@@ -203,6 +211,7 @@ final class Groups {
       return;
     }
     node.view = view;
+    waitingNanos.remove(node);
     node.suspected.retainAll(view.members());
     cluster.say(node.name + " view " + view.id().sequence() + " " + view.members());
     scheduleRelay(node, view, 0);
@@ -251,11 +260,10 @@ final class Groups {
     View current = node.view;
     return current != null
         && current.id().sequence() < next.id().sequence()
-        && current.members().contains(from.id)
         && (next.isMerge()
             ? next.subgroups().stream()
                 .anyMatch(group -> Set.copyOf(group).equals(Set.copyOf(current.members())))
-            : current.members().contains(next.id().creator()));
+            : current.members().containsAll(List.of(from.id, next.id().creator())));
   }
 
   private void take(SimNode node, View view) {
@@ -344,6 +352,7 @@ final class Groups {
     if (leader.view == null) {
       return;
     }
+    long sinceNanos = Objects.requireNonNullElse(waitingNanos.remove(leader), cluster.nowNanos());
     SortedSet<MemberId> reachable = new TreeSet<>();
     Map<ViewId, List<MemberId>> groups = new LinkedHashMap<>();
     for (SimNode node : cluster.nodes) {
@@ -358,22 +367,49 @@ final class Groups {
     if (groups.size() < 2 || !reachable.first().equals(leader.id)) {
       return;
     }
-    // A group that has just lost a member first makes a view without it: its digest is missing.
-    for (SimNode node : cluster.nodes) {
-      View view = node.view;
-      if (reachable.contains(node.id) && view != null && !covers(groups, view)) {
-        return;
+    List<Subgroups.Merged> views = new ArrayList<>();
+    boolean partial = false;
+    for (List<MemberId> group : groups.values()) {
+      SimNode first = Objects.requireNonNull(cluster.node(group.getFirst()));
+      View view = Objects.requireNonNull(first.view);
+      views.add(new Subgroups.Merged(view.id().sequence(), view.members()));
+      for (SimNode missing : missingFrom(group, view)) {
+        // The model waits for a path from the leader, where JGroups needs one within the group.
+        if (missing.isAwake(cluster.nowNanos())
+            && cluster.faults.areConnected(first.index, missing.index)) {
+          return;
+        }
+        partial = true;
       }
     }
-    List<MemberId> members = new ArrayList<>(reachable);
-    spread(leader, members, List.copyOf(groups.values()));
+    if (partial && cluster.nowNanos() - sinceNanos < DIGEST_NANOS) {
+      waitingNanos.put(leader, sinceNanos);
+      return;
+    }
+    spread(
+        leader,
+        new ArrayList<>(reachable),
+        partial ? Subgroups.of(views, reachable::contains) : List.copyOf(groups.values()));
   }
 
-  private boolean covers(Map<ViewId, List<MemberId>> groups, View view) {
-    List<MemberId> together = groups.getOrDefault(view.id(), List.of());
-    return view.members().stream()
-        .filter(member -> !together.contains(member))
-        .map(cluster::node)
-        .noneMatch(node -> node != null && node.alive && view.equals(node.view));
+  /** Merges only these speakers, as if the digests of all others were lost. */
+  void mergeOnly(List<SimNode> nodes) {
+    List<MemberId> members = nodes.stream().map(node -> node.id).sorted().toList();
+    List<Subgroups.Merged> views =
+        nodes.stream()
+            .map(node -> Objects.requireNonNull(node.view))
+            .distinct()
+            .map(view -> new Subgroups.Merged(view.id().sequence(), view.members()))
+            .toList();
+    spread(
+        Objects.requireNonNull(cluster.node(members.getFirst())),
+        members,
+        Subgroups.of(views, members::contains));
+  }
+
+  private List<SimNode> missingFrom(List<MemberId> group, View view) {
+    return cluster.nodes.stream()
+        .filter(node -> node.alive && view.equals(node.view) && !group.contains(node.id))
+        .toList();
   }
 }

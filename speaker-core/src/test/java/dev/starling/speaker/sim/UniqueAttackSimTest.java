@@ -6,6 +6,7 @@ import dev.starling.chaos.seeds.Seeds;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,38 @@ class UniqueAttackSimTest {
   @Tag("long")
   void neverDoTwoAnswerInManyHistories() {
     assertThat(Histories.firstFailure(1_000, seed -> run(HISTORIES + seed))).isEmpty();
+  }
+
+  @Test
+  void aFormerOwnerWaitsForTheOwnerThatItsMergeLeavesOut() {
+    assertThat(Histories.firstFailure(Seeds.share(10), UniqueAttackSimTest::mergeInPart)).isEmpty();
+  }
+
+  private static void mergeInPart(long seed) {
+    var random = new SplittableRandom(seed);
+    var cluster = new Cluster(random.nextInt(3, 8), seed, () -> {});
+    Supplier<List<SimNode>> owners =
+        () ->
+            cluster.nodes.stream()
+                .filter(it -> it.answers(cluster.uniqueIp, cluster.nowNanos()))
+                .toList();
+    cluster.startTogether();
+    cluster.runMillis(4_000);
+    int former = owners.get().getFirst().index;
+    if (random.nextBoolean()) {
+      cluster.faults.part(former, 1);
+    } else {
+      cluster.pause(former, 3_000);
+    }
+    cluster.runMillis(3_001);
+    cluster.faults.heal();
+    SimNode owner = owners.get().getFirst();
+    cluster.groups.mergeOnly(cluster.nodes.stream().filter(it -> it != owner).toList());
+    for (int millis = 0; millis < 3_000; millis++) {
+      cluster.runMillis(1);
+      assertThat(owners.get()).as(cluster::story).hasSizeLessThan(2);
+    }
+    assertThat(owners.get()).hasSize(1);
   }
 
   private static void run(long seed) {

@@ -62,7 +62,7 @@ public final class ClaimRules implements ElectionPart {
     var quorum = Quorum.of(inputs.quorum());
     return List.of(
         new Guard(guard.verdict()),
-        new Fencing(fencing.isOpen(nowNanos), fencing.leftOut(nowNanos)),
+        new Fencing(fencing.isOpen(nowNanos), fencing.followsMerge(), fencing.leftOut(nowNanos)),
         new Bootstrap(bootstrap, expectedFacts(inputs)),
         segment.addressRule(),
         new PlacementDelay(placement.delayed()),
@@ -100,16 +100,18 @@ public final class ClaimRules implements ElectionPart {
    * needs no delay, because it releases its IPs itself.
    *
    * @param open whether any departed member may still answer for a unique IP
+   * @param merged whether that member may have claimed the IP without this speaker's knowledge
    * @param leftOut the nodes that a merge has left out, which may still answer for any IP
    */
-  record Fencing(boolean open, SortedSet<String> leftOut) implements ClaimRule {
+  record Fencing(boolean open, boolean merged, SortedSet<String> leftOut) implements ClaimRule {
     @Override
     public @Nullable Silence objection(Proposal proposal) {
       if (!open && leftOut.isEmpty()) {
         return null;
       }
       String last = proposal.round.table().ledger.lastElected(proposal.ip());
-      if (last != null && proposal.round.facts().containsKey(last)) {
+      boolean known = !merged || !proposal.service().unique() || proposal.stays();
+      if (known && last != null && proposal.round.facts().containsKey(last)) {
         return null;
       }
       boolean fenced = proposal.service().unique() ? open : last != null && leftOut.contains(last);

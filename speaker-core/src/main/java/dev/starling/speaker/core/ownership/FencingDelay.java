@@ -32,6 +32,7 @@ public final class FencingDelay {
   private long leftOutEndsNanos = NEVER;
   private boolean awaitsQuorum = true;
   private boolean guarded;
+  private boolean merged;
 
   /** A lease ends at most {@code leaseNanos} after its speaker was last heard. */
   FencingDelay(long leaseNanos) {
@@ -81,6 +82,7 @@ public final class FencingDelay {
     // After a start or a merge with nodes missing, wait for a quorum: a node that has never shared
     // a view with this speaker may have a lease too.
     awaitsQuorum = !complete && (awaitsQuorum || view.isMerge());
+    merged = !complete && (merged || view.isMerge());
     leavers.forEach(
         (node, last) -> {
           Long heard = heardNanos.get(node);
@@ -115,6 +117,11 @@ public final class FencingDelay {
     return awaitsQuorum || !hasCome(endsNanos, nowNanos);
   }
 
+  /** Whether the wait follows a merge, so that this speaker may have missed the last move. */
+  boolean followsMerge() {
+    return merged;
+  }
+
   /** Returns the nodes that a merge has left out, and that may still answer for any IP. */
   SortedSet<String> leftOut(long nowNanos) {
     return hasCome(leftOutEndsNanos, nowNanos) ? new TreeSet<>() : new TreeSet<>(leftOut);
@@ -137,6 +144,7 @@ public final class FencingDelay {
     if (hasCome(endsNanos, nowNanos)) {
       endsNanos = NEVER;
     }
+    merged &= isOpen(nowNanos);
     if (hasCome(leftOutEndsNanos, nowNanos)) {
       leftOutEndsNanos = NEVER;
       leftOut.clear();
