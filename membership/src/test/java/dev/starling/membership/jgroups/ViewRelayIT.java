@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.membership.detect.DetectorSettings;
+import dev.starling.membership.jgroups.peers.Addresses;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jgroups.Message;
+import org.jgroups.protocols.pbcast.GMS;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -56,6 +62,37 @@ class ViewRelayIT {
       away.faults.heal();
       await().atMost(Duration.ofSeconds(30)).until(() -> Cluster.hasViewOf(cluster.speakers));
     }
+  }
+
+  @Test
+  void aMergedViewReachesTheOtherSideAlthoughTheLeaderDoesNotSendIt() {
+    try (Cluster cluster = Cluster.of("relayed-across", 3, PATIENT)) {
+      // The lowest address leads a merge.
+      Speaker away =
+          Collections.max(
+              cluster.speakers,
+              Comparator.comparing(it -> Addresses.address(it.membership.self())));
+      List<Speaker> others = cluster.without(away);
+      away.faults.part(others);
+      cluster.awaitViewOf(others);
+      cluster.awaitViewOf(List.of(away));
+      var lost = new AtomicInteger();
+      others.forEach(
+          it -> it.faults.lose(message -> installsAMerge(message) && lost.incrementAndGet() > 0));
+      int known = others.getFirst().views.size();
+      away.faults.heal();
+      cluster.awaitViewOf(cluster.speakers);
+      assertThat(lost).hasPositiveValue();
+      assertThat(others.getFirst().views).hasSize(known + 1);
+    }
+  }
+
+  private static boolean installsAMerge(Message message) {
+    return message.getHeaders().values().stream()
+        .anyMatch(
+            it ->
+                it instanceof GMS.GmsHeader header
+                    && header.getType() == GMS.GmsHeader.INSTALL_MERGE_VIEW);
   }
 
   private static void awaitBroadcast(Speaker from, Speaker to) {

@@ -107,13 +107,15 @@ public final class RelayingGms extends GMS {
 
   private void compare(Address member, @Nullable ViewId theirs) {
     View current = view;
-    if (theirs == null || current == null || !current.containsMember(member)) {
+    if (theirs == null || current == null) {
       return;
     }
     int order = current.getViewId().compareToIDs(theirs);
-    if (order < 0) {
+    boolean known = current.containsMember(member);
+    // The leader of a merge may fail after it has sent the view to only one side.
+    if (order < 0 && (known || getMergeId() != null)) {
       sendId(member, current);
-    } else if (order > 0) {
+    } else if (order > 0 && known) {
       // The digest gives the member the sequence number at which a newcomer's multicasts begin.
       var digest = new MutableDigest(current.getMembersRaw()).set(getDigest());
       if (digest.allSet()) {
@@ -138,9 +140,8 @@ public final class RelayingGms extends GMS {
       // JGroups itself asks the coordinator for a view whose delta does not apply.
       return reply.getSrc().equals(next.getCreator()) && !(next instanceof MergeView);
     }
-    return current.containsMember(reply.getSrc())
-        && (next instanceof MergeView merge
-            ? merge.getSubgroups().contains(current)
-            : current.containsMember(next.getCreator()));
+    return next instanceof MergeView merge
+        ? merge.getSubgroups().contains(current) && next.containsMember(reply.getSrc())
+        : current.containsMembers(reply.getSrc(), next.getCreator());
   }
 }
