@@ -1,5 +1,6 @@
 package dev.starling.membership.detect;
 
+import dev.starling.membership.Stall;
 import org.jspecify.annotations.Nullable;
 
 /** An observer's state for one member, the <i>subject</i>, to which it sends heartbeats. */
@@ -145,12 +146,21 @@ final class Subject {
     pauses = 0;
   }
 
-  /** Subtracts our own pause of {@code nanos} from the subject's silence, at most twice. */
-  void discountPause(long nanos, long nowNanos) {
+  /**
+   * Subtracts our own pause of {@code nanos} from the subject's silence, at most twice. A stall
+   * that began before the pause must end when it does for the other observers, so it only regains
+   * the time for a reply.
+   *
+   * @param stallNanos the silence after which a stall grace has one timeout left
+   */
+  void discountPause(long nanos, long stallNanos, long nowNanos) {
     roundTrips.paused(nanos, nowNanos);
     if (pauses < PAUSES_MAX) {
       pauses++;
-      long shiftedNanos = lastAckNanos + nanos;
+      boolean stalled = kernel != null && kernel.reportedPhase == Stall.Phase.STALLED;
+      long shiftedNanos =
+          lastAckNanos
+              + (stalled ? Math.clamp(nowNanos - lastAckNanos - stallNanos, 0, nanos) : nanos);
       lastAckNanos = shiftedNanos - nowNanos > 0 ? nowNanos : shiftedNanos;
     }
   }

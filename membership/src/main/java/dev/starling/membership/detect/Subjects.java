@@ -339,7 +339,10 @@ final class Subjects {
     starvation.ticked(lateNanos, nowNanos);
     outage.ticked(lateNanos, nowNanos);
     if (lateNanos > settings.intervalNanos() / 2) {
-      probed.values().forEach(subject -> subject.discountPause(lateNanos, nowNanos));
+      probed
+          .values()
+          .forEach(
+              subject -> subject.discountPause(lateNanos, graceNanos - timeoutNanos, nowNanos));
     }
   }
 

@@ -91,6 +91,21 @@ class StallSimTest {
   }
 
   @Test
+  void aPauseOfAnObserverDoesNotProlongTheGrace() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.pause(run.victim, 6_000);
+          run.expectUnmoved(500);
+          run.cluster.pause(run.peer, 1_500);
+          run.expectUnmoved(GRACE_MILLIS - 600);
+          // An observer that has lacked its lease adds a head start.
+          run.expectMovedAfter(800);
+          run.cluster.runMillis(6_000);
+        });
+  }
+
+  @Test
   void noObserverNamesTheOldOwnerAfterTheSuccessorHasClaimed() {
     simulate(
         3,
