@@ -11,9 +11,16 @@ import java.util.Set;
  * @param ips at least one, of the gateways' family
  * @param ttlMax a higher TTL first becomes {@code firstTtl}
  * @param gateways the first that fits gets the packet; without one it stays on this host
+ * @param drops whether a neighbour's segment without a gateway is dropped instead, unless it is a
+ *     RST
  */
 public record Detour(
-    String link, Set<ServiceIp> ips, int ttlMax, int firstTtl, List<Gateway> gateways) {
+    String link,
+    Set<ServiceIp> ips,
+    int ttlMax,
+    int firstTtl,
+    List<Gateway> gateways,
+    boolean drops) {
   static final int TTL_ANY = 255;
 
   /** A neighbour that gets the packets with a TTL in this range, lowered by one. */

@@ -208,6 +208,9 @@ public final class ForwardingTable implements AutoCloseable {
         fits.apply(local.get()).dupByRoute(gateway.address()).drop();
       }
     }
+    if (detour.drops()) {
+      remote.get().tcpWithRst(false).destinationIn(set).drop();
+    }
   }
 
   private void deleteOthers(Batch batch, Family family, String chain, boolean detours)

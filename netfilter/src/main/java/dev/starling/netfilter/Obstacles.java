@@ -82,7 +82,8 @@ public final class Obstacles {
     for (int i = 0; i < SAMPLE_IPS; i++) {
       ips.add(ServiceIp.ofBytes(ByteBuffer.allocate(family.addressBytes).putInt(i).array()));
     }
-    return new Detour("lo", ips, 1, 1, List.of(new Detour.Gateway(1, ips.iterator().next())));
+    return new Detour(
+        "lo", ips, 1, 1, List.of(new Detour.Gateway(1, ips.iterator().next())), false);
   }
 
   /** Checks the list of sockets. Kubernetes needs none, because conntrack knows each Service. */

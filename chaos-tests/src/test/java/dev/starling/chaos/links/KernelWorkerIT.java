@@ -11,6 +11,7 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
+import dev.starling.speaker.core.kernel.Hop;
 import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.kernel.Neighbour;
@@ -79,6 +80,26 @@ class KernelWorkerIT extends KernelCase {
     owner.forward(owner.hops(2, middle, null, ring.getFirst()));
     assertReset(streams.subList(0, 2));
     assertAlive(streams.subList(2, 6));
+  }
+
+  @Test
+  void aHostInDoubtDropsUnknownSegmentsAndServesItsOwn() throws IOException {
+    KernelHost old = start("n1");
+    KernelHost owner = start("n2");
+    List<Stream> streams = connect(old);
+    String link = owner.support().cards().firstKey();
+    owner.forward(Map.of(new Hop(link, 0, null, null, null, false, true), KernelHost.IPS));
+    List<Stream> own = connect(owner);
+    for (Stream each : streams) {
+      each.client().getOutputStream().write(7);
+    }
+    assertAlive(own);
+    assertLoadsAtBoot(owner);
+    owner.forward(owner.hops(0, null, old));
+    for (Stream each : streams) {
+      assertThat(each.server().getInputStream().read()).isEqualTo(7);
+    }
+    assertAlive(streams);
   }
 
   @Test

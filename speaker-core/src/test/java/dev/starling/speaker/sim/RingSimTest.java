@@ -66,9 +66,10 @@ class RingSimTest {
 
   @Test
   void speakersMayStopCrashAndRestartInAnyOrder() {
-    // Without a restart grace, a crashed speaker's rules may expire before a new group has settled.
-    simulate(DRAIN, run -> replaceSpeakers(run, run.cluster.graceNanos == 0 ? 1 : 0));
-    Consumer<Run> history = run -> replaceSpeakers(run, 0);
+    Consumer<Run> history = RingSimTest::replaceSpeakers;
+    simulate(DRAIN, history);
+    // Without a restart grace, a new group settles long after a crash.
+    PlacedCluster.run(623_175_794, 2, it -> history.accept(new Run(it, DRAIN)));
     // The first speaker to return saw only some of the others leave.
     PlacedCluster.run(32, 2, it -> history.accept(new Run(it, DRAIN)));
     // Two speakers crash 25 ms apart, and the second has no rule that leads to the first.
@@ -172,14 +173,14 @@ class RingSimTest {
     }
   }
 
-  /** Rules and addresses outlast a crash by 8 s, so the next speaker has settled by then. */
-  private static void replaceSpeakers(Run run, int first) {
+  /** Addresses outlast a crash by 8 s, so the next speaker has settled by then. */
+  private static void replaceSpeakers(Run run) {
     if (!run.cluster.fromFiles) {
       return;
     }
     spreadConnections(run);
     for (int round = 0; round < 3; round++) {
-      for (int index = first; index < run.placed.size; index++) {
+      for (int index = 0; index < run.placed.size; index++) {
         if (run.placed.random.nextInt(4) > 0) {
           replaceSpeaker(run, index);
         }

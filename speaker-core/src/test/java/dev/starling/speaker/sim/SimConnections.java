@@ -287,7 +287,7 @@ final class SimConnections {
       ServiceIp to =
           ttl > Hop.TTL_BASE ? hop.next() : ttl == Hop.TTL_BASE ? hop.tail() : hop.onward();
       if (to == null || --ttl == 0) {
-        return refuse(host);
+        return hop.drops() ? Fate.DROPPED : refuse(host);
       }
       arrives = passes(host, hostOf(to));
       host = hostOf(to);

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -290,14 +291,20 @@ final class Forwarder implements Upkeep.Keeper {
         gateways.add(new Detour.Gateway(1, Hop.TTL_BASE - 1, hop.onward()));
       }
       Card card = cards.get(hop.link());
-      Set<ServiceIp> ips = rule.getValue();
-      if (card != null && !ips.isEmpty()) {
+      if (card == null) {
+        continue;
+      }
+      // A rule without gateways may have IPs of both families.
+      var byFamily =
+          rule.getValue().stream().collect(Collectors.groupingBy(Family::of, Collectors.toSet()));
+      for (Set<ServiceIp> ips : byFamily.values()) {
         int ttl = Hop.TTL_BASE + hop.size();
         // This host's own clients take an IP's first detour, and reach the IP on its subnet.
         boolean onLink =
             card.addresses().stream().anyMatch(it -> ips.stream().anyMatch(it.subnet()::contains));
         detours.add(
-            onLink ? 0 : detours.size(), new Detour(hop.link(), ips, hop.ttlMax(), ttl, gateways));
+            onLink ? 0 : detours.size(),
+            new Detour(hop.link(), ips, hop.ttlMax(), ttl, gateways, hop.drops()));
       }
     }
     return detours;

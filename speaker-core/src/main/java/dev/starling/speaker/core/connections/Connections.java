@@ -128,7 +128,7 @@ public final class Connections implements Part, FieldSource {
     forwarding = new Forwarding(step);
     this.members = members;
     health = admission.rank().health();
-    peers = new PeerHolders(node, members, forwarding::assuredNanos);
+    peers = new PeerHolders(node, members);
     replicas = new Replicas(node, members, table, peers);
     resets = new ResetRequests(node, peers);
     hosts = new HostWatch(peers, silence);
@@ -136,7 +136,7 @@ public final class Connections implements Part, FieldSource {
     ranks = new Ranks(node);
     builder =
         new RingBuilder(
-            new RingBuilder.Inputs(node, members, peers, silence, cutOff, replicas, forwarding),
+            new RingBuilder.Inputs(node, members, peers, silence, cutOff, forwarding),
             ranks,
             drains);
     memory = new MemoryRequests(node, peers, drains);
@@ -179,16 +179,8 @@ public final class Connections implements Part, FieldSource {
 
   private void plan(Event.PlanChanged changed, long nowNanos) {
     ips.clear();
-    new TreeMap<>(changed.connections())
-        .forEach(
-            (ip, rule) ->
-                ips.put(
-                    ip,
-                    new KeptIp(
-                        ip,
-                        HolderReport.key(ip),
-                        rule,
-                        changed.addresses().containsKey(rule.service()))));
+    KeptIp.of(changed.connections(), changed.addresses().keySet())
+        .forEach(it -> ips.put(it.ip(), it));
     used |= !ips.isEmpty();
     drained =
         ips.values().stream()
@@ -294,6 +286,8 @@ public final class Connections implements Part, FieldSource {
       ready = true;
       Optional.ofNullable(peers.predecessor()).ifPresent(it -> ranks.inherit(it, nowNanos));
       joining.addAll(drains.all().keySet());
+      // Clients may still send here, as they did under the previous speaker.
+      drained.stream().filter(this::isVacantButHeld).forEach(ip -> drains.linger(ip, nowNanos));
     }
     drains.review(ips, ip -> obstacle(ip, nowNanos), nowNanos, out);
     endLingering(nowNanos);
@@ -339,12 +333,15 @@ public final class Connections implements Part, FieldSource {
   }
 
   private void endLingering(long nowNanos) {
-    drains.lingerWhile(ip -> isVacant(ip) && peers.isHeld(ip), nowNanos);
+    drains.lingerWhile(this::isVacantButHeld, nowNanos);
     drains.expire(nowNanos);
   }
 
-  private boolean isVacant(ServiceIp ip) {
-    return assignment.services().apply(ip) != null && !assignment.owners().containsKey(ip);
+  private boolean isVacantButHeld(ServiceIp address) {
+    KeptIp ip = ips.get(address);
+    return assignment.services().apply(address) != null
+        && !assignment.owners().containsKey(address)
+        && (peers.isHeld(address) || (ip != null && peers.isHeldByAbsent(ip)));
   }
 
   private boolean isSettled(String peer) {
@@ -450,11 +447,7 @@ public final class Connections implements Part, FieldSource {
   private void forward(Set<ServiceIp> joining, long nowNanos) {
     rings =
         builder.build(
-            ips.values().stream().filter(this::isForwarded).toList(),
-            serving,
-            support,
-            facts,
-            nowNanos);
+            ips.values().stream().filter(this::isForwarded).toList(), serving, support, nowNanos);
     if (!inherited.stays(joining, peers.isAnyUnknown(), nowNanos)) {
       forwarding.set(rings.rules, joining, ip -> peers.hasLostHost(ip, silence), nowNanos);
     }

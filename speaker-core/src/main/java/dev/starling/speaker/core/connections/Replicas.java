@@ -49,7 +49,7 @@ record Replicas(String node, MemberTable members, OwnerTable table, PeerHolders 
   }
 
   /** Returns the node that would own the IP without this node, or null. */
-  @Nullable String successor(KeptIp ip, SortedMap<String, NodeFacts> facts) {
+  private @Nullable String successor(KeptIp ip, SortedMap<String, NodeFacts> facts) {
     IpRanking ranking = table.rankings().get(ip.ip());
     return ranking == null ? null : ranking.successor(node, facts);
   }

@@ -1,6 +1,5 @@
 package dev.starling.speaker.core.connections;
 
-import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.kernel.KeptIp;
@@ -13,11 +12,8 @@ import dev.starling.speaker.core.ring.PeerHolders;
 import dev.starling.speaker.core.ring.Ranks;
 import dev.starling.speaker.core.ring.Rings;
 import dev.starling.speaker.core.time.Instants;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** Decides for which IPs this node passes packets on, and builds their {@link Rings}. */
 final class RingBuilder {
@@ -28,13 +24,12 @@ final class RingBuilder {
       PeerHolders peers,
       HostSilence silence,
       CutOff cutOff,
-      Replicas replicas,
       Forwarding forwarding) {}
 
   private final Inputs in;
   private final Ranks ranks;
   private final LocalDrains drains;
-  private SortedMap<String, NodeFacts> lastMajority = Collections.emptySortedMap();
+  private Set<String> lastMajority = Set.of();
   private long deadlineNanos = Instants.NEVER;
 
   RingBuilder(Inputs in, Ranks ranks, LocalDrains drains) {
@@ -44,16 +39,24 @@ final class RingBuilder {
   }
 
   Rings build(
-      List<KeptIp> ips,
-      Set<ServiceIp> serving,
-      KernelReport.Support support,
-      SortedMap<String, NodeFacts> facts,
-      long nowNanos) {
+      List<KeptIp> ips, Set<ServiceIp> serving, KernelReport.Support support, long nowNanos) {
     Set<Integer> declared = ranks.declared();
+    boolean doubts = mayBeCutOff(nowNanos);
+    Rings.Knowledge knowledge =
+        in.cutOff.isOutdated()
+            ? Rings.Knowledge.OUTDATED
+            : doubts || in.peers.isAnyMerging()
+                ? Rings.Knowledge.PARTIAL
+                : Rings.Knowledge.COMPLETE;
     var next =
         new Rings(
-            in.node, support.cards(), in.peers, in.silence, ranks, in.members.knownNodes().size());
-    boolean doubts = mayBeCutOff(facts, nowNanos);
+            in.node,
+            support.cards(),
+            in.peers,
+            in.silence,
+            ranks,
+            in.members.knownNodes().size(),
+            knowledge);
     deadlineNanos =
         Instants.earlier(
             ranks.expire(nowNanos), doubts ? in.cutOff.rejoinedNanos() : Instants.NEVER);
@@ -63,7 +66,7 @@ final class RingBuilder {
       boolean needed = own || (in.forwarding.covers(ip.ip()) && in.peers.isHeldByAbsent(ip));
       boolean linked = declared.contains(ip.key()) && in.forwarding.covers(ip.ip());
       if (needed || linked || drains.passesOn(ip.ip())) {
-        next.add(ip, own, doubts ? in.replicas.successor(ip, lastMajority) : null);
+        next.add(ip, own);
       }
       boolean stays = needed && ranks.declared().contains(ip.key());
       if (linked && !stays && !drains.passesOn(ip.ip())) {
@@ -75,12 +78,11 @@ final class RingBuilder {
   }
 
   /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
-  private boolean mayBeCutOff(SortedMap<String, NodeFacts> facts, long nowNanos) {
+  private boolean mayBeCutOff(long nowNanos) {
     if (2 * (in.peers.live().size() + 1) > in.members.knownNodes().size()) {
-      lastMajority = new TreeMap<>(facts);
-      lastMajority.remove(in.node);
+      lastMajority = Set.copyOf(in.peers.live().keySet());
     }
-    return !in.peers.live().keySet().containsAll(lastMajority.keySet())
+    return lastMajority.stream().anyMatch(in.peers::mayRunElsewhere)
         && !Instants.hasCome(in.cutOff.rejoinedNanos(), nowNanos);
   }
 

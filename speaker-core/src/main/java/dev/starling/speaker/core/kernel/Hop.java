@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>With a TTL above the base, the packet goes to {@code next}.
  *   <li>With the base, it goes to {@code tail}.
  *   <li>With a lower TTL above 1, it goes to {@code onward}.
- *   <li>Otherwise, or without that neighbour, this host takes it.
+ *   <li>Otherwise, or without that neighbour, this host takes it, or drops it.
  * </ol>
  *
  * @param size the hops in the ring; 0 without {@code next}
  * @param tail the youngest holder whose speaker is away
  * @param onward the next holder in the chain
  * @param wide whether the ring may have more than {@link #SIZE_MAX} members
+ * @param drops whether the rules may miss a holder, so that a reset would lack its proof
  */
 public record Hop(
     String link,
@@ -28,7 +29,8 @@ public record Hop(
     @Nullable ServiceIp next,
     @Nullable ServiceIp tail,
     @Nullable ServiceIp onward,
-    boolean wide) {
+    boolean wide,
+    boolean drops) {
   public static final int TTL_BASE = 8;
   public static final int SIZE_MAX = 8;
 
@@ -43,6 +45,15 @@ public record Hop(
   /** Returns the highest TTL that stays. Without {@code next} the ring ends at this host. */
   public int ttlMax() {
     return next == null ? TTL_BASE : ttlMax(wide);
+  }
+
+  /**
+   * Returns the rule that a stopping speaker leaves. The ring may still end at this host, and the
+   * rule cannot learn of a later tail, so the search goes on from here.
+   */
+  public Hop lasting() {
+    ServiceIp further = tail != null ? tail : onward != null ? onward : next;
+    return new Hop(link, size, next, further, onward, wide, false);
   }
 
   public Stream<ServiceIp> gateways() {

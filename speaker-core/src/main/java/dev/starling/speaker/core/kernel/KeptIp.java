@@ -2,7 +2,12 @@ package dev.starling.speaker.core.kernel;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.balance.Balance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * An IP with the setting {@code connections}.
@@ -13,6 +18,19 @@ import java.util.Objects;
 public record KeptIp(ServiceIp ip, int key, ConnectionRule rule, boolean managed) {
   /** A speaker recognises its addresses by a lifetime of at most this. */
   private static final long ADDRESS_NANOS_MAX = 300_000_000_000L;
+
+  /**
+   * Returns the IPs in their order. The speaker manages the addresses of {@code managed} services.
+   */
+  public static List<KeptIp> of(Map<ServiceIp, ConnectionRule> rules, Set<String> managed) {
+    List<KeptIp> ips = new ArrayList<>();
+    new TreeMap<>(rules)
+        .forEach(
+            (ip, rule) ->
+                ips.add(
+                    new KeptIp(ip, HolderReport.key(ip), rule, managed.contains(rule.service()))));
+    return ips;
+  }
 
   public boolean isBalanced() {
     return rule.balance() != null && rule.drains();

@@ -17,6 +17,7 @@ public final class CutOff {
   private boolean hadSession;
   private boolean hasSession;
   private boolean cutOff;
+  private boolean outdated;
   private long viewNanos;
   private long lastNanos;
 
@@ -54,7 +55,18 @@ public final class CutOff {
       lastNanos = nowNanos;
       peers.prolong(nowNanos);
     }
-    return cutOff && unproven ? viewNanos + HOLD_NANOS : Instants.NEVER;
+    long mergedNanos = lastNanos + HostSilence.WAIT_NANOS;
+    outdated |= cutOff && silence.areAllSilent();
+    outdated &= (alone || peers.awaitsReports()) && !Instants.hasCome(mergedNanos, nowNanos);
+    if (cutOff) {
+      return unproven ? viewNanos + HOLD_NANOS : Instants.NEVER;
+    }
+    return outdated ? mergedNanos : Instants.NEVER;
+  }
+
+  /** Whether the peers have taken this host for dead, and have not reported to it since. */
+  public boolean isOutdated() {
+    return outdated;
   }
 
   /** Returns when the group has merged again after the last new view or the last outage. */

@@ -11,6 +11,7 @@ import dev.starling.speaker.core.step.KernelWait;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,14 +68,6 @@ public final class Forwarding {
     return LIFETIME_SECONDS * SECOND_NANOS + step.stallGraceNanos() + step.restartGraceNanos();
   }
 
-  /**
-   * Returns how long a peer's rules surely last after it has left the view. Its last renewal may
-   * precede that view by a stall, the renewal period and the detection.
-   */
-  public long assuredNanos() {
-    return lifetimeNanos() - step.stallGraceNanos() - 2 * SECOND_NANOS;
-  }
-
   /** Sets the IPs whose connections a host without a speaker may keep. */
   public void outlast(Collection<KeptIp> ips) {
     balances = ips.stream().anyMatch(KeptIp::isBalanced);
@@ -114,8 +107,8 @@ public final class Forwarding {
 
   public void sendIfDue(long nowNanos, StepEffects out) {
     if (Instants.hasCome(renewNanos, nowNanos)) {
-      // After a crash, the hosts without a speaker must stay within reach.
-      out.frame(request(hasTail() ? drainNanos : 0));
+      // After a crash or a slow restart, the older holders must stay within reach.
+      out.frame(request(rules, hasTail() || leadsOn() ? drainNanos : 0));
       renewNanos = forwarded.isEmpty() ? Instants.NEVER : nowNanos + SECOND_NANOS;
     }
     // The step that elects 1,000 IPs would use up the short wait, so a later one starts it.
@@ -148,17 +141,27 @@ public final class Forwarding {
       Set<ServiceIp> ips = held.stream().map(KeptIp::ip).collect(Collectors.toSet());
       return List.of(keep, new Effect.AskKernel(new KernelRequest.RemoveTable(ips)));
     }
-    boolean leadsOn = rules != null && rules.keySet().stream().anyMatch(it -> it.onward() != null);
-    return leadsOn ? List.of(keep, request(drainNanos)) : List.of(keep);
+    List<Effect> effects = new ArrayList<>(List.of(keep));
+    if (rules != null && !rules.isEmpty()) {
+      Map<Hop, Set<ServiceIp>> lasting = new HashMap<>();
+      rules.forEach(
+          (hop, ips) -> lasting.computeIfAbsent(hop.lasting(), _ -> new HashSet<>()).addAll(ips));
+      effects.add(request(lasting, leadsOn() ? drainNanos : 0));
+    }
+    return effects;
   }
 
-  /** Returns a request for the present rules, which then last for {@code nanos} or more. */
-  private Effect request(long nanos) {
+  private boolean leadsOn() {
+    return rules != null && rules.keySet().stream().anyMatch(it -> it.onward() != null);
+  }
+
+  /** Returns a request for these rules, which then last for {@code nanos} or more. */
+  private Effect request(@Nullable Map<Hop, Set<ServiceIp>> hops, long nanos) {
     long least = balances ? balancedNanos() : lifetimeNanos();
     int seconds = (int) Math.ceilDiv(Math.max(nanos, least), SECOND_NANOS);
     return new Effect.AskKernel(
         new KernelRequest.Forward(
-            gate.request(forwarded), Objects.requireNonNullElse(rules, Map.of()), seconds));
+            gate.request(forwarded), Objects.requireNonNullElse(hops, Map.of()), seconds));
   }
 
   public boolean covers(ServiceIp ip) {

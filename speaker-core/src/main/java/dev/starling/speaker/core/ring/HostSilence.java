@@ -10,7 +10,7 @@ import java.util.Set;
  */
 public final class HostSilence {
   /** Outlasts a live migration or a port's failover. */
-  private static final long WAIT_NANOS = 2_000_000_000L;
+  static final long WAIT_NANOS = 2_000_000_000L;
 
   private static final int MISSES_MIN = 10;
 
@@ -64,6 +64,11 @@ public final class HostSilence {
 
   boolean anyAnswers() {
     return watched.values().stream().anyMatch(it -> it.answered);
+  }
+
+  /** Whether no probed host has answered for the whole wait, whatever the cause. */
+  boolean areAllSilent() {
+    return !watched.isEmpty() && watched.values().stream().allMatch(it -> it.silent);
   }
 
   boolean answers(String node) {

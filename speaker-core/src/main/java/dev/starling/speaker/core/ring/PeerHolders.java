@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,14 +71,19 @@ public final class PeerHolders {
     /** Whether the same speaker is in the view again, and its report is on the way. */
     private boolean merging;
 
+    /**
+     * Whether it has merged after it had left the ring, and its rules may not know the ring yet.
+     */
+    private boolean rejoining;
+
+    /** Whether the same speaker is in the view again. */
+    private boolean merged;
+
     /** Whether its host has counted as dead, and so may have rebooted without its rules. */
     private boolean wasDead;
 
     /** Whether its speaker was stalled when it left, so that its host answered then. */
     private boolean stalled;
-
-    private long rulesEndNanos = Instants.NEVER;
-    private boolean rulesExpired;
 
     Absent(String node, HolderReport report, long nowNanos) {
       this.node = node;
@@ -90,31 +94,25 @@ public final class PeerHolders {
     }
 
     /**
-     * A host without rules passes nothing on, so it goes to the end of the chain. The hosts that
-     * may have lost theirs come just before it, and keep their order.
+     * A host that may have lost its rules passes nothing on, so it goes to the end of the chain.
      */
     int rank(int key) {
-      int behind = Ranks.RANK_MAX + 1;
-      return rulesExpired ? -behind - 1 : report.rank(key) - (wasDead ? behind : 0);
+      return report.rank(key) - (wasDead ? Ranks.RANK_MAX + 1 : 0);
     }
 
     boolean isInRing(int key) {
       return merging || (beside != null && beside.holds(key));
     }
 
-    /** Follows the age of its rules, and returns when that matters next. */
+    /** Takes it out of the ring in due time, and returns that time until then. */
     private long age(long skewEndNanos, long nowNanos) {
       beside = Instants.hasCome(skewEndNanos, nowNanos) ? null : beside;
-      rulesExpired = Instants.hasCome(rulesEndNanos, nowNanos);
-      return beside != null ? skewEndNanos : rulesExpired ? Instants.NEVER : rulesEndNanos;
+      return beside != null ? skewEndNanos : Instants.NEVER;
     }
   }
 
   private final String self;
   private final MemberTable members;
-
-  /** How long the rules of a speaker that did not stop surely last after it has left. */
-  private final LongSupplier rulesNanos;
 
   private final PeerField<HolderReport> reports =
       new PeerField<>(FieldCodec.CONNECTIONS, HolderReport::decode, null);
@@ -124,8 +122,7 @@ public final class PeerHolders {
   private @Nullable Absent predecessor;
   private boolean informed;
 
-  public PeerHolders(String self, MemberTable members, LongSupplier rulesNanos) {
-    this.rulesNanos = rulesNanos;
+  public PeerHolders(String self, MemberTable members) {
     this.self = self;
     this.members = members;
   }
@@ -154,7 +151,7 @@ public final class PeerHolders {
    * Follows the members' descriptions.
    *
    * @param own this node's last report
-   * @param addressNanos how long rules and managed addresses outlast a speaker that did not stop
+   * @param addressNanos how long managed addresses outlast a speaker that did not stop
    */
   public void read(
       Collection<KeptIp> ips, @Nullable HolderReport own, long addressNanos, long nowNanos) {
@@ -191,7 +188,10 @@ public final class PeerHolders {
     speakers.clear();
     members.others().forEach(member -> speakers.put(members.nameOf(member), member));
     for (Absent each : absent) {
-      each.merging = !live().containsKey(each.node) && speakers.containsValue(each.speaker);
+      boolean merged = speakers.containsValue(each.speaker);
+      each.rejoining = merged && (each.merged ? each.rejoining : each.beside == null);
+      each.merged = merged;
+      each.merging = merged && !live().containsKey(each.node);
       if (isReady(each.node)) {
         each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + RETURNED_NANOS);
       }
@@ -277,6 +277,41 @@ public final class PeerHolders {
     return absent.stream().anyMatch(it -> it.dead && it.suspended.containsKey(ip.key()));
   }
 
+  /** Whether the members may not all have rules that fit the last merge. */
+  public boolean isAnyMerging() {
+    return absent.stream().anyMatch(it -> it.merged);
+  }
+
+  /**
+   * Whether the node stays a mere tail for now. The smaller side has no ring without the others.
+   */
+  boolean isRejoining(String node) {
+    for (Absent each : absent) {
+      if (each.rejoining && each.node.equals(node)) {
+        return 2 * absent.stream().filter(it -> it.merged).count() <= speakers.size();
+      }
+    }
+    return false;
+  }
+
+  /** Whether the node has left without notice, and its host is not known to be dead. */
+  public boolean mayRunElsewhere(String node) {
+    return !live().containsKey(node)
+        && absent.stream().anyMatch(it -> it.node.equals(node) && !it.report.leaving() && !it.dead);
+  }
+
+  /** Whether a member has merged, and its report is on the way. */
+  boolean awaitsReports() {
+    return absent.stream().anyMatch(it -> it.merging);
+  }
+
+  /** Returns how many nodes outside the view have announced their stop. */
+  long stopped() {
+    return absent.stream()
+        .filter(it -> it.report.stopping() && !speakers.containsKey(it.node))
+        .count();
+  }
+
   boolean hasJustReturned(String node) {
     for (Absent each : absent) {
       if (each.node.equals(node)) {
@@ -315,10 +350,6 @@ public final class PeerHolders {
         gone.forgetNanos = Instants.later(gone.forgetNanos, untilNanos);
       }
     }
-    // Rules with a tail last for the drain time.
-    if (crashed && absent.stream().allMatch(it -> it.held.isEmpty())) {
-      gone.rulesEndNanos = gone.sinceNanos + rulesNanos.getAsLong();
-    }
     absent.removeIf(it -> it.node.equals(gone.node));
     absent.addFirst(gone);
     absent.sort(Comparator.comparingLong(it -> gone.sinceNanos - it.sinceNanos));
@@ -336,7 +367,6 @@ public final class PeerHolders {
       if (!each.report.stopping() && !isReady(each.node)) {
         each.forgetNanos = Instants.later(each.forgetNanos, untilNanos);
         each.held.replaceAll((_, until) -> Instants.later(until, untilNanos));
-        each.rulesEndNanos = Instants.NEVER;
       }
     }
   }
@@ -366,6 +396,9 @@ public final class PeerHolders {
       }
       each.dead = dead;
       each.wasDead |= dead;
+      long rejoinedNanos = each.forgetNanos - SKEW_NANOS;
+      each.rejoining &= !Instants.hasCome(rejoinedNanos, nowNanos);
+      next = Instants.earlier(next, each.rejoining ? rejoinedNanos : Instants.NEVER);
       next =
           Instants.earlier(
               next,

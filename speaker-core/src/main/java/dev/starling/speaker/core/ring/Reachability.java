@@ -27,7 +27,7 @@ public record Reachability(
       // The other side of a partition has an owner, and onRelease must not wait for long. An IP
       // without an election has neither.
       return assignment.services().apply(ip.ip()) != null
-          && 2 * facts.size() <= members.knownNodes().size()
+          && 2 * (facts.size() + peers.stopped()) <= members.knownNodes().size()
           && !tailOfAbsent
           && !peers.isHeld(ip.ip())
           && !peers.isHeldByAbsent(ip)

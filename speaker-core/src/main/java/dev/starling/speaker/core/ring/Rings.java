@@ -27,6 +27,15 @@ import org.jspecify.annotations.Nullable;
  * a history, and a new member leaves the path among the others whole.
  */
 public final class Rings {
+  /** How well this node knows the other holders. A client repeats a packet that is dropped. */
+  public enum Knowledge {
+    COMPLETE,
+    /** A holder may be missing, so a packet whose search ends here is dropped. */
+    PARTIAL,
+    /** The known holders may have removed their rules, so each unknown packet is dropped. */
+    OUTDATED
+  }
+
   /**
    * The nodes that may have a connection to an IP.
    *
@@ -56,6 +65,7 @@ public final class Rings {
   private final HostSilence silence;
   private final Ranks ranks;
   private final int nodes;
+  private final Knowledge knowledge;
   private final Map<Holders, List<Set<ServiceIp>>> known = new HashMap<>();
 
   /** Begins the rules of a node in a cluster of so many {@code nodes}. */
@@ -65,7 +75,9 @@ public final class Rings {
       PeerHolders peers,
       HostSilence silence,
       Ranks ranks,
-      int nodes) {
+      int nodes,
+      Knowledge knowledge) {
+    this.knowledge = knowledge;
     this.ranks = ranks;
     this.nodes = nodes;
     ranks.begin();
@@ -79,9 +91,8 @@ public final class Rings {
    * Adds the rules for an IP.
    *
    * @param own whether this node is a holder, and does not merely pass packets on
-   * @param interim a node that may have served the IP without this node's knowledge
    */
-  public void add(KeptIp ip, boolean own, @Nullable String interim) {
+  public void add(KeptIp ip, boolean own) {
     int key = ip.key();
     List<String> members = new ArrayList<>();
     List<Place> places = new ArrayList<>();
@@ -105,6 +116,7 @@ public final class Rings {
         }
       }
     }
+    members.removeIf(peers::isRejoining);
     // An older release leads to the host that left last, and the list has that order.
     List<Place> byRank = places.stream().sorted(Place.OLDEST_FIRST.reversed()).toList();
     Place self = ranks.place(key, own, byRank);
@@ -119,8 +131,7 @@ public final class Rings {
     }
     // A host that may not have served has no rule, so it comes last.
     for (PeerHolders.Absent each : peers.absent()) {
-      boolean mayHaveServed = each.assumed || (each.node.equals(interim) && !each.report.leaving());
-      if (mayHaveServed && !tails.contains(each.node)) {
+      if (each.assumed && !tails.contains(each.node)) {
         tails.add(each.node);
         chain.add(each.node);
       }
@@ -148,7 +159,7 @@ public final class Rings {
     List<Set<ServiceIp>> sets = new ArrayList<>();
     for (String link : cards.keySet()) {
       Hop hop = hop(link, holders);
-      if (hop.next() != null || hop.tail() != null) {
+      if (hop.next() != null || hop.tail() != null || hop.drops()) {
         sets.add(rules.computeIfAbsent(hop, _ -> new HashSet<>()));
       }
     }
@@ -156,6 +167,10 @@ public final class Rings {
   }
 
   private Hop hop(String link, Holders holders) {
+    if (knowledge == Knowledge.OUTDATED) {
+      return new Hop(link, 0, null, null, null, false, true);
+    }
+    boolean drops = knowledge == Knowledge.PARTIAL;
     Predicate<String> usable =
         peer -> addressOf(peer, link, holders.ipv6) != null && !silence.isSilent(peer, link);
     ServiceIp tail = firstOf(holders.tails.stream().filter(usable), link, holders);
@@ -163,13 +178,14 @@ public final class Rings {
     TreeSet<String> ring =
         holders.members.stream().filter(usable).collect(Collectors.toCollection(TreeSet::new));
     if (ring.isEmpty()) {
-      return new Hop(link, 0, null, tail, onward, false);
+      return new Hop(link, 0, null, tail, onward, false, drops);
     }
     int size = ring.size() + (holders.own ? 1 : 0);
     boolean wide = holders.wide || size > Hop.SIZE_MAX;
     tooLarge |= size > Hop.WIDE_SIZE_MAX;
     String next = Objects.requireNonNullElse(ring.higher(node), ring.first());
-    return new Hop(link, hops(size, wide), addressOf(next, link, holders.ipv6), tail, onward, wide);
+    return new Hop(
+        link, hops(size, wide), addressOf(next, link, holders.ipv6), tail, onward, wide, drops);
   }
 
   /**
