@@ -7,6 +7,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Stall;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.placement.Preference;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -211,6 +212,57 @@ class LastOwnerSimTest {
           cluster.runMillis(3_000);
           assertThat(placed.agreedOwners()).containsEntry(cluster.ips.getFirst(), "n2");
         });
+  }
+
+  @Test
+  void aReturningNodeDoesNotWaitForAnOwnerThatItsPeerHasReplaced() {
+    simulate(
+        3,
+        3,
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.configuration.unique = false;
+          placed.failback = Duration.ZERO;
+          Collections.fill(placed.prefer, List.of("n2", "n1"));
+          start(placed);
+          cluster.faults.cut(0);
+          cluster.runMillis(500);
+          cluster.faults.cut(1);
+          cluster.runMillis(1_150);
+          cluster.faults.heal();
+          cluster.faults.cut(1);
+          assertThat(unansweredMillis(placed, 3_000)).isLessThan(200);
+        });
+  }
+
+  @Test
+  void aStalledOwnerGetsNoSecondGraceWhenTheQuorumEndsAfterItsEviction() {
+    simulate(
+        4,
+        4,
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.configuration.unique = true;
+          placed.failback = Preference.NEVER;
+          Collections.fill(placed.prefer, List.of("n1", "n3"));
+          start(placed);
+          cluster.pause(0, 9_000);
+          cluster.runMillis(2_000);
+          List.of(0, 1, 3).forEach(peer -> cluster.faults.block(peer, 2));
+          cluster.runMillis(2_500);
+          assertThat(placed.answering(cluster.ips.getFirst())).containsAnyOf("n2", "n4");
+          cluster.faults.heal();
+          cluster.runMillis(9_000);
+        });
+  }
+
+  private static int unansweredMillis(PlacedCluster placed, int millis) {
+    int unanswered = 0;
+    for (int passed = 0; passed < millis; passed += 10) {
+      placed.cluster.runMillis(10);
+      unanswered += placed.answering(placed.cluster.ips.getFirst()).isEmpty() ? 10 : 0;
+    }
+    return unanswered;
   }
 
   @Test

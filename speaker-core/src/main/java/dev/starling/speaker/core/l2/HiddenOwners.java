@@ -83,8 +83,10 @@ public final class HiddenOwners implements Part {
     return hosts.getOrDefault(node, new Host()).addresses;
   }
 
+  /** A speaker that has just started knows no last owner, so any host may be that. */
   boolean isByLastOwner(Event.ForeignClaim claim) {
-    return hasMac(table.ledger.lastOwner(claim.ip()), claim.mac());
+    String last = table.ledger.lastOwner(claim.ip());
+    return last == null || hasMac(last, claim.mac());
   }
 
   Set<MacAddress> peerMacs() {
@@ -105,6 +107,7 @@ public final class HiddenOwners implements Part {
   public void record(Event event, long nowNanos, StepEffects out) {
     if (event instanceof Event.ForeignClaim claim && claim.states()) {
       graceEnds.keySet().removeIf(node -> hasMac(node, claim.mac()));
+      followOutsider(claim);
     } else if (event instanceof Event.ProbeAnswered reply) {
       for (var grace : graceEnds.entrySet()) {
         if (hasMac(grace.getKey(), reply.mac().toString())) {
@@ -114,6 +117,18 @@ public final class HiddenOwners implements Part {
           newReply |= host.replies.put(reply.link(), reply.mac()) == null;
         }
       }
+    }
+  }
+
+  /** An IP may have moved on the other side of a partition. */
+  private void followOutsider(Event.ForeignClaim claim) {
+    ServiceIp ip = claim.ip();
+    if (table.serviceOf(ip) != null && local.members().memberWithMac(claim.mac()) == null) {
+      hosts.keySet().stream()
+          .filter(node -> hasMac(node, claim.mac()))
+          .findFirst()
+          .ifPresent(
+              node -> table.ledger.announcedOutside(ip, node, !table.owners().containsKey(ip)));
     }
   }
 
@@ -140,8 +155,10 @@ public final class HiddenOwners implements Part {
     hosts.forEach(
         (node, host) -> {
           boolean before = host.hasHeadStart;
-          host.hasHeadStart = applies && table.reservations.hasHeadStart(node);
-          if (host.hasHeadStart && !before) {
+          // The verdict of a quorum that hears this speaker stands, even if that quorum ends.
+          boolean confirmed = !lacksQuorum && step.hasLease();
+          host.hasHeadStart = (applies || confirmed) && table.reservations.hasHeadStart(node);
+          if (applies && host.hasHeadStart && !before) {
             begin(node, nowNanos);
           }
           if (!graceEnds.containsKey(node)) {

@@ -96,6 +96,13 @@ public final class OwnerLedger {
     entry(ip).served = announcer(ip);
   }
 
+  /** A node outside the view has announced the IP. It serves an IP that is {@code vacant} here. */
+  public void announcedOutside(ServiceIp ip, String node, boolean vacant) {
+    Entry entry = entry(ip);
+    entry.announced = node;
+    entry.served = vacant ? node : entry.served;
+  }
+
   public void restore(String node, List<ServiceIp> ips) {
     ips.forEach(ip -> entry(ip).stored = node);
   }
