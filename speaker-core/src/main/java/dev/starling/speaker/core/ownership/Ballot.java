@@ -46,7 +46,9 @@ final class Ballot {
   /** The IPs that this node owned last, and has neither won nor retained. */
   final List<ServiceIp> lost = new ArrayList<>();
 
-  /** The IPs left without an owner on purpose: by a failed check, or as {@link #withheld}. */
+  /**
+   * The IPs left without an owner on purpose: by a failed check, a file, or as {@link #withheld}.
+   */
   final List<ServiceIp> vacant = new ArrayList<>();
 
   /** The IPs left without an owner, because their {@code together} service would have two. */
@@ -99,7 +101,8 @@ final class Ballot {
       return new Proposal(round, ranking, winner, current);
     }
     changes.set(ip, current, null);
-    if (last != null && table.standings().excluded(ip).contains(last)) {
+    if (last != null
+        && (table.standings().excluded(ip).contains(last) || table.refusing(ip).contains(last))) {
       vacant.add(ip);
     }
     return null;

@@ -62,11 +62,16 @@ record LastOwners(Set<Reservation> reservations) implements ClaimRule {
     };
   }
 
-  /* A resettling peer may lack this IP in its file, and own the rest of its `together` service. */
+  /* A returning peer may lack this IP in its file, and own the rest of its `together` service. */
   private boolean coversCompanion(Reservation reservation, Proposal proposal) {
     OwnerTable table = proposal.round.table();
-    return (reservation.reason() == Reason.RESETTLING || reservation.reason() == Reason.ARRIVING)
-        && table.isRefused(proposal.ip())
+    boolean mayLack =
+        switch (reservation.reason()) {
+          case RESETTLING, ARRIVING -> table.isRefused(proposal.ip());
+          case RESTARTING -> true;
+          default -> false;
+        };
+    return mayLack
         && table.standings().together(proposal.ip()).stream()
             .map(ip -> table.rankings().get(ip))
             .anyMatch(other -> other != null && covers(reservation, proposal.round, other));
