@@ -18,7 +18,13 @@ final class ScriptParser {
 
   /** The faults with which a cluster comes to rest, so that they need no duration. */
   private static final List<FaultKind> LASTING =
-      List.of(Kind.DRAIN, Kind.WEB, Kind.DB, SimulatedKind.APPS, SimulatedKind.ROUTE);
+      List.of(
+          Kind.DRAIN,
+          Kind.WEB,
+          Kind.DB,
+          SimulatedKind.APPS,
+          SimulatedKind.ROUTE,
+          SimulatedKind.CLOSED_PORTS);
 
   private final String file;
   private final Map<String, Consumer<Tokens>> settings = new TreeMap<>();
