@@ -116,6 +116,7 @@ final class MixedDisturbance {
     long millis = random.nextLong(choice.minMillis, choice.maxMillis);
     player.play(new Line.Fault(choice.kind(), target, millis));
     var next = new Drawn(choice, player.faults.all.getLast());
+    allowIf(mergesSlowly(), Limit.UNFINISHED_MERGE);
     for (Drawn other : open) {
       boolean joins = other.fault.endsTheSpeaker() && next.fault.strikes(other.fault.host);
       allowIf(
@@ -124,6 +125,15 @@ final class MixedDisturbance {
       allowOverlap(other, next);
     }
     open.add(next);
+  }
+
+  /** The loop of a slow primary may finish a merge long after its detector. */
+  private boolean mergesSlowly() {
+    SimNode node = primary.node();
+    return player.faults.any(it -> it.kind == SimulatedKind.SLOW && it.strikes(primary))
+        && node.view != null
+        && node.view.isMerge()
+        && !node.speaker.isSettled();
   }
 
   private void allowOverlap(Drawn one, Drawn other) {

@@ -4,6 +4,7 @@ import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.SimulatedKind;
 import dev.starling.election.ServiceIp;
 import java.util.List;
+import java.util.Objects;
 
 /** A client that follows the announcements is served, unless a fault explains the wait. */
 final class MixedOutages {
@@ -27,6 +28,9 @@ final class MixedOutages {
   /** Whether the IP has not been served since a file lacked it. */
   private boolean unlisted;
 
+  /** Whether the IP has not been served since an outage of the switch. */
+  private boolean afterSwitch;
+
   MixedOutages(
       Cluster cluster,
       MixedSettings settings,
@@ -45,7 +49,8 @@ final class MixedOutages {
     long now = faults.nowMillis();
     ServiceIp ip = cluster.ips.getFirst();
     unlisted = !isServed(ip) && (unlisted || hosts.stream().anyMatch(it -> !it.ips.contains(ip)));
-    if (isServed(ip) || !couldBeServed(ip)) {
+    afterSwitch = !isServed(ip) && (afterSwitch || faults.any(it -> it.kind == Kind.SWITCH));
+    if (isServed(ip) || !couldBeServed(ip) || (afterSwitch && awaitsFirstCheck(ip))) {
       if (causes > 0) {
         excuses.count(
             "outage",
@@ -81,6 +86,12 @@ final class MixedOutages {
     boolean stopped =
         !server.node().alive && faults.any(it -> it.strikes(server) && it.kind == Kind.STOP);
     return server.isConnected() && !stopped && cluster.addresses.has(host, ip);
+  }
+
+  /** The standbys cannot tell that the outage has cost the restarted owner its address. */
+  private boolean awaitsFirstCheck(ServiceIp ip) {
+    MixedHost owner = hosts.get(Objects.requireNonNull(cluster.connections.neighbours.get(ip)));
+    return owner.isAwake() && !owner.isChecking();
   }
 
   /** The host serves on until another has the IP. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * All features of hosts in one simulation, from real settings files to the verdict. {@link
@@ -54,6 +55,28 @@ class MixedSimTest {
     assertThatNoException().isThrownBy(new MixedHistory(623_175_922, EXCUSES)::runDisturbances);
   }
 
+  /** Connections beside a returning host or a vacant IP, and restarts while the files differ. */
+  @ParameterizedTest
+  @ValueSource(
+      longs = {623_176_463, 623_176_653, 623_177_225, 623_177_302, 623_177_724, 700_001_162})
+  void rareOperationsKeepThePromises(long seed) {
+    assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);
+  }
+
+  /** A host rejoins the ring; a lone speaker loses its port just after its first probe. */
+  @ParameterizedTest
+  @ValueSource(longs = {700_000_175, 700_000_489})
+  void rareOverlapsKeepThePromises(long seed) {
+    assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runDisturbances);
+  }
+
+  /** A winner never claims; a cable returns; the ring ends at a stopped host. */
+  @ParameterizedTest
+  @ValueSource(longs = {623_176_046, 623_176_494, 623_176_694})
+  void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
+    assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);
+  }
+
   @Test
   void aFirewallReloadDuringASlowMergePromotesNoStandby() {
     String script =
@@ -72,7 +95,6 @@ class MixedSimTest {
         switch for 1.944s
         wait 3.14s
         firewall n3 for 0.428s
-        allow unfinished-merge
         wait 3s
         """;
     MixedPlayer player = MixedScripts.players(Script.parse("merge", script), EXCUSES).getFirst();
