@@ -367,6 +367,8 @@ final class MixedHost {
     for (var start : commands.update(election, node.hasPermit(now), stallNanos, now)) {
       // A stopping speaker waits for its onRelease.
       long waitNanos = start.run().change().owned() ? cluster.loops.waitNanos(node) : 0;
+      // A real onClaim waits for its route, which the loop requests when it notices the lease.
+      waitNanos += start.run().change().owned() && !node.permitHeld ? 30 * MS : 0;
       if (waitNanos == 0) {
         run(start);
       } else {

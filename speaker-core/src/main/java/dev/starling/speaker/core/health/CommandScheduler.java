@@ -231,7 +231,9 @@ public final class CommandScheduler<T> {
       Transitions transitions = each.getKey().tracker.transitions();
       if (each.getValue().equals(start)
           && start.run.change().owned()
-          && !(permitHeld && transitions.isCurrent(start.run))) {
+          && (!permitHeld
+              || !transitions.isCurrent(start.run)
+              || start.run.ips().stream().anyMatch(ip -> isInDoubt(each.getKey(), ip)))) {
         transitions.putBack(start.run);
         return false;
       }
@@ -339,7 +341,7 @@ public final class CommandScheduler<T> {
     Transitions transitions = entry.tracker.transitions();
     while (!running.containsKey(entry) && !transitions.isIdle() && running.size() < RUNNING_MAX) {
       // Without its lease a speaker may win IPs in a view that its peers have left.
-      Transitions.Run run = transitions.poll(ip -> !leased || isInUse(ip));
+      Transitions.Run run = transitions.poll(ip -> !leased || isInUse(ip) || isInDoubt(entry, ip));
       if (run == null) {
         return;
       }
@@ -349,6 +351,12 @@ public final class CommandScheduler<T> {
         running.put(entry, starts.getLast());
       }
     }
+  }
+
+  /** A claim that has waited for the lease must not run if its IP was lost meanwhile. */
+  private boolean isInDoubt(Entry entry, ServiceIp ip) {
+    Owners owners = observed.owners;
+    return entry.tracker.hasDoubts() && owners != null && !node.equals(owners.byIp().get(ip));
   }
 
   /** A reload may give an IP to another service, whose claim must follow the old one's release. */

@@ -44,7 +44,7 @@ class ClaimRulesTest {
     assertThat(objections(MINORITY)).isEqualTo(Map.of(lock, Silence.NO_MAJORITY));
     assertThat(objections(new ClaimRules.Guard(UniqueGuard.Verdict.UNSUPPORTED)))
         .isEqualTo(Map.of(lock, Silence.UNIQUE_NEEDS_OBSERVERS));
-    assertThat(objections(new ClaimRules.Fencing(true, setOf())))
+    assertThat(objections(new ClaimRules.Fencing(true, false, setOf())))
         .isEqualTo(Map.of(lock, Silence.SUCCESSION));
     assertThat(objections(delay(true, new TreeSet<>())))
         .isEqualTo(Map.of(lock, Silence.RULES_CHANGING));
@@ -68,7 +68,7 @@ class ClaimRulesTest {
     assertThat(
             objections(
                 new ClaimRules.Guard(UniqueGuard.Verdict.FROZEN),
-                new ClaimRules.Fencing(true, setOf()),
+                new ClaimRules.Fencing(true, false, setOf()),
                 delay(true, all),
                 new ClaimRules.Spread(all),
                 new ClaimRules.Descriptions(false, QUORUM)))
