@@ -204,7 +204,7 @@ public final class HostAddresses implements Part {
   /**
    * Ends a step: requests the addresses ahead of its frames, and delays messages behind a claim.
    */
-  public void complete(long nowNanos, StepEffects out) {
+  public void complete(boolean handingOver, long nowNanos, StepEffects out) {
     if (managed.isEmpty() && last == null && overlap.deadlineNanos() == Instants.NEVER) {
       return;
     }
@@ -214,7 +214,7 @@ public final class HostAddresses implements Part {
       out.first(List.of(request));
     }
     gate.delayMessages(out);
-    out.last(overlap.due(answers, lifetime(), nowNanos));
+    out.last(overlap.due(handingOver ? Map.of() : answers, lifetime(), nowNanos));
   }
 
   private Effect.@Nullable SetAddresses update(long nowNanos) {

@@ -392,7 +392,8 @@ public final class L2Advertiser implements Advertiser {
   private void announce(
       String link, List<AnnouncementSchedule.Due<ServiceIp>> due, StepEffects out) {
     var items = due.stream().filter(it -> deference.announces(it.key())).toList();
-    if (!items.isEmpty()) {
+    // In a drain, a repetition could follow the successor's announcement, and lead clients back.
+    if (!items.isEmpty() && !draining) {
       out.frame(new Effect.Announce(link, items));
     }
   }

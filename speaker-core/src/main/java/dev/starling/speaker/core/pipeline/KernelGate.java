@@ -43,7 +43,7 @@ record KernelGate(Parts parts) {
       parts.addresses.routed(routes.status().routes());
     }
     parts.connections.complete(nowNanos, out);
-    parts.addresses.complete(nowNanos, out);
+    parts.addresses.complete(parts.local.drain().isDraining(), nowNanos, out);
     parts.connections.releaseRoutes(out);
     parts.guard.demandQuorum(parts.ownership.answersUnique(), out);
   }
