@@ -333,7 +333,8 @@ public final class Connections implements Part, FieldSource {
   }
 
   private void endLingering(long nowNanos) {
-    drains.lingerWhile(this::isVacantButHeld, nowNanos);
+    // A stalled peer cannot take this node out of its ring.
+    drains.lingerWhile(ip -> isVacantButHeld(ip) || peers.isAnyStalled(), nowNanos);
     drains.expire(nowNanos);
   }
 

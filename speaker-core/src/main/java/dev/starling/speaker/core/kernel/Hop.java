@@ -53,7 +53,7 @@ public record Hop(
    */
   public Hop lasting() {
     ServiceIp further = tail != null ? tail : onward != null ? onward : next;
-    return new Hop(link, size, next, further, onward, wide, false);
+    return new Hop(link, size, next, further, onward, wide, drops && further == null);
   }
 
   public Stream<ServiceIp> gateways() {

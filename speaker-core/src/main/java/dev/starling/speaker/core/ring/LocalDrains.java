@@ -104,15 +104,14 @@ public final class LocalDrains {
   }
 
   /**
-   * Goes on passing packets on for the IPs that are {@code vacant}, and for a moment after that.
-   * Clients send to this node until another announces the IP.
+   * Goes on passing packets on for the IPs that may still get some, and for a moment after that.
    */
-  public void lingerWhile(Predicate<ServiceIp> vacant, long nowNanos) {
+  public void lingerWhile(Predicate<ServiceIp> needed, long nowNanos) {
     Set<ServiceIp> before = Set.copyOf(prolonged);
     prolonged.clear();
     lingering.replaceAll(
         (ip, ended) -> {
-          if (!ended.wakes && vacant.test(ip)) {
+          if (!ended.wakes && needed.test(ip)) {
             prolonged.add(ip);
           }
           boolean goesOn = prolonged.contains(ip) || before.contains(ip);

@@ -138,6 +138,10 @@ public final class PeerHolders {
     }
   }
 
+  public boolean isAnyStalled() {
+    return !stalled.isEmpty();
+  }
+
   public SortedMap<String, HolderReport> live() {
     return reports.byNode();
   }
@@ -204,7 +208,9 @@ public final class PeerHolders {
 
   /** Whether an absent node has taken IPs while this node was cut off from it. */
   private boolean missedMoves(HolderReport.Absence told, Collection<KeptIp> ips) {
+    // Without a reunion, the report is merely older than that node's last one.
     return !isReady(told.node())
+        && live().keySet().stream().anyMatch(this::hasJustReturned)
         && absent.stream()
             .filter(it -> it.node.equals(told.node()))
             .anyMatch(
