@@ -55,17 +55,30 @@ class MixedSimTest {
     assertThatNoException().isThrownBy(new MixedHistory(623_175_922, EXCUSES)::runDisturbances);
   }
 
-  /** Connections beside a returning host or a vacant IP, and restarts while the files differ. */
+  /** Hosts return, stop or restart beside a vacant IP, a stall, or files that differ. */
   @ParameterizedTest
   @ValueSource(
-      longs = {623_176_463, 623_176_653, 623_177_225, 623_177_302, 623_177_724, 700_001_162})
+      longs = {
+        623_176_463,
+        623_176_653,
+        623_177_225,
+        623_177_302,
+        623_177_724,
+        700_001_162,
+        700_000_056,
+        700_000_088,
+        700_000_607,
+        700_000_823,
+        700_000_893,
+        700_001_643
+      })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);
   }
 
-  /** A host rejoins the ring; a lone speaker loses its port just after its first probe. */
+  /** A host rejoins the ring, or loses its quorum or its port just before a claim. */
   @ParameterizedTest
-  @ValueSource(longs = {700_000_175, 700_000_489})
+  @ValueSource(longs = {700_000_175, 700_000_294, 700_000_508, 700_000_489})
   void rareOverlapsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runDisturbances);
   }

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,13 +123,16 @@ public final class HiddenOwners implements Part {
 
   /** An IP may have moved on the other side of a partition. */
   private void followOutsider(Event.ForeignClaim claim) {
-    ServiceIp ip = claim.ip();
-    if (table.serviceOf(ip) != null && local.members().memberWithMac(claim.mac()) == null) {
-      hosts.keySet().stream()
-          .filter(node -> hasMac(node, claim.mac()))
-          .findFirst()
-          .ifPresent(
-              node -> table.ledger.announcedOutside(ip, node, !table.owners().containsKey(ip)));
+    if (table.serviceOf(claim.ip()) == null || local.members().memberWithMac(claim.mac()) != null) {
+      return;
+    }
+    for (String node : hosts.keySet()) {
+      if (hasMac(node, claim.mac())) {
+        // That node has the whole service, even if its file lacks one of the IPs.
+        Stream.concat(Stream.of(claim.ip()), table.standings().together(claim.ip()).stream())
+            .forEach(
+                ip -> table.ledger.announcedOutside(ip, node, !table.owners().containsKey(ip)));
+      }
     }
   }
 

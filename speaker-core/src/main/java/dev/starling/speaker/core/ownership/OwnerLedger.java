@@ -84,6 +84,7 @@ public final class OwnerLedger {
     Entry entry = entry(ip);
     entry.announced = member;
     entry.overtaken = member != null && !member.equals(entry.elected);
+    entry.served = member == null || entry.overtaken ? entry.served : member;
   }
 
   /** Whether the segment shows a move that this speaker's election has missed. */

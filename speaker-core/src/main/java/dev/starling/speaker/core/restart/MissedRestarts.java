@@ -166,10 +166,11 @@ final class MissedRestarts {
       long hash = each.departure.member().node();
       Predicate<MemberId> agrees =
           it ->
-              it.node() != hash
-                  && members.hasFields(it)
-                  && members.descriptionOf(it).settled()
-                      == peers.of(members.nameOf(it)).absent().containsKey(hash);
+              it.node() == hash
+                  ? isStarting(it)
+                  : members.hasFields(it)
+                      && members.descriptionOf(it).settled()
+                          == peers.of(members.nameOf(it)).absent().containsKey(hash);
       if (declared.containsKey(hash)
           && (isDeclared(each.departure.node()) || members.others().isEmpty())
           && members.others().stream().allMatch(agrees)) {
