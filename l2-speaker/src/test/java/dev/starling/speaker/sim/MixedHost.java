@@ -21,7 +21,9 @@ import dev.starling.speaker.core.probe.Observation;
 import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.report.overview.Verdicts;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +31,7 @@ import java.util.SplittableRandom;
 
 /** One host: its file, its applications, and the threads around the loop of its speaker. */
 final class MixedHost {
+  private static final int BROADCASTS_MAX = 50;
   private static final long MS = 1_000_000;
   private static final Penalty MINOR = Penalty.of(ServiceHealth.DEMOTED, 15);
 
@@ -62,6 +65,8 @@ final class MixedHost {
 
   /** Whether the application that {@code onClaim} starts has died. */
   boolean crashed;
+
+  private final Deque<Long> broadcastNanos = new ArrayDeque<>();
 
   /** The kernel route of the database; it outlives its speaker until it expires. */
   private long routeUntilNanos;
@@ -329,6 +334,8 @@ final class MixedHost {
         cluster.pause(index, 100);
       } else if (effect instanceof Effect.SetAddresses request) {
         applyRoute(request);
+      } else if (effect instanceof Effect.Broadcast) {
+        countBroadcast();
       } else if (effect instanceof Effect.RunChecks request) {
         later(node, RUN_NANOS, () -> rerunChecks(request));
       } else if (effect instanceof Effect.Leave) {
@@ -336,6 +343,15 @@ final class MixedHost {
         commands.stop();
         runCommands();
       }
+    }
+  }
+
+  /** A description that flaps floods the loops of all peers. */
+  private void countBroadcast() {
+    broadcastNanos.addLast(cluster.nowNanos());
+    if (broadcastNanos.size() > BROADCASTS_MAX
+        && cluster.nowNanos() - broadcastNanos.removeFirst() < 1_000 * MS) {
+      throw new AssertionError(name + " sends over " + BROADCASTS_MAX + " descriptions a second");
     }
   }
 

@@ -67,6 +67,7 @@ class MixedSimTest {
         700_001_162,
         700_000_056,
         700_000_088,
+        700_000_386,
         700_000_607,
         700_000_823,
         700_000_893,
@@ -83,9 +84,9 @@ class MixedSimTest {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runDisturbances);
   }
 
-  /** A winner never claims; a cable returns; the ring ends at a stopped host. */
+  /** A winner never claims; a cable returns; the ring ends at a stopped host; a candidacy flaps. */
   @ParameterizedTest
-  @ValueSource(longs = {623_176_046, 623_176_494, 623_176_694})
+  @ValueSource(longs = {623_176_046, 623_176_494, 623_176_694, 700_000_961})
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);
   }

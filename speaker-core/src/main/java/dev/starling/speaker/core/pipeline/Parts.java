@@ -203,7 +203,8 @@ final class Parts {
   boolean waitsAtStart() {
     return placement.awaitsFirstResults()
         || restarts.delaysCandidacy()
-        || connections.delaysCandidacy()
+        // Each description renews the tables, so withdrawing a candidacy for them would never end.
+        || (connections.delaysCandidacy() && !local.isCandidate())
         || probes.delaysCandidacy();
   }
 
