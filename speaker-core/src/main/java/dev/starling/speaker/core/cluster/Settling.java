@@ -33,6 +33,11 @@ public final class Settling {
     return settled;
   }
 
+  /** Whether this speaker settles again only because it may be cut off. */
+  public boolean awaitsOnlyConnection() {
+    return !settled && untilConnected && !afterMerge;
+  }
+
   /** Starts to settle from the beginning. */
   public void begin(long nowNanos) {
     settled = false;

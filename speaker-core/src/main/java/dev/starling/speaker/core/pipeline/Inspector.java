@@ -48,7 +48,12 @@ public final class Inspector {
   }
 
   public boolean knowsOwners() {
-    return isSettled() || (parts.waitsAtStart() && parts.restarts.isStandby());
+    // Peers that left with notice have evicted nobody, so no onRelease is due for a short stall.
+    boolean stayed =
+        parts.local.settling().awaitsOnlyConnection()
+            && parts.step.viewChange().orderly()
+            && parts.local.members().others().isEmpty();
+    return isSettled() || stayed || (parts.waitsAtStart() && parts.restarts.isStandby());
   }
 
   public Set<ServiceIp> draining() {
