@@ -356,14 +356,15 @@ class ConnectionsSimTest {
   }
 
   @Test
-  void theRulesOfDeadSpeakersExpire() {
+  void theRulesOfDeadSpeakersExpireWithTheDrain() {
     simulate(
         DRAIN,
         run -> {
           run.drainOwner();
           run.cluster.nodes.forEach(node -> run.cluster.kill(node.index));
+          run.cluster.runMillis(DRAIN.toMillis() - 2_000);
           assertThat(run.tcp.anyForwards()).isTrue();
-          run.cluster.runMillis(18_100);
+          run.cluster.runMillis(2_100);
           assertThat(run.tcp.anyForwards()).isFalse();
         });
   }
