@@ -54,9 +54,6 @@ public final class StallGrace implements ElectionPart, FieldSource {
   /** How long a drain waits for a stalled successor. The next one needs the rest of its time. */
   private static final long SUCCESSOR_NANOS = LocalMemberState.DRAIN_NANOS / 2;
 
-  /** An announcement of an IP by a member that is not its owner here. */
-  private record Takeover(MemberId member, ServiceIp ip, long nanos) {}
-
   /** The inputs of the proxy answers, apart from the silent peers. */
   private record Input(
       long election,
@@ -84,11 +81,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
 
   private final ServingPeers serving;
-
-  /** The last takeover of an IP of this node, and the last of any other. */
-  private final Map<Boolean, Takeover> takeovers = new TreeMap<>();
-
-  private long evictedNanos = Instants.NEVER;
+  private final EvictionSigns eviction;
   private long configuredNanos;
   private boolean sealedLease = true;
   private long membersRevision = -1;
@@ -127,6 +120,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
     this.table = table;
     this.guard = guard;
     serving = new ServingPeers(table);
+    eviction = new EvictionSigns(step, members, table, silent);
     history = new OwnerHistory(2 * timeoutNanos);
   }
 
@@ -194,18 +188,10 @@ public final class StallGrace implements ElectionPart, FieldSource {
       case Event.ForeignClaim claim when claim.states() && isActive() -> {
         serving.announced(claim.ip(), claim.mac());
         MemberId member = members.memberWithMac(claim.mac());
-        // A member that settles after a merge still announces its old IPs.
-        if (member != null
-            && members.descriptionOf(member).settled()
-            && isOwnedByAnother(claim.ip(), member)) {
-          takeovers.put(isOwn(claim.ip()), new Takeover(member, claim.ip(), nowNanos));
+        if (member != null && eviction.announced(member, claim.ip(), nowNanos)) {
           stopAnswering(claim.ip());
-        } else if (member == null
-            && isOwn(claim.ip())
-            && hearsNoPeer()
-            && hosts.isPeerMac().test(claim.mac())) {
-          // The silent members have merged with that node, and left this speaker out.
-          evictedNanos = nowNanos;
+        } else if (member == null && isAnyPeerSilent() && hosts.isPeerMac().test(claim.mac())) {
+          eviction.announcedOutside(claim.ip(), nowNanos);
         }
       }
       default -> {}
@@ -219,10 +205,6 @@ public final class StallGrace implements ElectionPart, FieldSource {
         input = null;
       }
     }
-  }
-
-  private boolean hearsNoPeer() {
-    return isAnyPeerSilent() && silent.keySet().containsAll(members.others());
   }
 
   private void encodeField() {
@@ -316,11 +298,6 @@ public final class StallGrace implements ElectionPart, FieldSource {
         out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.HOST_ANSWERS));
       }
     }
-  }
-
-  private boolean isOwnedByAnother(ServiceIp ip, MemberId member) {
-    String owner = table.owners().get(ip);
-    return owner != null && !owner.equals(members.nameOf(member));
   }
 
   @Override
@@ -423,26 +400,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
         : "neither ICMP echo nor ARP reaches this host from " + String.join(" ", unable);
   }
 
-  private boolean isOwn(ServiceIp ip) {
-    return node.equals(table.owners().get(ip));
-  }
-
-  /** Whether the peers are not stalled, but run in a view without this speaker. */
-  private boolean showsEviction(Takeover takeover, boolean draining, long nowNanos) {
-    // In a large cluster this speaker may not observe its successor.
-    boolean unobserved = guard.isSparse() && !draining && isOwn(takeover.ip);
-    return nowNanos - takeover.nanos < 2 * timeoutNanos
-        && (unobserved || silent.containsKey(takeover.member))
-        && isOwnedByAnother(takeover.ip, takeover.member);
-  }
-
   private void review(boolean draining, long nowNanos, StepEffects out) {
-    if (linkChecks.isUnheard()
-        || takeovers.values().stream().anyMatch(it -> showsEviction(it, draining, nowNanos))) {
-      evictedNanos = nowNanos;
-    }
-    // The peers fall silent one by one.
-    boolean evicted = evictedNanos != Instants.NEVER && nowNanos - evictedNanos < timeoutNanos;
+    boolean evicted =
+        eviction.review(linkChecks.isUnheard(), guard.isSparse() && !draining, nowNanos);
     int misses = HostMonitor.missesWithin(timeoutNanos);
     long listeningNanos = listening.at(nowNanos);
     for (SilentPeer peer : silent.values()) {
