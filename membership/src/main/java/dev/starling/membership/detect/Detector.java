@@ -97,6 +97,9 @@ public final class Detector {
         });
     subjects.observe(ours, members, nowNanos);
     subjects.markJoiners(merge ? List.of() : view.subList(view.indexOf(self), view.size()), before);
+    if (before.size() == 1 && !merge && view.indexOf(self) > 0) {
+      subjects.markElders(self);
+    }
     hostProbes.viewInstalled(members, nowNanos);
     verdicts.viewInstalled(members);
     lease.observedBy(observers.getOrDefault(self, new TreeSet<>()), nowNanos);

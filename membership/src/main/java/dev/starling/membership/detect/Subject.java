@@ -47,6 +47,9 @@ final class Subject {
   /** Whether the subject has just started and joined, and has a grace for its first reply. */
   boolean joining;
 
+  /** Whether this member has joined the subject's group, and so grants it the grace at once. */
+  boolean elder;
+
   /** Whether the subject is leaving the group, so that its silence gets no stall grace. */
   boolean leaving;
 

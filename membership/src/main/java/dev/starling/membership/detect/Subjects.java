@@ -94,6 +94,11 @@ final class Subjects {
             subject.joining |= younger.contains(member) && !before.contains(member));
   }
 
+  /** This member has just joined. The others may serve IPs, unless one is its own predecessor. */
+  void markElders(MemberId self) {
+    probed.forEach((member, subject) -> subject.elder = member.node() != self.node());
+  }
+
   /** Ends the joiners' grace once this member lacks its lease, which they may be withholding. */
   void reviewJoiners(long leaseEndNanos, long nowNanos) {
     if (leaseEndNanos == Long.MAX_VALUE || leaseEndNanos - nowNanos > 0) {
@@ -266,12 +271,12 @@ final class Subjects {
   }
 
   /**
-   * Whether the stall grace applies. Before its first reply only a joiner gets it, or each view of
-   * a partition would start a new grace.
+   * Whether the stall grace applies. Before its first reply only a join gives it, or each view of a
+   * partition would start a new grace.
    */
   boolean hasGrace(Subject subject) {
     return graceNanos > 0
-        && (subject.lastAck > 0 || subject.joining)
+        && (subject.lastAck > 0 || subject.joining || subject.elder)
         && !subject.temporary
         && !subject.silent
         && !subject.leaving;
