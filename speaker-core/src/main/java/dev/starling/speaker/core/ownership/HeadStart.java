@@ -259,8 +259,14 @@ public final class HeadStart {
     }
     // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
     if (peer.justMerged && settled && members.hasFields(member) && !peersCutOff.of(node)) {
-      reservations.cancel(_ -> true, Reason.RECONNECTED, Reason.ABSENT);
+      reservations.cancel(_ -> true, Reason.RECONNECTED);
+      reservations.cancel(absent -> !isHeardOutside(absent, nowNanos), Reason.ABSENT);
     }
+  }
+
+  private boolean isHeardOutside(String node, long nowNanos) {
+    long heardNanos = peer(MemberId.of(node, 0)).heardOutsideNanos;
+    return heardNanos != Instants.NEVER && nowNanos - heardNanos < RESUME_NANOS;
   }
 
   /** Returns the field that shows the peers that this speaker awaits absent nodes, or null. */
