@@ -71,15 +71,27 @@ class MixedSimTest {
         700_000_607,
         700_000_823,
         700_000_893,
-        700_001_643
+        700_001_643,
+        810_000_476,
+        810_001_630
       })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);
   }
 
-  /** A host rejoins the ring, or loses its quorum or its port just before a claim. */
+  /** A second fault meets a join, a merge, a restart or a claim. */
   @ParameterizedTest
-  @ValueSource(longs = {700_000_175, 700_000_294, 700_000_508, 700_000_489})
+  @ValueSource(
+      longs = {
+        700_000_175,
+        700_000_294,
+        810_000_434,
+        810_000_642,
+        810_000_656,
+        810_000_859,
+        700_000_508,
+        700_000_489
+      })
   void rareOverlapsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runDisturbances);
   }

@@ -256,6 +256,29 @@ class LastOwnerSimTest {
         });
   }
 
+  @Test
+  void aHeartbeatThatHasWaitedThroughAStallEndsNoRestartGrace() {
+    simulate(
+        2,
+        2,
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.graceNanos = 10_000_000_000L;
+          startOnN1(placed);
+          SimNode standby = cluster.nodes.get(1);
+          var sign = new Event.SignOfLife(cluster.nodes.getFirst().id);
+          cluster.pause(1, 1_000);
+          cluster.runMillis(900);
+          cluster.kill(0);
+          cluster.runMillis(200);
+          cluster.step(standby, sign);
+          assertThat(standby.speaker.diagnosis().graces()).hasSize(1);
+          cluster.runMillis(200);
+          cluster.step(standby, sign);
+          assertThat(standby.speaker.diagnosis().graces()).isEmpty();
+        });
+  }
+
   private static int unansweredMillis(PlacedCluster placed, int millis) {
     int unanswered = 0;
     for (int passed = 0; passed < millis; passed += 10) {

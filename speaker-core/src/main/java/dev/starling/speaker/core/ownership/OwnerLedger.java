@@ -104,6 +104,10 @@ public final class OwnerLedger {
     entry.served = vacant ? node : entry.served;
   }
 
+  public void servedBy(ServiceIp ip, String node) {
+    entry(ip).served = node;
+  }
+
   public void restore(String node, List<ServiceIp> ips) {
     ips.forEach(ip -> entry(ip).stored = node);
   }

@@ -39,7 +39,7 @@ final class AbsentNode {
     }
   }
 
-  final Departure departure;
+  Departure departure;
   final long endNanos;
 
   /** The members that saw the node leave, and so may honour its grace too. */

@@ -117,6 +117,16 @@ final class AbsentNodes {
     missed.resume(addresses).forEach(each -> begin(each, nowNanos, out));
   }
 
+  /** Finds the hosts that left while this node had no link. */
+  void locate(Function<String, SortedMap<String, ServiceIp>> addresses) {
+    for (AbsentNode each : all()) {
+      if (each.departure.addresses().isEmpty()) {
+        each.departure = each.departure.at(addresses.apply(each.departure.node()));
+        revision += each.departure.addresses().size();
+      }
+    }
+  }
+
   private void begin(AbsentNode absent, long nowNanos, StepEffects out) {
     AbsentNode.Departure left = absent.departure;
     absent.declarations.start(nowNanos);

@@ -25,6 +25,9 @@ final class DeadHostCheck {
   private List<ServiceIp> probed = List.of();
   private boolean answered;
 
+  /** The probes that were sent before the witness answered. An outage may have ended just then. */
+  private int doubtful;
+
   void answered(Event.ProbeAnswered reply) {
     answered |= probed.contains(reply.target());
   }
@@ -54,7 +57,8 @@ final class DeadHostCheck {
       probed = evidence.witnesses();
       probed.forEach(ip -> out.frame(new Effect.ProbeLink(link, ip, null)));
     }
-    if (!monitor.isSilent(limit, nowNanos)) {
+    doubtful = answered ? doubtful : monitor.unanswered();
+    if (!monitor.isSilent(answered ? Math.max(limit, doubtful + MISSES) : limit, nowNanos)) {
       return false;
     }
     boolean dead = answered || !witnessed;

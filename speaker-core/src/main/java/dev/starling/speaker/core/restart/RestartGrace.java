@@ -47,6 +47,7 @@ public final class RestartGrace implements Part, FieldSource {
   private static final long AWAIT_NANOS = 30_000_000_000L;
 
   private final String node;
+  private final StepContext step;
   private final long nodeHash;
   private final OwnerTable table;
   private final Peers evidence;
@@ -81,6 +82,9 @@ public final class RestartGrace implements Part, FieldSource {
   /** The previous speaker's state, until this one has settled. */
   private @Nullable RestartState restored;
 
+  /** After a pause, heartbeats from before a crash may still wait in the socket until then. */
+  private long backlogEndNanos;
+
   private RestartField wanted = RestartField.NONE;
   private RestartField declared = RestartField.NONE;
   private int bytesMax;
@@ -106,6 +110,7 @@ public final class RestartGrace implements Part, FieldSource {
       Placement placement,
       FailoverTracker failovers,
       Peers evidence) {
+    this.step = step;
     this.table = table;
     this.linkChecks = linkChecks;
     this.placement = placement;
@@ -144,8 +149,10 @@ public final class RestartGrace implements Part, FieldSource {
         inherit();
       }
       case Event.PlanChanged changed -> mayAwait &= changed.fromFile();
-      case Event.SignOfLife(MemberId member) -> absent.signOfLife(member, out);
+      case Event.SignOfLife(MemberId member) when Instants.hasCome(backlogEndNanos, nowNanos) ->
+          absent.signOfLife(member, out);
       case Event.ViewInstalled(View view) -> {
+        backlogEndNanos = nowNanos + (step.hasLease() ? 0 : timeoutNanos);
         absent.viewChanged(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
         if (resuming && restored != null) {
           // Until this speaker settles, its election gives its own IPs to their proxy.
@@ -170,6 +177,10 @@ public final class RestartGrace implements Part, FieldSource {
       peersRevision += absent.all().isEmpty() ? 0 : 1;
       List<List<ServiceIp>> ours =
           peers.all().map(each -> each.absent().get(nodeHash)).filter(Objects::nonNull).toList();
+      if (!peersHonourOwnGrace && !ours.isEmpty() && restored != null) {
+        // Until this speaker settles, its election names the proxy, which has never served.
+        restored.owned().forEach(ip -> table.ledger.servedBy(ip, node));
+      }
       peersHonourOwnGrace = !ours.isEmpty();
       holdsFromPeers = ours.stream().flatMap(List::stream).collect(Collectors.toSet());
       inherit();
@@ -186,6 +197,7 @@ public final class RestartGrace implements Part, FieldSource {
     if (local.effective().settled()) {
       absent.resume(linkChecks::addressesOf, nowNanos, out);
     }
+    absent.locate(linkChecks::addressesOf);
     absent.update(
         each -> isDead(each, cutOff, listening.at(nowNanos), out),
         evidence.anyStalled.getAsBoolean(),
