@@ -3,6 +3,7 @@ package dev.starling.chaos.history.judge;
 import static dev.starling.chaos.history.judge.Allowance.after;
 import static dev.starling.chaos.history.judge.Allowance.during;
 
+import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup.Option;
 import java.util.ArrayList;
@@ -38,6 +39,22 @@ final class OverlapCauses {
         case CABLE, PORT, SWITCH -> {
           if (!unique) {
             allowed.add(after(Excuse.AS_A_PARTITION_HEALS, fault.to(), Timers.HEALING));
+          }
+        }
+        case STALL -> {
+          // Evicted speakers that wake renew each other's leases, and so are a side of their own.
+          for (Episode other : seen.episodes()) {
+            if (!unique
+                && !other.equals(fault)
+                && evicts(fault)
+                && evicts(other)
+                && other.touches(fault.from(), fault.to())) {
+              allowed.add(
+                  after(
+                      Excuse.AS_A_PARTITION_HEALS,
+                      Math.max(fault.to(), other.to()),
+                      2 * Timers.HEARTBEAT + Timers.HEALING));
+            }
           }
         }
         case DATAGRAMS -> {
@@ -95,6 +112,10 @@ final class OverlapCauses {
     return seen.contested(ip).size() * Round.QUESTION_MILLIS <= millis
         ? List.of(new Allowance(Excuse.IN_A_SOAK, 0, round.steady(), 0))
         : List.of();
+  }
+
+  private static boolean evicts(Episode fault) {
+    return fault.kind() == Kind.STALL && fault.seconds() > Timers.STALL_GRACE;
   }
 
   private static List<Episode> faultsOf(Observations seen, Spell two) {

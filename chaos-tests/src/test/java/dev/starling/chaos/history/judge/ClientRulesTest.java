@@ -23,6 +23,14 @@ class ClientRulesTest {
   }
 
   @Test
+  void onlyTwoEvictedSpeakersThatWakeAreASideOfAPartition() {
+    three.fault(Kind.STALL, "n1", 4, 12).twoAnswer(Service.DNS, 12.1, 12.15);
+    assertThat(three.broken()).containsExactly(Rule.TWO_ANSWER);
+    assertThat(three.fault(Kind.STALL, "n3", 4, 11.9).broken()).isEmpty();
+    assertThat(three.twoAnswer(Service.DB, 12.1, 12.15).broken()).contains(Rule.TWO_ANSWER);
+  }
+
+  @Test
   void oneUnansweredQuestionInACalmTimeIsAFinding() {
     assertThat(three.silent(Service.WEB, 10, 10.05).broken()).containsExactly(Rule.NO_ANSWER);
   }
