@@ -96,9 +96,10 @@ class MixedSimTest {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runDisturbances);
   }
 
-  /** A winner never claims; a cable returns; the ring ends at a stopped host; a candidacy flaps. */
+  /** A slow speaker merges, joins a ring, or is left alone. */
   @ParameterizedTest
-  @ValueSource(longs = {623_176_046, 623_176_494, 623_176_694, 700_000_961})
+  @ValueSource(
+      longs = {623_176_046, 623_176_494, 623_176_694, 700_000_961, 810_000_623, 810_000_845})
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);
   }

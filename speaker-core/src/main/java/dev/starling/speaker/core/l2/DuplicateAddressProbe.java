@@ -375,8 +375,13 @@ public final class DuplicateAddressProbe {
    * @param alone whether this speaker has no observer, so that a pause does not end its lease
    */
   public void evaluate(boolean alone, long nowNanos) {
+    boolean silenced = pauses.isLong(clock.when(nowNanos));
     if (pauses.hasPaused(alone, nowNanos, clock.when(nowNanos))) {
-      checks.values().stream().filter(Check::isClear).forEach(this::restart);
+      // A busy host has many short pauses, which a peer's second round outlasts.
+      boolean keeps = !silenced && verify(nowNanos);
+      checks.values().stream()
+          .filter(it -> it.isClear() && !(keeps && it.claimed))
+          .forEach(this::restart);
       checks.values().forEach(each -> each.silentRounds = 0);
       changes++;
     }

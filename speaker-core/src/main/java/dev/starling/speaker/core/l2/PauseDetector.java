@@ -16,10 +16,15 @@ final class PauseDetector {
    * The gap between two steps that counts as a pause even if the loop was busy: the captures have
    * stopped answering by then.
    */
-  private static final long REAL_GAP_NANOS = 500_000_000L;
+  static final long REAL_GAP_NANOS = 500_000_000L;
 
   private long lastListenedNanos = Instants.NEVER;
   private long lastNanos;
+
+  /** Whether a pause that ends now has stopped the answers. Call it before {@link #hasPaused}. */
+  boolean isLong(long nowNanos) {
+    return nowNanos - lastNanos >= REAL_GAP_NANOS;
+  }
 
   /**
    * Whether the process has paused since the last call, and the speaker was alone at both calls.

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.explain.StatusWriter;
 import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.core.step.ViewChange;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,12 +49,20 @@ public final class Inspector {
   }
 
   public boolean knowsOwners() {
-    // Peers that left with notice have evicted nobody, so no onRelease is due for a short stall.
-    boolean stayed =
-        parts.local.settling().awaitsOnlyConnection()
-            && parts.step.viewChange().orderly()
-            && parts.local.members().others().isEmpty();
-    return isSettled() || stayed || (parts.waitsAtStart() && parts.restarts.isStandby());
+    return isSettled()
+        || hasOutlivedPeers()
+        || (parts.waitsAtStart() && parts.restarts.isStandby());
+  }
+
+  /** Speakers that have ended serve no IP of this one, so no onRelease is due for a short stall. */
+  private boolean hasOutlivedPeers() {
+    if (!parts.local.settling().awaitsOnlyConnection()
+        || !parts.local.members().others().isEmpty()) {
+      return false;
+    }
+    ViewChange change = parts.step.viewChange();
+    return change.orderly()
+        || change.leavers().keySet().stream().allMatch(parts.restarts::isInGrace);
   }
 
   public Set<ServiceIp> draining() {

@@ -232,6 +232,9 @@ class DuplicateAddressProbeTest {
     assertThat(keep(IP)).isTrue();
     nowNanos += PauseDetector.IDLE_NANOS + 1;
     look();
+    assertThat(keep(IP)).isTrue();
+    nowNanos += PauseDetector.REAL_GAP_NANOS;
+    look();
     assertThat(keep(IP)).isFalse();
     runMillis(30);
     assertThat(keep(IP)).isTrue();
