@@ -11,9 +11,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -353,7 +353,7 @@ final class Groups {
       return;
     }
     long sinceNanos = Objects.requireNonNullElse(waitingNanos.remove(leader), cluster.nowNanos());
-    SortedSet<MemberId> reachable = new TreeSet<>();
+    NavigableSet<MemberId> reachable = new TreeSet<>();
     Map<ViewId, List<MemberId>> groups = new LinkedHashMap<>();
     for (SimNode node : cluster.nodes) {
       boolean reached = node == leader || cluster.faults.areConnected(leader.index, node.index);
