@@ -73,7 +73,8 @@ class MixedSimTest {
         700_000_893,
         700_001_643,
         810_000_476,
-        810_001_630
+        810_001_630,
+        920_001_971
       })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);

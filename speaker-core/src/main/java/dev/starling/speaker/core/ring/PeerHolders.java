@@ -311,10 +311,10 @@ public final class PeerHolders {
     return absent.stream().anyMatch(it -> it.merging);
   }
 
-  /** Returns how many nodes outside the view have announced their stop. */
+  /** Returns how many nodes outside the view have announced their stop or restart. */
   long stopped() {
     return absent.stream()
-        .filter(it -> it.report.stopping() && !speakers.containsKey(it.node))
+        .filter(it -> it.report.leaving() && !speakers.containsKey(it.node))
         .count();
   }
 
