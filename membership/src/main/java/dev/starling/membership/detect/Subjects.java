@@ -254,7 +254,8 @@ final class Subjects {
     if (kernel == null || !kernel.isSilent()) {
       return longestNanos;
     }
-    long answeredNanos = kernel.heardNanos() - subject.lastAckNanos;
+    // A pause of this member postpones the last acknowledgement, and so this wait too.
+    long answeredNanos = Math.max(0, kernel.heardNanos() - subject.lastAckNanos);
     // A firewall may drop the pings, and a late event loop has not sent its ARP requests yet.
     int timeouts = kernel.linksSilent ? 1 : StarvationDetector.TIMEOUTS;
     return Math.clamp(answeredNanos + timeouts * timeoutNanos, plainNanos, longestNanos);

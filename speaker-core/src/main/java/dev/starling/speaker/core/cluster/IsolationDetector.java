@@ -164,6 +164,8 @@ public final class IsolationDetector {
       effects.add(new Effect.AskWitness(link));
     }
     updateCutOff((group.alone() || !group.leased()) && !witness.answers(), nowNanos);
+    // A lost carrier needs no wait for a reply.
+    cutOff |= group.alone() && !links.isEmpty() && links.stream().noneMatch(LinkState::usable);
     hasUnverifiedLinks = group.alone() && witness.verdict() == WitnessMonitor.Verdict.UNWITNESSED;
     lacksWitness =
         group.alone()

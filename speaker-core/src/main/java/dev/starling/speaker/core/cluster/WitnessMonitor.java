@@ -16,7 +16,7 @@ final class WitnessMonitor {
   /** How long a witness's reply is valid. */
   static final long FRESH_NANOS = 350_000_000L;
 
-  /** The most that a backlog of the event loop may extend the validity of a witness's reply. */
+  /** The most that a late event loop may extend the validity of a witness's reply. */
   static final long EXTENSION_MAX_NANOS = 3 * FRESH_NANOS;
 
   /** Which links are known to work. */
@@ -91,6 +91,10 @@ final class WitnessMonitor {
       boolean needed, Collection<LinkState> links, Predicate<LinkState> proven, long nowNanos) {
     if (behind && wasFresh) {
       extensionNanos = Math.min(nowNanos - heardNanos, EXTENSION_MAX_NANOS);
+    } else if (wasFresh && Instants.hasCome(nextProbeNanos, nowNanos)) {
+      // The witness cannot have answered a probe that a late loop has not sent.
+      long lateNanos = nowNanos - Instants.later(nextProbeNanos, heardNanos);
+      extensionNanos = Math.min(extensionNanos + lateNanos, EXTENSION_MAX_NANOS);
     }
     behind = false;
     wasFresh = needed && isFresh(nowNanos);

@@ -64,6 +64,12 @@ class IsolationDetectorTest {
   }
 
   @Test
+  void aLoneSpeakerWithoutACarrierIsCutOffAtOnce() {
+    isolation.update(alone(), List.of(link("eth0", false, true)), _ -> false, 0);
+    assertThat(isolation.isCutOff()).isTrue();
+  }
+
+  @Test
   void foresightEndsASecondAfterTheSuspicion() {
     var pair = new IsolationDetector.GroupState(false, true, false, true);
     isolation.suspected(0, 0);
@@ -114,7 +120,9 @@ class IsolationDetectorTest {
     isolation.witnessHeard(MILLI_NANOS);
     isolation.update(alone(), WITNESSED, _ -> false, MILLI_NANOS);
     assertThat(isolation.mayClaimAlone()).isTrue();
-    isolation.update(alone(), WITNESSED, _ -> false, 400 * MILLI_NANOS);
+    for (int millis = 100; millis <= 400; millis += 100) {
+      isolation.update(alone(), WITNESSED, _ -> false, millis * MILLI_NANOS);
+    }
     assertThat(isolation.mayClaimAlone()).isFalse();
     isolation.witnessHeard(500 * MILLI_NANOS);
     assertThat(isolation.update(alone(), WITNESSED, _ -> false, 500 * MILLI_NANOS)).contains(HAIL);

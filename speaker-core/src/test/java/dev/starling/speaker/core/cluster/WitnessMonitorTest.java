@@ -47,9 +47,22 @@ class WitnessMonitorTest {
     witness.heard(20 * MILLI_NANOS);
     witness.update(true, WITNESSED, _ -> false, 20 * MILLI_NANOS);
     assertThat(witness.answers()).isTrue();
-    witness.update(true, WITNESSED, _ -> false, 370 * MILLI_NANOS);
+    for (int millis : List.of(100, 200, 300, 370)) {
+      witness.update(true, WITNESSED, _ -> false, millis * MILLI_NANOS);
+    }
     assertThat(witness.answers()).isTrue();
     witness.update(true, WITNESSED, _ -> false, 371 * MILLI_NANOS);
+    assertThat(witness.answers()).isFalse();
+  }
+
+  @Test
+  void aLateLoopNeedsAsManyUnansweredProbes() {
+    witness.heard(0);
+    for (int millis : List.of(0, 400, 800, 1200)) {
+      witness.update(true, WITNESSED, _ -> false, millis * MILLI_NANOS);
+      assertThat(witness.answers()).as("at %d ms", millis).isTrue();
+    }
+    witness.update(true, WITNESSED, _ -> false, 1300 * MILLI_NANOS);
     assertThat(witness.answers()).isFalse();
   }
 
