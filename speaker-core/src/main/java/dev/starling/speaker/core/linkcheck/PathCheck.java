@@ -63,6 +63,9 @@ final class PathCheck {
   private final Proof witnessProof = new Proof();
   private long verdictNanos = NEVER;
 
+  /** When the patience with a silent witness last ended. */
+  private long patienceEndNanos = NEVER;
+
   /** The peers' highest challenge, and the highest one that a reply has followed. */
   private static final class Proof {
     long asked;
@@ -233,20 +236,29 @@ final class PathCheck {
     if (!fallsShort() || (challenge > 0 && reach != challengedAt)) {
       challenge = 0;
       verdictNanos = NEVER;
+      patienceEndNanos = NEVER;
     }
     if (challenge == 0 && fallsShort() && hasVerdicts()) {
       challenge = ++counter;
       challengedAt = reach;
       challengeNanos = nowNanos;
     }
+    boolean patient =
+        reach != Reach.NONE
+            && (patienceEndNanos == NEVER || nowNanos - patienceEndNanos >= WITNESS_PATIENCE_NANOS);
     if (challenge == 0 || !segment.refutes(reach, challenge)) {
       verdictNanos = NEVER;
     } else if (verdictNanos == NEVER) {
       // The segment may have returned just now, as when a router has booted.
-      verdictNanos = nowNanos + (reach == Reach.NONE ? 0 : WITNESS_PATIENCE_NANOS);
+      verdictNanos = nowNanos + (patient ? WITNESS_PATIENCE_NANOS : 0);
       witnesses.hurry();
       peers.hurry();
       probe(segment, nowNanos, out);
+    } else if (Instants.hasCome(verdictNanos, nowNanos) && patient) {
+      // The proof is old by now, and a late peer may not have noticed that the router has gone.
+      challenge = ++counter;
+      patienceEndNanos = nowNanos;
+      verdictNanos = NEVER;
     } else if (Instants.hasCome(verdictNanos, nowNanos) && hasVerdicts()) {
       enter(State.DEAD);
     }
@@ -267,6 +279,7 @@ final class PathCheck {
 
   private void enter(State next) {
     state = next;
+    patienceEndNanos = NEVER;
     challenge = 0;
     verdictNanos = NEVER;
   }
