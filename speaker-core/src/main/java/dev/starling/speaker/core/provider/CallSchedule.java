@@ -22,6 +22,9 @@ final class CallSchedule {
   /** The number of refreshes after which the pause is at its longest. */
   private static final int SLOWEST = 8;
 
+  /** How many returns of a peer in quick succession each cause a call. */
+  private static final int RETURNS_MAX = 3;
+
   private String reason = "claim";
   private boolean owed = true;
   private boolean overtaken;
@@ -32,6 +35,8 @@ final class CallSchedule {
   private long owedNanos;
   private long quietSinceNanos;
   private long doubtNanos;
+  private long returnNanos;
+  private int returns;
   private long refreshUntilNanos = Instants.NEVER;
 
   CallSchedule(long nowNanos) {
@@ -76,6 +81,18 @@ final class CallSchedule {
       doubted = true;
     }
     doubtNanos = nowNanos;
+  }
+
+  /** A peer is back after a stop. Another of its speakers may have run behind a partition. */
+  void peerReturned(long nowNanos) {
+    if (missesNodes) {
+      returns = nowNanos - returnNanos < PAUSE_MAX_NANOS ? returns + 1 : 1;
+      returnNanos = nowNanos;
+      if (returns <= RETURNS_MAX) {
+        repeat(nowNanos);
+      }
+    }
+    doubt(nowNanos);
   }
 
   /** Refreshes from the shortest pause on, until a call has begun at {@code untilNanos}. */

@@ -135,7 +135,7 @@ final class ProvidedIp {
     if (merged || !missing.isEmpty()) {
       schedule.peerJoined(nowNanos);
     } else {
-      schedule.doubt(nowNanos);
+      schedule.peerReturned(nowNanos);
     }
   }
 
