@@ -106,6 +106,16 @@ public final class HeadStart {
     reserveForLeavers(view, quorum, nowNanos);
     List<MemberId> before = members.previous().members();
     Set<String> present = Set.copyOf(members.names(view.members()));
+    // A speaker that resumes after its eviction has the other group's members in its last view.
+    Set<MemberId> ownGroup = new HashSet<>();
+    view.subgroups().stream()
+        .filter(group -> group.stream().anyMatch(members::isSelf))
+        .forEach(ownGroup::addAll);
+    List<String> leftOut =
+        ownGroup.stream()
+            .filter(it -> !present.contains(members.nameOf(it)) && isOnlyLate(it, nowNanos))
+            .map(members::nameOf)
+            .toList();
     Set<MemberId> kept = new HashSet<>(view.members());
     members.knownNodes().stream()
         .filter(node -> !present.contains(node))
@@ -118,11 +128,10 @@ public final class HeadStart {
     reservations.cancel(
         node -> !present.contains(node), Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
     reservations.cancel(_ -> step.viewChange().complete(), Reason.RECONNECTED);
-    // A speaker that resumes after its eviction has the other group's members in its last view.
-    Set<MemberId> ownGroup = new HashSet<>();
-    view.subgroups().stream()
-        .filter(group -> group.stream().anyMatch(members::isSelf))
-        .forEach(ownGroup::addAll);
+    for (String node : leftOut) {
+      peer(MemberId.of(node, 0)).state = State.LEFT_OUT;
+      reservations.put(Reason.ABSENT.of(node), nowNanos + REJOIN_NANOS);
+    }
     for (MemberId member : members.others()) {
       PeerProgress peer = peer(member);
       peer.heardAgain = false;
@@ -133,6 +142,16 @@ public final class HeadStart {
         reservations.put(Reason.STARTING.of(members.nameOf(member)), nowNanos + START_NANOS);
       }
     }
+  }
+
+  /** A merge omits a member whose reply is late, which is no proof that it has failed. */
+  private boolean isOnlyLate(MemberId member, long nowNanos) {
+    PeerProgress peer = peer(member);
+    return members.previous().descriptionOf(member).settled()
+        && !members.previous().descriptionOf(member).draining()
+        && !peer.suspected
+        && !peer.isMissing()
+        && !step.crashHints().hasCrashed(member, nowNanos);
   }
 
   private void reserveForLeavers(View view, boolean quorum, long nowNanos) {
@@ -254,19 +273,23 @@ public final class HeadStart {
       reservations.cancel(node::equals, Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
     } else if (!settled && (peer.state == State.PRESENT || peer.state == State.MERGED)) {
       peer.state = State.RESETTLING;
-      reservations.put(Reason.RESETTLING.of(node), nowNanos + REJOIN_NANOS);
+      // A member that is slow to settle keeps its IPs as long as a stalled one does.
+      reservations.put(
+          Reason.RESETTLING.of(node), nowNanos + Math.max(REJOIN_NANOS, step.stallGraceNanos()));
       reservations.put(Reason.ARRIVING.of(node), nowNanos + RESUME_NANOS);
     }
     // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
     if (peer.justMerged && settled && members.hasFields(member) && !peersCutOff.of(node)) {
       reservations.cancel(_ -> true, Reason.RECONNECTED);
-      reservations.cancel(absent -> !isHeardOutside(absent, nowNanos), Reason.ABSENT);
+      reservations.cancel(absent -> !runsOutside(absent, nowNanos), Reason.ABSENT);
     }
   }
 
-  private boolean isHeardOutside(String node, long nowNanos) {
-    long heardNanos = peer(MemberId.of(node, 0)).heardOutsideNanos;
-    return heardNanos != Instants.NEVER && nowNanos - heardNanos < RESUME_NANOS;
+  private boolean runsOutside(String node, long nowNanos) {
+    PeerProgress peer = peer(MemberId.of(node, 0));
+    return peer.state == State.LEFT_OUT
+        || (peer.heardOutsideNanos != Instants.NEVER
+            && nowNanos - peer.heardOutsideNanos < RESUME_NANOS);
   }
 
   /** Returns the field that shows the peers that this speaker awaits absent nodes, or null. */

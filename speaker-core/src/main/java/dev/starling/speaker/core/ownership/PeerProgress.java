@@ -14,6 +14,7 @@ import dev.starling.speaker.core.time.Instants;
  * MERGED, PRESENT  describes itself as unsettled   RESETTLING   RESETTLING, ARRIVING
  * in the view      leaves, and a quorum remains    ABSENT       ABSENT, after a sign of life
  * in the view      leaves, and no quorum remains   UNCONFIRMED  the same
+ * in the view      a merge omits it, unsuspected   LEFT_OUT     ABSENT
  * UNCONFIRMED      a quorum forms without it       ABSENT       ABSENT
  * </pre>
  */
@@ -24,6 +25,7 @@ final class PeerProgress {
     PRESENT,
     RESETTLING,
     UNCONFIRMED,
+    LEFT_OUT,
     ABSENT
   }
 
@@ -62,6 +64,11 @@ final class PeerProgress {
   boolean isTimingOut(long timeoutNanos, long nowNanos) {
     long silentNanos = missingSinceNanos == Instants.NEVER ? 0 : nowNanos - missingSinceNanos;
     return silentNanos > 2 * timeoutNanos / 3 && silentNanos < 2 * timeoutNanos;
+  }
+
+  /** Whether neither its speaker nor its host is known to answer. */
+  boolean isMissing() {
+    return missingSinceNanos != Instants.NEVER;
   }
 
   boolean isSilent() {
