@@ -150,8 +150,8 @@ public final class EffectExecutor {
   }
 
   /** Who owns what after a step. The same owners are news again when they become {@code known}. */
-  void owners(@Nullable Owners now, boolean known, boolean drainsChanged) {
-    if (now != null && (!now.equals(last) || known != lastKnown || drainsChanged)) {
+  void owners(@Nullable Owners now, boolean known, boolean releasesChanged) {
+    if (now != null && (!now.equals(last) || known != lastKnown || releasesChanged)) {
       lastKnown = known;
       last = now;
       owners.accept(now);

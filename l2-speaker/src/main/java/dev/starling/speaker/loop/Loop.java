@@ -300,8 +300,10 @@ public final class Loop {
     knowsOwners = core.knowsOwners();
     Set<ServiceIp> drained = draining;
     draining = core.draining();
+    Set<ServiceIp> taken = takenOver;
     takenOver = core.takenOver();
-    executor.owners(core.owners(), knowsOwners, !drained.equals(draining));
+    executor.owners(
+        core.owners(), knowsOwners, !drained.equals(draining) || !taken.equals(takenOver));
     transientState = core.transientState();
     diagnosis = core.diagnosis();
   }

@@ -315,6 +315,7 @@ final class MixedHost {
     if (owners != null
         && (!owners.equals(election.owners())
             || settled != election.settled()
+            || !node.speaker.takenOver().equals(election.takenOver())
             || !draining.equals(election.draining()))) {
       election =
           election.next(

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.script.Line;
 import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.history.script.ScriptFile;
+import dev.starling.chaos.history.script.Step;
 import dev.starling.chaos.seeds.Seeds;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +78,7 @@ class MixedSimTest {
         700_001_643,
         810_000_476,
         810_001_630,
+        920_001_754,
         920_001_971
       })
   void rareOperationsKeepThePromises(long seed) {
@@ -100,7 +105,21 @@ class MixedSimTest {
   /** A slow speaker merges, joins a ring, or is left alone. */
   @ParameterizedTest
   @ValueSource(
-      longs = {623_176_046, 623_176_494, 623_176_694, 700_000_961, 810_000_623, 810_000_845})
+      longs = {
+        623_176_046,
+        623_176_494,
+        623_176_694,
+        700_000_961,
+        810_000_623,
+        810_000_845,
+        920_000_157,
+        920_000_709,
+        920_000_714,
+        920_000_803,
+        920_000_889,
+        930_000_438,
+        930_000_798
+      })
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);
   }
@@ -130,6 +149,25 @@ class MixedSimTest {
     String story = player.cluster.story();
     assertThat(story.substring(story.indexOf("== firewall")))
         .doesNotContain("runs onClaim", "suspects");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+  void aMergeThatOmitsALatePrimaryPromotesNoStandby(int timing) {
+    String script = "hosts 3\npace exact\nsimulate one-service\ntiming " + timing;
+    MixedPlayer player = MixedScripts.players(Script.parse("late", script), EXCUSES).getFirst();
+    player.run(
+        () -> {
+          SimNode primary = Objects.requireNonNull(player.judge.primary()).node();
+          String standby = timing % 2 == 0 ? Step.STANDBY : Step.LAST_STANDBY;
+          player.play(new Line.Fault(Kind.PORT, standby, 3_000));
+          player.play(new Line.Wait(3_001));
+          player.play(new Line.Fault(Kind.STALL, primary.name, 1_000));
+          player.cluster.groups.mergeOnly(
+              player.cluster.nodes.stream().filter(it -> it != primary).toList());
+        });
+    String story = player.cluster.story();
+    assertThat(story.substring(story.indexOf("== stall"))).doesNotContain("onClaim: failover");
   }
 
   @Test

@@ -102,7 +102,7 @@ public final class Speaker {
     return inspector.draining();
   }
 
-  /** Returns the IPs of this node that a member has announced while this node had no lease. */
+  /** Returns the IPs of this node that a member has announced during a start or a lost lease. */
   @Internal
   public Set<ServiceIp> takenOver() {
     return inspector.takenOver();

@@ -264,7 +264,14 @@ public final class CommandScheduler<T> {
     if (quietUntilNanos != Instants.NEVER) {
       // The previous speaker's claims may still stand, and this one must not release them unasked.
       permitNanos = nowNanos;
-      return List.of();
+      Owners owners = election.owners;
+      if (owners == null || election.takenOver.isEmpty()) {
+        return List.of();
+      }
+      for (Entry entry : entries.values()) {
+        entry.tracker.releaseTakenOver(owners.byIp(), election.takenOver, election.draining);
+      }
+      return dispatch(permitHeld);
     }
     // A speaker has no permit to lose before its first election.
     boolean held = election.owners == null || permitHeld;

@@ -106,6 +106,18 @@ public final class ServiceTracker {
     }
   }
 
+  /** For a speaker that still starts: releases only the IPs that a peer has claimed. */
+  void releaseTakenOver(
+      Map<ServiceIp, String> owners, Set<ServiceIp> takenOver, Set<ServiceIp> draining) {
+    for (List<ServiceIp> unit : together ? List.of(ips) : ips.stream().map(List::of).toList()) {
+      if (unit.stream().anyMatch(takenOver::contains)
+          && unit.stream().noneMatch(draining::contains)) {
+        unit.forEach(
+            ip -> transitions.record(ip, new Change(false, START, owners.getOrDefault(ip, ""))));
+      }
+    }
+  }
+
   private boolean isInDoubt(ServiceIp ip, @Nullable String owner, boolean settled, long nowNanos) {
     boolean lost = Boolean.TRUE.equals(transitions.owns(ip)) && !node.equals(owner);
     return lost

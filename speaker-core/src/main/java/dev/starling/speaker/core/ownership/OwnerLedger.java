@@ -92,6 +92,16 @@ public final class OwnerLedger {
     return entries.getOrDefault(ip, UNKNOWN).overtaken;
   }
 
+  /** Returns the IPs that a node serves, although this speaker's election has missed their move. */
+  public List<ServiceIp> overtakenBy(String node) {
+    return entries.entrySet().stream()
+        .filter(it -> it.getValue().overtaken && node.equals(it.getValue().served))
+        .filter(it -> node.equals(it.getValue().announced))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
   /** Believes the segment rather than the election: the last announcer has served the IP. */
   public void servedByAnnouncer(ServiceIp ip) {
     entry(ip).served = announcer(ip);
@@ -141,7 +151,7 @@ public final class OwnerLedger {
   }
 
   /** Whether {@link #lastOwner} is known to have served. */
-  boolean isCertain(ServiceIp ip) {
+  public boolean isCertain(ServiceIp ip) {
     return entries.getOrDefault(ip, UNKNOWN).served != null;
   }
 

@@ -120,8 +120,19 @@ public final class OwnershipReconciler implements ElectionPart {
     if (peer != null && !step.hasLease() && owned().contains(claim.ip())) {
       table.ledger.servedByAnnouncer(claim.ip());
       takenOver.add(claim.ip());
+      placement.endHold(claim.ip());
       table.reservations.put(Reservation.Reason.ABSENT.of(peer), nowNanos + HeadStart.REJOIN_NANOS);
+    } else if (peer != null
+        && peer.equals(table.owners().get(claim.ip()))
+        && isInherited(claim.ip())
+        && takenOver.add(claim.ip())) {
+      // No election follows, and the previous speaker has left the application promoted.
+      takenOverAtElection = Set.copyOf(takenOver);
     }
+  }
+
+  private boolean isInherited(ServiceIp ip) {
+    return !own.effective().settled() && placement.inherited().contains(ip);
   }
 
   private void announced(long nowNanos, StepEffects out) {
@@ -197,6 +208,7 @@ public final class OwnershipReconciler implements ElectionPart {
   }
 
   private Ballot vote(ElectionInputs inputs, List<ClaimRule> current, long nowNanos) {
+    table.ledger.reinstate(takenOver);
     Ballot ballot =
         Ballot.propose(
             node,
@@ -227,7 +239,9 @@ public final class OwnershipReconciler implements ElectionPart {
     carryOver.release(ballot.lost);
     objections = ballot.objections;
     takenOver.removeIf(
-        ip -> table.serviceOf(ip) == null || (step.hasLease() && table.owners().containsKey(ip)));
+        ip ->
+            table.serviceOf(ip) == null
+                || (step.hasLease() && table.owners().containsKey(ip) && !isInherited(ip)));
     takenOverAtElection = Set.copyOf(takenOver);
     SortedSet<ServiceIp> without = table.linkless(inputs.facts());
     linkless = without.equals(linkless) ? linkless : without;

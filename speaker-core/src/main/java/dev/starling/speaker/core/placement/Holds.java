@@ -50,6 +50,7 @@ final class Holds {
 
     boolean inherited;
     boolean unbroken;
+    boolean takenOver;
 
     /** Since when the node has not served the IPs; never while it does. */
     long idleNanos = Instants.NEVER;
@@ -95,6 +96,16 @@ final class Holds {
   /** Ends the holds on all other IPs. The next update holds those again that this node serves. */
   void retain(Set<ServiceIp> ips) {
     byIp.keySet().retainAll(ips);
+  }
+
+  /**
+   * Ends the hold of the IP's service at the next update, unless this node serves again by then.
+   */
+  void end(ServiceIp ip) {
+    Hold hold = byIp.get(ip);
+    if (hold != null) {
+      hold.takenOver = true;
+    }
   }
 
   /** Fixes the level of each hold as it was before this merge. */
@@ -171,6 +182,7 @@ final class Holds {
     for (int i = 0; hold == null && i < ips.size(); i++) {
       hold = byIp.get(ips.get(i));
     }
+    hold = hold != null && hold.takenOver ? null : hold;
     if (hold != null && hold.outranked) {
       if ((owned || inherited) && !Instants.hasCome(hold.endNanos, nowNanos)) {
         return hold;

@@ -152,6 +152,11 @@ public final class Placement implements Part, FieldSource {
     return local.isPaused();
   }
 
+  /** Ends this node's hold on an IP that a peer has served. */
+  public void endHold(ServiceIp ip) {
+    local.holds.end(ip);
+  }
+
   /** Whether a peer holds an IP that this node has the senior hold on. */
   public boolean outranks(String peer, ServiceIp ip) {
     Holds.Peer holder = holders.get(peer);

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The owners that restart without a grace, because this speaker or a peer was cut off when they
@@ -40,10 +41,21 @@ final class MissedRestarts {
 
     Set<ServiceIp> ips = Set.of();
 
+    /** The same IPs, the held ones first, because a long list is cut short. */
+    List<ServiceIp> declared = List.of();
+
     Departed(AbsentNode.Departure departure, long endNanos, long arrivalNanos) {
       this.departure = departure;
       this.endNanos = endNanos;
       this.arrivalNanos = arrivalNanos;
+    }
+
+    void setIps(List<ServiceIp> lastOwned) {
+      ips = new HashSet<>(lastOwned);
+      declared =
+          Stream.concat(departure.held().stream().filter(ips::contains), lastOwned.stream())
+              .distinct()
+              .toList();
     }
   }
 
@@ -126,9 +138,7 @@ final class MissedRestarts {
           until.put(
               each.departure.node(),
               joined ? each.endNanos : Instants.earlier(arrivalNanos, each.endNanos));
-          declared.put(
-              each.departure.member().node(),
-              each.departure.held().stream().filter(each.ips::contains).toList());
+          declared.put(each.departure.member().node(), each.declared);
         }
       }
     }
@@ -215,7 +225,7 @@ final class MissedRestarts {
     if (owners != table.owners()) {
       owners = table.owners();
       Map<String, List<ServiceIp>> last = table.lastOwned();
-      byNode.forEach((node, each) -> each.ips = new HashSet<>(last.getOrDefault(node, List.of())));
+      byNode.forEach((node, each) -> each.setIps(last.getOrDefault(node, List.of())));
     }
   }
 

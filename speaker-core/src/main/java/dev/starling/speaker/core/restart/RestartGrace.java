@@ -36,6 +36,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,7 +154,7 @@ public final class RestartGrace implements Part, FieldSource {
           absent.signOfLife(member, out);
       case Event.ViewInstalled(View view) -> {
         backlogEndNanos = nowNanos + (step.hasLease() ? 0 : timeoutNanos);
-        absent.viewChanged(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
+        absent.viewChanged(view, linkChecks::addressesOf, this::heldBy, nowNanos, out);
         if (resuming && restored != null) {
           // Until this speaker settles, its election gives its own IPs to their proxy.
           List<ServiceIp> ours = restored.owned();
@@ -162,6 +163,14 @@ public final class RestartGrace implements Part, FieldSource {
       }
       default -> {}
     }
+  }
+
+  /** A peer that has evicted this speaker could not declare what it has taken since. */
+  private List<ServiceIp> heldBy(String peer) {
+    List<ServiceIp> declared = placement.heldBy(peer);
+    return step.hasLease()
+        ? declared
+        : Stream.concat(declared.stream(), table.ledger.overtakenBy(peer).stream()).toList();
   }
 
   /** Brings the graces up to date, before the speaker describes itself. */
@@ -183,6 +192,9 @@ public final class RestartGrace implements Part, FieldSource {
       }
       peersHonourOwnGrace = !ours.isEmpty();
       holdsFromPeers = ours.stream().flatMap(List::stream).collect(Collectors.toSet());
+      holdsFromPeers.stream()
+          .filter(ip -> !hasSettled && !table.ledger.isCertain(ip))
+          .forEach(ip -> table.ledger.servedBy(ip, node));
       inherit();
     }
     if (!hasSettled && local.effective().settled()) {

@@ -36,7 +36,10 @@ public final class StepContext {
 
   /** Begins a step. If the event is a new view, the caller then calls {@link #viewChanged}. */
   public void record(Event event, long nowNanos) {
-    crashHints.record(event, nowNanos);
+    // After a pause, heartbeats from before a crash may still wait in the socket.
+    if (hasLease || !(event instanceof Event.SignOfLife)) {
+      crashHints.record(event, nowNanos);
+    }
     hasRegainedLease = false;
     switch (event) {
       case Event.Configured configured -> replacePlan(configured.plan());

@@ -67,6 +67,24 @@ class CommandSchedulerTest {
         .containsExactly(false);
   }
 
+  @Test
+  void aStartingSpeakerReleasesOnlyWhatAPeerHasTakenOver() {
+    var scheduler = new CommandScheduler<String>("a", _ -> true);
+    List<ServiceIp> ips = List.of(IP, ServiceIp.of("192.0.2.101"));
+    var web = new CommandScheduler.Service<>("web", ips, false, true, true, true, false, "");
+    scheduler.configure(List.of(web), Duration.ZERO, Duration.ofSeconds(30), 0);
+    var starting =
+        new CommandScheduler.Election(
+            election("b", Set.of()).owners(), false, 1, false, Set.of(), Set.of(IP));
+
+    var starts = scheduler.update(starting, true, 0, 0);
+
+    assertThat(starts).extracting(it -> it.run().change().owned()).containsExactly(false);
+    assertThat(starts.getFirst().run().ips()).containsExactly(IP);
+    scheduler.ended(starts.getFirst());
+    assertThat(scheduler.update(starting, true, 0, Duration.ofSeconds(10).toNanos())).isEmpty();
+  }
+
   private static CommandScheduler.Election vacant(Set<ServiceIp> takenOver) {
     SortedSet<String> nodes = Cast.setOf("a");
     var owners = new Owners(new TreeMap<>(), new TreeSet<>(), Cast.plan(nodes), nodes, false);
