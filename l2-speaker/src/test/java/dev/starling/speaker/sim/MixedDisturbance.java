@@ -6,6 +6,7 @@ import dev.starling.chaos.history.script.Line;
 import dev.starling.chaos.history.script.Line.Limit;
 import dev.starling.chaos.history.script.SimulatedKind;
 import dev.starling.chaos.history.script.Step;
+import dev.starling.membership.View;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -75,10 +76,17 @@ final class MixedDisturbance {
   private final MixedHost primary;
   private final SplittableRandom random;
   private final List<Drawn> open = new ArrayList<>();
+
+  /** A standby that restarts in an outage returns from that outage only with its new speaker. */
+  private final List<Drawn> restartedInOutage = new ArrayList<>();
+
   private final Set<Limit> allowed = EnumSet.noneOf(Limit.class);
 
   /** For how long the running speakers have shared a view. */
   private long mergedMillis;
+
+  /** The time since the primary's last merge. */
+  private long grownMillis = HEARTBEAT_MILLIS;
 
   MixedDisturbance(MixedPlayer player, MixedHost primary, SplittableRandom random) {
     this.player = player;
@@ -116,11 +124,18 @@ final class MixedDisturbance {
     long millis = random.nextLong(choice.minMillis, choice.maxMillis);
     player.play(new Line.Fault(choice.kind(), target, millis));
     var next = new Drawn(choice, player.faults.all.getLast());
-    allowIf(mergesSlowly(), Limit.UNFINISHED_MERGE);
+    allowIf(grownMillis < HEARTBEAT_MILLIS || mergesSlowly(), Limit.UNFINISHED_MERGE);
     for (Drawn other : open) {
       boolean joins = other.fault.endsTheSpeaker() && next.fault.strikes(other.fault.host);
       allowIf(
           other.fault.ended && (joins || other.choice.splitsTheGroup()), Limit.UNFINISHED_MERGE);
+      if (next.fault.endsTheSpeaker()
+          && host != primary
+          && !other.fault.ended
+          && other.choice.removesAStandby()
+          && (other.fault.strikes(host) || other.fault.kind == Kind.SWITCH)) {
+        restartedInOutage.add(next);
+      }
       allowOverlap(next, other);
       allowOverlap(other, next);
     }
@@ -169,8 +184,14 @@ final class MixedDisturbance {
               && !primary.node().alive
               && open.stream().noneMatch(it -> it.fault.kind == Kind.SWITCH);
       allowIf(
-          !primary.isAwake() && !told && open.stream().anyMatch(this::returns), Limit.EARLY_RETURN);
+          isPrimaryAway() && !told && open.stream().anyMatch(this::returns), Limit.EARLY_RETURN);
+      View last = primary.node().view;
       player.play(new Line.Wait(MixedPlayer.TICK_MILLIS));
+      View view = primary.node().view;
+      grownMillis =
+          view != null && view.isMerge() && !view.equals(last)
+              ? 0
+              : grownMillis + MixedPlayer.TICK_MILLIS;
       // The speakers have their evidence back only once they share a view.
       boolean merged =
           hosts.stream().filter(MixedHost::isAwake).map(it -> it.node().view).distinct().count()
@@ -185,6 +206,11 @@ final class MixedDisturbance {
     }
   }
 
+  private boolean isPrimaryAway() {
+    return !primary.isAwake()
+        || player.faults.any(it -> it.strikes(primary) && it.endsTheSpeaker());
+  }
+
   /** Whether a standby returns within the next tick. */
   private boolean returns(Drawn drawn) {
     // After a crash a standby knows no owner, and waits only until it has settled.
@@ -192,7 +218,7 @@ final class MixedDisturbance {
     boolean forgets =
         drawn.choice == Choice.CRASH
             && player.faults.any(it -> it.strikes(primary) && it.untilMillis > settledMillis);
-    return (drawn.choice.removesAStandby() || forgets)
+    return (drawn.choice.removesAStandby() || forgets || restartedInOutage.contains(drawn))
         && !drawn.fault.ended
         && drawn.fault.untilMillis <= player.faults.nowMillis() + MixedPlayer.TICK_MILLIS;
   }
