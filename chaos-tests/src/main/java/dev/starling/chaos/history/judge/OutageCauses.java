@@ -194,6 +194,10 @@ final class OutageCauses {
           // Unless a service is unique, the replies of the peers' kernels renew the lease.
           double from = setup.has(Option.DB_UNIQUE) ? fault.from() : until - Timers.TIMEOUT;
           allowed.add(new Allowance(Excuse.WITHOUT_A_LEASE, from, until, failover(fault)));
+        } else if (setup.hostCount() == 2 && fault.seconds() > Timers.STALL_GRACE) {
+          // The owner evicts its only standby. Its lease ends just before that.
+          double from = fault.from() + Timers.STALL_GRACE - 2 * Timers.HEARTBEAT;
+          allowed.add(after(Excuse.WHILE_A_LONE_OWNER_PROBES, from, Timers.FAILOVER));
         }
       }
       default -> {}

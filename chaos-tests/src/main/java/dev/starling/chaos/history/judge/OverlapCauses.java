@@ -84,7 +84,9 @@ final class OverlapCauses {
                 after(
                     Excuse.WITH_ONE_CUT_OFF,
                     fault.from(),
-                    Timers.CUT_OFF_RELEASE + COMMAND_SECONDS));
+                    Timers.CUT_OFF_RELEASE
+                        + (seen.setup().hostCount() > 2 ? Timers.TIMEOUT : 0)
+                        + COMMAND_SECONDS));
         case DATAGRAMS, FIREWALL ->
             allowed.add(
                 after(
