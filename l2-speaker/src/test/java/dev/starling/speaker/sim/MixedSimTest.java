@@ -79,7 +79,8 @@ class MixedSimTest {
         810_000_476,
         810_001_630,
         920_001_754,
-        920_001_971
+        920_001_971,
+        950_000_627
       })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);
@@ -118,7 +119,9 @@ class MixedSimTest {
         920_000_803,
         920_000_889,
         930_000_438,
-        930_000_798
+        930_000_798,
+        940_000_172,
+        940_001_102
       })
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);
@@ -168,6 +171,21 @@ class MixedSimTest {
         });
     String story = player.cluster.story();
     assertThat(story.substring(story.indexOf("== stall"))).doesNotContain("onClaim: failover");
+  }
+
+  @Test
+  void aFormerPrimaryThatMergesWithoutItsStalledSuccessorStaysDemoted() {
+    String script =
+        """
+    hosts 3
+    pace exact
+    simulate one-service
+    partition primary for 6s
+    wait 5.8s
+    stall primary for 1.5s
+    """;
+    assertThatNoException()
+        .isThrownBy(() -> MixedScripts.check(Script.parse("omitted", script), EXCUSES));
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.starling.speaker.core.ownership.PeerProgress.State;
 import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.PeerWait;
 import dev.starling.speaker.core.wire.FieldCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -81,9 +82,7 @@ public final class HeadStart {
   /** Records what an event shows about stalled or suspected members, and this speaker's lease. */
   public void handle(Event event, long nowNanos) {
     switch (event) {
-      case Event.StallChanged(Stall it) ->
-          peer(it.member())
-              .stallChanged(it, step.crashHints().hasCrashed(it.member(), nowNanos), nowNanos);
+      case Event.StallChanged(Stall it) -> stallChanged(it, nowNanos);
       case Event.PortClosed(MemberId member) -> peer(member).endSilence();
       case Event.Suspected it -> peer(it.member()).suspected = true;
       case Event.Unsuspected(MemberId member) -> peer(member).suspected = false;
@@ -101,6 +100,19 @@ public final class HeadStart {
     }
   }
 
+  private void stallChanged(Stall stall, long nowNanos) {
+    PeerProgress peer = peer(stall.member());
+    peer.stallChanged(stall, step.crashHints().hasCrashed(stall.member(), nowNanos), nowNanos);
+    String node = members.nameOf(stall.member());
+    if (stall.phase() == Stall.Phase.STALLED && reservations.has(node::equals, Reason.RESETTLING)) {
+      // The member may have settled unheard, so the wait lasts until its eviction.
+      long endNanos = nowNanos + step.stallGraceNanos() + RESUME_NANOS;
+      reservations.put(
+          Reason.RESETTLING.of(node),
+          Instants.earlier(endNanos, peer.resettlingNanos + PeerWait.LIMIT_NANOS));
+    }
+  }
+
   /** Records a view, which the member table has installed already. */
   public void viewInstalled(View view, boolean quorum, long nowNanos) {
     reserveForLeavers(view, quorum, nowNanos);
@@ -111,11 +123,6 @@ public final class HeadStart {
     view.subgroups().stream()
         .filter(group -> group.stream().anyMatch(members::isSelf))
         .forEach(ownGroup::addAll);
-    List<String> leftOut =
-        ownGroup.stream()
-            .filter(it -> !present.contains(members.nameOf(it)) && isOnlyLate(it, nowNanos))
-            .map(members::nameOf)
-            .toList();
     Set<MemberId> kept = new HashSet<>(view.members());
     members.knownNodes().stream()
         .filter(node -> !present.contains(node))
@@ -123,15 +130,15 @@ public final class HeadStart {
     if (!quorum) {
       members.names(before).forEach(node -> peer(MemberId.of(node, 0)).state = State.UNCONFIRMED);
     }
+    view.subgroups().stream()
+        .flatMap(List::stream)
+        .filter(it -> !present.contains(members.nameOf(it)))
+        .forEach(it -> reserveForOmitted(it, ownGroup.contains(it), nowNanos));
     peers.keySet().retainAll(kept);
     reservations.cancel(present::contains, Reason.ABSENT, Reason.STALLED);
     reservations.cancel(
         node -> !present.contains(node), Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
     reservations.cancel(_ -> step.viewChange().complete(), Reason.RECONNECTED);
-    for (String node : leftOut) {
-      peer(MemberId.of(node, 0)).state = State.LEFT_OUT;
-      reservations.put(Reason.ABSENT.of(node), nowNanos + REJOIN_NANOS);
-    }
     for (MemberId member : members.others()) {
       PeerProgress peer = peer(member);
       peer.heardAgain = false;
@@ -144,7 +151,21 @@ public final class HeadStart {
     }
   }
 
-  /** A merge omits a member whose reply is late, which is no proof that it has failed. */
+  /**
+   * A merge omits a member whose reply is late, which is no proof that it has failed. Only its own
+   * side can tell, so the other side waits until that side's {@link #field} has arrived.
+   */
+  private void reserveForOmitted(MemberId member, boolean ownSide, long nowNanos) {
+    String node = members.nameOf(member);
+    if (ownSide) {
+      if (!isOnlyLate(member, nowNanos)) {
+        return;
+      }
+      peer(MemberId.of(node, 0)).state = State.LEFT_OUT;
+    }
+    reservations.put(Reason.ABSENT.of(node), nowNanos + REJOIN_NANOS);
+  }
+
   private boolean isOnlyLate(MemberId member, long nowNanos) {
     PeerProgress peer = peer(member);
     return members.previous().descriptionOf(member).settled()
@@ -273,6 +294,7 @@ public final class HeadStart {
       reservations.cancel(node::equals, Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
     } else if (!settled && (peer.state == State.PRESENT || peer.state == State.MERGED)) {
       peer.state = State.RESETTLING;
+      peer.resettlingNanos = nowNanos;
       // A member that is slow to settle keeps its IPs as long as a stalled one does.
       reservations.put(
           Reason.RESETTLING.of(node), nowNanos + Math.max(REJOIN_NANOS, step.stallGraceNanos()));

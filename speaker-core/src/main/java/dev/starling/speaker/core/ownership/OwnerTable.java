@@ -201,7 +201,7 @@ public final class OwnerTable {
   }
 
   /** Whether a node that the plan lists for {@code ip} refuses it. */
-  boolean isRefused(ServiceIp ip) {
+  public boolean isRefused(ServiceIp ip) {
     SortedSet<String> refusing = refusals.get(ip);
     ServicePlan service = serviceOf(ip);
     return refusing != null

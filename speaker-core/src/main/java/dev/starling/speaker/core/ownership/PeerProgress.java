@@ -51,6 +51,7 @@ final class PeerProgress {
   boolean justMerged;
 
   long silentSinceNanos;
+  long resettlingNanos;
   long resumedNanos = Instants.NEVER;
   long heardOutsideNanos = Instants.NEVER;
 

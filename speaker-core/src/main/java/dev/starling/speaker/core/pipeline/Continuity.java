@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.pipeline;
 
+import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.LocalNode;
@@ -88,10 +89,16 @@ final class Continuity implements ElectionPart, FieldSource {
       stalls.reserveForEvicted(view, nowNanos);
       forgetUnclaimed(change, nowNanos);
       headStart.viewInstalled(view, quorums.isQuorum(view), nowNanos);
-    } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
+    } else if (event instanceof Event.OutsiderHeard(var outsider)
+        && (members.mayMerge(outsider) || isEvictedAlive(outsider.member()))) {
       boolean majority = quorums.at(nowNanos).hasQuorum();
       headStart.outsiderHeard(members.nameOf(outsider.member()), majority, nowNanos);
     }
+  }
+
+  /** A member that replies to a hello just after its eviction has not failed. */
+  private boolean isEvictedAlive(MemberId member) {
+    return local.isolation().awaitsHelloReplies() && local.members().nodeOf(member) != null;
   }
 
   /** An evicted winner that never announced an IP is not its last owner. */

@@ -225,8 +225,21 @@ final class MissedRestarts {
     if (owners != table.owners()) {
       owners = table.owners();
       Map<String, List<ServiceIp>> last = table.lastOwned();
-      byNode.forEach((node, each) -> each.setIps(last.getOrDefault(node, List.of())));
+      byNode.forEach(
+          (node, each) ->
+              each.setIps(
+                  last.getOrDefault(node, List.of()).stream()
+                      .filter(ip -> !hasServiceMoved(ip, node))
+                      .toList()));
     }
+  }
+
+  /** An IP stays vacant if its {@code together} service moves to a node whose file lacks it. */
+  private boolean hasServiceMoved(ServiceIp ip, String node) {
+    return table.isRefused(ip)
+        && table.standings().together(ip).stream()
+            .map(table.ledger::lastOwner)
+            .anyMatch(last -> last != null && !last.equals(node));
   }
 
   /** Returns, by the hash of each node that this speaker saw leave, the IPs for it to hold. */
