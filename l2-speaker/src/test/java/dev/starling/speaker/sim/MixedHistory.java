@@ -230,6 +230,10 @@ final class MixedHistory {
     // On the link of the heartbeats this is a partition, whose sides cannot compare their files.
     if (hosts.stream().allMatch(each -> each.ips.equals(host.ips) && !each.sick && !each.drained)) {
       toggle(SimulatedKind.ROUTE, host);
+      if (host.isDraining()) {
+        // The drain ends after the stall grace, and the route lingers for 1.5 s more.
+        pass(1_000);
+      }
       player.play(Mark.REST);
       toggle(SimulatedKind.ROUTE, host);
       pass(3_000);

@@ -184,8 +184,14 @@ final class Groups {
       SimNode node = cluster.node(member);
       if (node != null && node != coordinator) {
         ViewId before = node.view == null ? null : node.view.id();
-        node.awaitsView(cluster.nowNanos() + OFFER_NANOS, cluster.nowNanos());
-        cluster.wires.reliably(coordinator, node, () -> offer(node, view, before));
+        // A member ignores the views of a coordinator that it has evicted.
+        boolean ignored =
+            !view.isMerge() && node.view != null && !node.view.members().contains(coordinator.id);
+        if (!ignored) {
+          node.awaitsView(cluster.nowNanos() + OFFER_NANOS, cluster.nowNanos());
+        }
+        cluster.wires.reliably(
+            coordinator, node, ignored ? () -> {} : () -> offer(node, view, before));
       }
     }
     install(coordinator, view);
