@@ -44,6 +44,10 @@ public final class Responder {
 
   private final ProbeReplies replies;
   private volatile AnswerTable published = AnswerTable.EMPTY;
+
+  /** The end of the permit for the frame that the capture thread handles. */
+  private long framePermitNanos;
+
   private volatile Deferral deferral = Deferral.NONE;
   private volatile long[] bondPorts = {};
 
@@ -143,6 +147,8 @@ public final class Responder {
    * @return the answer's length, above 0; or a drop reason, see {@link DropReason#ofVerdict}
    */
   public int respond(byte[] frame, int length, byte[] out) {
+    // In this order: a permit that returns after a pause is valid only with the latest table.
+    framePermitNanos = permitUntilNanos.getAsLong();
     int verdict = judge(published, frame, Math.min(length, frame.length), out);
     if (verdict < 0) {
       counters.countDrop(DropReason.ofVerdict(verdict));
@@ -339,14 +345,13 @@ public final class Responder {
       return DropReason.NOT_OWNED;
     }
     long now = clock.getAsLong();
-    if (!isPermitted(now)) {
+    if (!isPermitted(framePermitNanos, now)) {
       return DropReason.NO_PERMIT;
     }
     return limit.take(now) ? null : DropReason.RATE_LIMITED;
   }
 
-  private boolean isPermitted(long nowNanos) {
-    long until = permitUntilNanos.getAsLong();
+  private static boolean isPermitted(long until, long nowNanos) {
     return until == Long.MAX_VALUE || until - nowNanos > 0;
   }
 
@@ -363,7 +368,9 @@ public final class Responder {
 
   private int answerLate(int position, byte[] scratch, byte[] out) {
     long now = clock.getAsLong();
-    return isPermitted(now) ? unanswered.answer(position, published, now, scratch, out) : 0;
+    return isPermitted(permitUntilNanos.getAsLong(), now)
+        ? unanswered.answer(position, published, now, scratch, out)
+        : 0;
   }
 
   /** Detects unknown unicast, which switches flood and the kernel passes to captures. */

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,6 +61,21 @@ class ResponderTest {
     responder.publish(AnswerTable.EMPTY);
 
     assertThat(responder.respond(row.frame(), row.frame().length, out)).isNegative();
+  }
+
+  @Test
+  void aPermitThatReturnsWithAReleaseAllowsNoAnswerFromTheOldTable() {
+    var racing = new Responder[1];
+    LongSupplier permit =
+        () -> {
+          racing[0].publish(AnswerTable.EMPTY);
+          return Long.MAX_VALUE;
+        };
+    racing[0] = new Responder(() -> now, permit, Radar.DEAF, Responder.answerLimit());
+    racing[0].publish(ReferenceTable.answerTable());
+    byte[] request = ReferenceTable.request(f -> {});
+
+    assertThat(racing[0].respond(request, request.length, out)).isNegative();
   }
 
   @Test

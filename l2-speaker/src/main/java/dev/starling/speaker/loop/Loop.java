@@ -250,6 +250,11 @@ public final class Loop {
     act(item, now);
     long done = clock.getAsLong();
     core.worked(done - now);
+    if (permit.ofGroupNanos() == Long.MAX_VALUE && permit.getAsLong() - done <= 0) {
+      // The core must see a pause before the answers resume, and this turn may not have told it.
+      step(new Event.TimePassed(), done);
+      core.worked(clock.getAsLong() - done);
+    }
     permit.turned(done);
   }
 

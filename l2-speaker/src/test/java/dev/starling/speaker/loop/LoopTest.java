@@ -254,6 +254,19 @@ class LoopTest {
   }
 
   @Test
+  void aStatusRequestAfterAPauseDoesNotResumeALoneOwnersAnswers() throws InterruptedException {
+    surviveAndTakeOver();
+    turns(queue.depth() + 1);
+    assertThat(owners.getLast().byIp()).containsValue("n1");
+
+    now += 3_000 * MILLI_NANOS;
+    assertThat(queue.ask(() -> {})).isTrue();
+    turns(1);
+
+    assertThat(owners.getLast().byIp()).as("until the segment is probed again").isEmpty();
+  }
+
+  @Test
   void theStatusIsOfOneMomentBetweenSteps() throws InterruptedException {
     joinTwo();
     now += MILLI_NANOS;
