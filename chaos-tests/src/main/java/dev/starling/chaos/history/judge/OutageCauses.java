@@ -176,6 +176,13 @@ final class OutageCauses {
         if (ofOwner || mayStallAProxy(fault)) {
           allowed.add(after(Excuse.UNTIL_A_PEER_ANSWERS, fault.from(), failover(fault)));
         }
+        if (fault.kind() == Kind.STALL
+            && moves()
+            && Math.abs(fault.from() - spell.from()) < Timers.TIMEOUT) {
+          // A move that has just begun waits for the stalled speaker's acknowledgement.
+          double until = Math.min(fault.to(), fault.from() + Timers.HANDOVER);
+          allowed.add(new Allowance(Excuse.IN_A_HANDOVER, fault.from(), until, Timers.KERNEL));
+        }
         // A standby cannot answer for an owner that is outside its view.
         boolean cutOff = excuses.wasAnyCutOff(fault.from(), spell.from());
         boolean hidden =
