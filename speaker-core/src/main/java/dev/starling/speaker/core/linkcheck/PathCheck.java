@@ -63,8 +63,8 @@ final class PathCheck {
   private final Proof witnessProof = new Proof();
   private long verdictNanos = NEVER;
 
-  /** When the patience with a silent witness last ended. */
-  private long patienceEndNanos = NEVER;
+  /** Whether the witness has ignored this node for the whole patience, while it answered a peer. */
+  private boolean patienceOver;
 
   /** The peers' highest challenge, and the highest one that a reply has followed. */
   private static final class Proof {
@@ -236,16 +236,14 @@ final class PathCheck {
     if (!fallsShort() || (challenge > 0 && reach != challengedAt)) {
       challenge = 0;
       verdictNanos = NEVER;
-      patienceEndNanos = NEVER;
     }
+    patienceOver &= challenge > 0 && segment.exceeds(reach);
     if (challenge == 0 && fallsShort() && hasVerdicts()) {
       challenge = ++counter;
       challengedAt = reach;
       challengeNanos = nowNanos;
     }
-    boolean patient =
-        reach != Reach.NONE
-            && (patienceEndNanos == NEVER || nowNanos - patienceEndNanos >= WITNESS_PATIENCE_NANOS);
+    boolean patient = reach != Reach.NONE && !patienceOver;
     if (challenge == 0 || !segment.refutes(reach, challenge)) {
       verdictNanos = NEVER;
     } else if (verdictNanos == NEVER) {
@@ -257,7 +255,7 @@ final class PathCheck {
     } else if (Instants.hasCome(verdictNanos, nowNanos) && patient) {
       // The proof is old by now, and a late peer may not have noticed that the router has gone.
       challenge = ++counter;
-      patienceEndNanos = nowNanos;
+      patienceOver = true;
       verdictNanos = NEVER;
     } else if (Instants.hasCome(verdictNanos, nowNanos) && hasVerdicts()) {
       enter(State.DEAD);
@@ -279,7 +277,6 @@ final class PathCheck {
 
   private void enter(State next) {
     state = next;
-    patienceEndNanos = NEVER;
     challenge = 0;
     verdictNanos = NEVER;
   }
