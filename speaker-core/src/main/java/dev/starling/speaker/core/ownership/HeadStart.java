@@ -107,9 +107,9 @@ public final class HeadStart {
     if (stall.phase() == Stall.Phase.STALLED && reservations.has(node::equals, Reason.RESETTLING)) {
       // The member may have settled unheard, so the wait lasts until its eviction.
       long endNanos = nowNanos + step.stallGraceNanos() + RESUME_NANOS;
-      reservations.put(
-          Reason.RESETTLING.of(node),
-          Instants.earlier(endNanos, peer.resettlingNanos + PeerWait.LIMIT_NANOS));
+      long limitNanos =
+          peer.resettlingNanos + Math.max(PeerWait.LIMIT_NANOS, step.stallGraceNanos());
+      reservations.put(Reason.RESETTLING.of(node), Instants.earlier(endNanos, limitNanos));
     }
   }
 
