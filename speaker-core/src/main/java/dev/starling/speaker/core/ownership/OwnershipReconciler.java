@@ -19,6 +19,7 @@ import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
+import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +42,9 @@ public final class OwnershipReconciler implements ElectionPart {
    */
   private record Key(SortedMap<String, NodeFacts> facts, List<ClaimRule> rules, long revisions) {}
 
+  /** A peer may announce thousands of IPs, so the snapshot is copied once for each burst. */
+  private static final long BURST_NANOS = 20_000_000L;
+
   private final String node;
   private final StepContext step;
   private final MemberTable members;
@@ -62,6 +66,7 @@ public final class OwnershipReconciler implements ElectionPart {
   private boolean answersUnique;
   private final Set<ServiceIp> takenOver = new HashSet<>();
   private Set<ServiceIp> takenOverAtElection = Set.of();
+  private long takenOverDueNanos = Instants.NEVER;
   private SortedSet<ServiceIp> linkless = new TreeSet<>();
   private @Nullable Owners owners;
 
@@ -90,6 +95,10 @@ public final class OwnershipReconciler implements ElectionPart {
 
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
+    if (Instants.hasCome(takenOverDueNanos, nowNanos)) {
+      takenOverDueNanos = Instants.NEVER;
+      takenOverAtElection = Set.copyOf(takenOver);
+    }
     switch (event) {
       case Event.Configured configured -> plan(configured.plan());
       case Event.PlanChanged changed -> {
@@ -127,7 +136,7 @@ public final class OwnershipReconciler implements ElectionPart {
         && isInherited(claim.ip())
         && takenOver.add(claim.ip())) {
       // No election follows, and the previous speaker has left the application promoted.
-      takenOverAtElection = Set.copyOf(takenOver);
+      takenOverDueNanos = Instants.earlier(takenOverDueNanos, nowNanos + BURST_NANOS);
     }
   }
 
@@ -363,5 +372,10 @@ public final class OwnershipReconciler implements ElectionPart {
   /** Returns the members that must acknowledge the local description before it takes effect. */
   public List<MemberId> requiredAcks() {
     return successors.requiredAcks(members, own, table);
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return takenOverDueNanos;
   }
 }
