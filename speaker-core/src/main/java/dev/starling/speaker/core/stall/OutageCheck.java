@@ -50,6 +50,10 @@ final class OutageCheck {
     return answeredNanos != Instants.NEVER && answeredNanos - nanos < 0;
   }
 
+  boolean awaitsReply() {
+    return rounds > 0 && dueNanos != Instants.NEVER;
+  }
+
   /** Ends the check, and returns whether it was running. */
   boolean end() {
     boolean running = dueNanos != Instants.NEVER;

@@ -67,6 +67,8 @@ final class SilentPeer {
   /** When its grace ends because an IP needs a running speaker. */
   long neededNanos = Instants.NEVER;
 
+  private long excusedUntilNanos = Instants.NEVER;
+
   SilentPeer(MemberId member, String node, SortedMap<ServiceIp, String> knownOwners) {
     this.member = member;
     this.node = node;
@@ -97,11 +99,18 @@ final class SilentPeer {
             on -> servedLinks.contains(on.getKey()) && on.getValue().unanswered() > misses / 2);
   }
 
+  /** Until that time, a pause of the switch may explain its missed probes. */
+  void excuseMisses(long untilNanos) {
+    excusedUntilNanos = untilNanos;
+  }
+
   boolean hasSilentLink(int misses, long listeningNanos) {
-    return monitors.entrySet().stream()
-        .anyMatch(
-            on ->
-                servedLinks.contains(on.getKey())
-                    && on.getValue().isSilent(misses, listeningNanos));
+    return (excusedUntilNanos == Instants.NEVER
+            || Instants.hasCome(excusedUntilNanos, listeningNanos))
+        && monitors.entrySet().stream()
+            .anyMatch(
+                on ->
+                    servedLinks.contains(on.getKey())
+                        && on.getValue().isSilent(misses, listeningNanos));
   }
 }

@@ -406,6 +406,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
     int misses = HostMonitor.missesWithin(timeoutNanos);
     long listeningNanos = listening.at(nowNanos);
     for (SilentPeer peer : silent.values()) {
+      if (outage != null && outage.awaitsReply()) {
+        peer.excuseMisses(listeningNanos + timeoutNanos / 4);
+      }
       if (evicted || peer.hasSilentLink(misses, listeningNanos)) {
         serving.remove(peer.member);
       }
