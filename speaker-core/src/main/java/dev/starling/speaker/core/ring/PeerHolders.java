@@ -10,6 +10,7 @@ import dev.starling.speaker.core.kernel.HolderReport;
 import dev.starling.speaker.core.kernel.KeptIp;
 import dev.starling.speaker.core.kernel.RingMemory;
 import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.PeerWait;
 import dev.starling.speaker.core.wire.FieldCodec;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,6 +67,12 @@ public final class PeerHolders {
     /** This node's own report when the other left, for as long as that one stays in the ring. */
     private @Nullable HolderReport beside;
 
+    /** Since when every member has known that it is gone. */
+    private long knownNanos;
+
+    /** The wait for that ends well before the rule on its host expires. */
+    private long knownLimitNanos;
+
     private @Nullable MemberId speaker;
 
     /** Whether the same speaker is in the view again, and its report is on the way. */
@@ -121,6 +128,7 @@ public final class PeerHolders {
   private final Set<MemberId> stalled = new HashSet<>();
   private @Nullable Absent predecessor;
   private boolean informed;
+  private boolean anyLate;
 
   public PeerHolders(String self, MemberTable members) {
     this.self = self;
@@ -171,6 +179,8 @@ public final class PeerHolders {
             // The ring may end at a crashed host, whose rule has no tail that leads to this one.
             boolean stays = !report.stopping() || absent.stream().anyMatch(it -> it.beside != null);
             gone.beside = stays ? own : null;
+            gone.knownNanos = nowNanos;
+            gone.knownLimitNanos = nowNanos + Math.min(PeerWait.LIMIT_NANOS, addressNanos / 2);
             remember(gone, ips, addressNanos);
           }
         });
@@ -383,12 +393,13 @@ public final class PeerHolders {
   public long expire(HostSilence silence, long nowNanos) {
     absent.removeIf(each -> Instants.hasCome(each.forgetNanos, nowNanos));
     long next = Instants.NEVER;
+    awaitLateMembers(nowNanos);
     // They leave the ring together. The last one's rule may have no tail that leads to the others.
     // For the same reason a host that has stopped leaves after them.
     long skewEndNanos =
         absent.stream()
             .filter(it -> it.beside != null && !it.report.stopping())
-            .map(it -> it.sinceNanos + SKEW_NANOS)
+            .map(it -> it.knownNanos + SKEW_NANOS)
             .reduce(Instants::later)
             .orElse(nowNanos);
     for (Absent each : absent) {
@@ -409,7 +420,7 @@ public final class PeerHolders {
           Instants.earlier(
               next,
               each.age(
-                  each.report.stopping() ? each.sinceNanos + 2 * SKEW_NANOS : skewEndNanos,
+                  each.report.stopping() ? each.knownNanos + 2 * SKEW_NANOS : skewEndNanos,
                   nowNanos));
       each.held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
       next =
@@ -417,6 +428,15 @@ public final class PeerHolders {
               .reduce(Instants.earlier(next, each.forgetNanos), Instants::earlier);
     }
     return next;
+  }
+
+  /** A member that has not handled the view has no tail that leads to a node that has just left. */
+  private void awaitLateMembers(long nowNanos) {
+    boolean before = anyLate;
+    anyLate = !members.unconfirmed().isEmpty();
+    if (anyLate || before) {
+      absent.forEach(it -> it.knownNanos = Instants.earlier(nowNanos, it.knownLimitNanos));
+    }
   }
 
   /** Returns the absent holders while a member starts or rejoins, and so cannot know of them. */
