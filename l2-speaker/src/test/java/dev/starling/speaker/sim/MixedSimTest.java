@@ -80,7 +80,8 @@ class MixedSimTest {
         810_001_630,
         920_001_754,
         920_001_971,
-        950_000_627
+        950_000_627,
+        777_487_181
       })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);
@@ -121,7 +122,8 @@ class MixedSimTest {
         930_000_438,
         930_000_798,
         940_000_172,
-        940_001_102
+        940_001_102,
+        777_485_864
       })
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);

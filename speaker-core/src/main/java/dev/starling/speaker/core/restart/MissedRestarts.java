@@ -127,6 +127,9 @@ final class MissedRestarts {
     byNode.values().removeIf(each -> isOver(each, present, hasGrace, nowNanos));
     Map<String, Long> until = new HashMap<>();
     for (Departed each : byNode.values()) {
+      if (present.containsValue(each.departure.member())) {
+        continue;
+      }
       boolean joined = present.containsKey(each.departure.node());
       long arrivalNanos =
           isRunning(mergeEndNanos, nowNanos) && isDeclared(each.departure.node())
@@ -206,9 +209,15 @@ final class MissedRestarts {
   private boolean isOver(
       Departed each, Map<String, MemberId> present, Predicate<String> hasGrace, long nowNanos) {
     MemberId member = present.get(each.departure.node());
-    return Instants.hasCome(each.endNanos, nowNanos)
-        || hasGrace.test(each.departure.node())
-        || (member != null && (member.equals(each.departure.member()) || !isStarting(member)));
+    // A speaker that has merged gets no ordinary grace until it has described itself.
+    boolean back =
+        member != null
+            && (member.equals(each.departure.member())
+                ? members.hasFields(member)
+                : !isStarting(member));
+    return back
+        || Instants.hasCome(each.endNanos, nowNanos)
+        || hasGrace.test(each.departure.node());
   }
 
   private boolean isStarting(String node) {
