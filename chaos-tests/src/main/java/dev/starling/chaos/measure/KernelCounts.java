@@ -87,6 +87,20 @@ public final class KernelCounts {
     }
   }
 
+  /** The time for which the hypervisor has withheld each core since the machine started. */
+  public static long[] stolenNanos() {
+    try {
+      return Files.readAllLines(Path.of("/proc/stat")).stream()
+          .skip(1)
+          .takeWhile(line -> line.startsWith("cpu"))
+          .mapToLong(
+              line -> (long) (Long.parseLong(line.split(" +", -1)[8]) * 1e9 / TICKS_PER_SECOND))
+          .toArray();
+    } catch (IOException e) {
+      throw new LabException("cannot read /proc/stat", e);
+    }
+  }
+
   /** What went through some ports of a switch, in their order. */
   public static List<Traffic> traffic(Namespace network, List<String> ports) {
     String table =

@@ -1,6 +1,7 @@
 package dev.starling.chaos.history.stage;
 
 import dev.starling.chaos.history.judge.Lateness;
+import dev.starling.chaos.measure.KernelCounts;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.observe.Ticker;
@@ -12,10 +13,12 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Measures how long the threads of a failover wait for a core. Its own delay shows a pause of the
- * whole machine or of the lab's JVM. A speaker that sleeps or collects garbage is not late.
+ * whole machine or of the lab's JVM, and steal time a pause of one virtual core. A speaker that
+ * sleeps or collects garbage is not late.
  */
 final class LatenessMeter implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -32,6 +35,7 @@ final class LatenessMeter implements AutoCloseable {
   private final Map<Path, Long> waitedNanos = new HashMap<>();
   private final Ticker ticker;
   private List<List<Path>> threads = List.of();
+  private long[] stolenNanos = KernelCounts.stolenNanos();
   private long lastNanos = System.nanoTime();
 
   LatenessMeter(Namespace namespace, List<Speaker> speakers) {
@@ -60,7 +64,7 @@ final class LatenessMeter implements AutoCloseable {
     }
     long now = System.nanoTime();
     long elapsed = now - lastNanos;
-    long worst = elapsed - INTERVAL.toNanos();
+    long worst = Math.max(elapsed - INTERVAL.toNanos(), stolenSinceLastRun());
     for (List<Path> ofSpeaker : threads) {
       var waited = ofSpeaker.stream().mapToLong(this::waitedSinceLastRun).summaryStatistics();
       // The threads hand work to one another, so their waits add up.
@@ -77,5 +81,14 @@ final class LatenessMeter implements AutoCloseable {
     long total = SchedStat.of(thread).map(SchedStat::waitedNanos).orElse(0L);
     Long before = waitedNanos.put(thread, total);
     return before == null ? 0 : Math.max(0, total - before);
+  }
+
+  private long stolenSinceLastRun() {
+    long[] before = stolenNanos;
+    stolenNanos = KernelCounts.stolenNanos();
+    return IntStream.range(0, Math.min(before.length, stolenNanos.length))
+        .mapToLong(core -> stolenNanos[core] - before[core])
+        .max()
+        .orElse(0);
   }
 }
