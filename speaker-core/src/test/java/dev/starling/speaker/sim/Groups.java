@@ -379,6 +379,8 @@ final class Groups {
       SimNode first = Objects.requireNonNull(cluster.node(group.getFirst()));
       View view = Objects.requireNonNull(first.view);
       views.add(new Subgroups.Merged(view.id().sequence(), view.members()));
+      // A member that has just died sends no digest either.
+      partial |= view.members().stream().map(cluster::node).anyMatch(it -> it == null || !it.alive);
       for (SimNode missing : missingFrom(group, view)) {
         // The model waits for a path from the leader, where JGroups needs one within the group.
         if (missing.isAwake(cluster.nowNanos())
