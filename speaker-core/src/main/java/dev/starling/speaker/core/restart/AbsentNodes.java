@@ -93,7 +93,9 @@ final class AbsentNodes {
         continue;
       }
       boolean restarted = hasRestarted(member, node, next, nowNanos);
-      if ((!restarted && peersAtDeparture.contains(member)) || !isGranted(before, member, node)) {
+      // A merge may discard a member's description, and with it the length of its grace.
+      boolean stays = peersAtDeparture.contains(member) && members.hasFields(member);
+      if ((!restarted && stays) || !isGranted(before, member, node)) {
         continue;
       }
       var departure = departure(before, member, addresses.apply(node), held.apply(node));
