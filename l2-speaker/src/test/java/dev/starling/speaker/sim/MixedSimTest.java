@@ -123,7 +123,9 @@ class MixedSimTest {
         930_000_798,
         940_000_172,
         940_001_102,
-        777_485_864
+        777_485_864,
+        777_486_078,
+        777_486_501
       })
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);

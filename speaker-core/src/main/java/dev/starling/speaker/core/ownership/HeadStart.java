@@ -295,16 +295,23 @@ public final class HeadStart {
     } else if (!settled && (peer.state == State.PRESENT || peer.state == State.MERGED)) {
       peer.state = State.RESETTLING;
       peer.resettlingNanos = nowNanos;
-      // A member that is slow to settle keeps its IPs as long as a stalled one does.
-      reservations.put(
-          Reason.RESETTLING.of(node), nowNanos + Math.max(REJOIN_NANOS, step.stallGraceNanos()));
-      reservations.put(Reason.ARRIVING.of(node), nowNanos + RESUME_NANOS);
+      reservations.put(Reason.RESETTLING.of(node), nowNanos + resettleNanos());
+    }
+    if (peer.state == State.RESETTLING) {
+      // Only its fields tell which IPs it holds, however late they come.
+      long waitNanos = members.hasFields(member) ? RESUME_NANOS : resettleNanos();
+      reservations.put(Reason.ARRIVING.of(node), peer.resettlingNanos + waitNanos);
     }
     // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
     if (peer.justMerged && settled && members.hasFields(member) && !peersCutOff.of(node)) {
       reservations.cancel(_ -> true, Reason.RECONNECTED);
       reservations.cancel(absent -> !runsOutside(absent, nowNanos), Reason.ABSENT);
     }
+  }
+
+  /** A member that is slow to settle keeps its IPs as long as a stalled one does. */
+  private long resettleNanos() {
+    return Math.max(REJOIN_NANOS, step.stallGraceNanos());
   }
 
   private boolean runsOutside(String node, long nowNanos) {
