@@ -107,9 +107,9 @@ public final class HeadStart {
     if (stall.phase() == Stall.Phase.STALLED && reservations.has(node::equals, Reason.RESETTLING)) {
       // The member may have settled unheard, so the wait lasts until its eviction.
       long endNanos = nowNanos + step.stallGraceNanos() + RESUME_NANOS;
-      long limitNanos =
-          peer.resettlingNanos + Math.max(PeerWait.LIMIT_NANOS, step.stallGraceNanos());
-      reservations.put(Reason.RESETTLING.of(node), Instants.earlier(endNanos, limitNanos));
+      reservations.put(
+          Reason.RESETTLING.of(node),
+          Instants.earlier(endNanos, peer.resettlingNanos + PeerWait.LIMIT_NANOS));
     }
   }
 
@@ -298,8 +298,7 @@ public final class HeadStart {
       reservations.put(Reason.RESETTLING.of(node), nowNanos + resettleNanos());
     }
     if (peer.state == State.RESETTLING) {
-      // Only its fields tell which IPs it holds, however late they come.
-      long waitNanos = members.hasFields(member) ? RESUME_NANOS : resettleNanos();
+      long waitNanos = mayHoldUnseen(member) ? resettleNanos() : RESUME_NANOS;
       reservations.put(Reason.ARRIVING.of(node), peer.resettlingNanos + waitNanos);
     }
     // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
@@ -307,6 +306,15 @@ public final class HeadStart {
       reservations.cancel(_ -> true, Reason.RECONNECTED);
       reservations.cancel(absent -> !runsOutside(absent, nowNanos), Reason.ABSENT);
     }
+  }
+
+  /**
+   * Only its fields tell what it holds. A move from a settled or dead owner must not await them.
+   */
+  private boolean mayHoldUnseen(MemberId member) {
+    return !members.hasFields(member)
+        && step.viewChange().view().isMerge()
+        && members.others().stream().noneMatch(it -> members.descriptionOf(it).settled());
   }
 
   /** A member that is slow to settle keeps its IPs as long as a stalled one does. */
