@@ -180,7 +180,9 @@ public final class PeerHolders {
             boolean stays = !report.stopping() || absent.stream().anyMatch(it -> it.beside != null);
             gone.beside = stays ? own : null;
             gone.knownNanos = nowNanos;
-            gone.knownLimitNanos = nowNanos + Math.min(PeerWait.LIMIT_NANOS, addressNanos / 2);
+            // A stall has used up much of the rule's lifetime.
+            gone.knownLimitNanos =
+                nowNanos + (gone.stalled ? 0 : Math.min(PeerWait.LIMIT_NANOS, addressNanos / 2));
             remember(gone, ips, addressNanos);
           }
         });
@@ -393,7 +395,7 @@ public final class PeerHolders {
   public long expire(HostSilence silence, long nowNanos) {
     absent.removeIf(each -> Instants.hasCome(each.forgetNanos, nowNanos));
     long next = Instants.NEVER;
-    awaitLateMembers(nowNanos);
+    awaitLateMembers(silence, nowNanos);
     // They leave the ring together. The last one's rule may have no tail that leads to the others.
     // For the same reason a host that has stopped leaves after them.
     long skewEndNanos =
@@ -431,11 +433,13 @@ public final class PeerHolders {
   }
 
   /** A member that has not handled the view has no tail that leads to a node that has just left. */
-  private void awaitLateMembers(long nowNanos) {
+  private void awaitLateMembers(HostSilence silence, long nowNanos) {
     boolean before = anyLate;
     anyLate = !members.unconfirmed().isEmpty();
     if (anyLate || before) {
-      absent.forEach(it -> it.knownNanos = Instants.earlier(nowNanos, it.knownLimitNanos));
+      absent.stream()
+          .filter(it -> silence.answers(it.node))
+          .forEach(it -> it.knownNanos = Instants.earlier(nowNanos, it.knownLimitNanos));
     }
   }
 
