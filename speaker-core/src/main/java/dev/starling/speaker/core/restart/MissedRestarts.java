@@ -90,6 +90,10 @@ final class MissedRestarts {
   }
 
   private void add(Departed departed) {
+    Predicate<Departed> present = it -> members.members().contains(it.departure.member());
+    if (byNode.size() >= RestartField.ABSENT_MAX && !present.test(departed)) {
+      byNode.values().removeIf(present);
+    }
     if (byNode.size() < RestartField.ABSENT_MAX) {
       byNode.put(departed.departure.node(), departed);
       owners = new HashMap<>();
