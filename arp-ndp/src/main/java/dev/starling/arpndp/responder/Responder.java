@@ -48,6 +48,7 @@ public final class Responder {
   /** The end of the permit for the frame that the capture thread handles. */
   private long framePermitNanos;
 
+  private volatile boolean lapsed;
   private volatile Deferral deferral = Deferral.NONE;
   private volatile long[] bondPorts = {};
 
@@ -79,8 +80,8 @@ public final class Responder {
 
   /**
    * Answers the requests of the last second for the IPs that the published table holds for other
-   * hosts: each once, and only with the permit. They stay counted as {@link DropReason#NOT_OWNED}.
-   * Any thread may call it.
+   * hosts, and those that have just lacked the permit: each once, and only with the permit. They
+   * stay counted as dropped. Any thread may call it.
    *
    * @param sender takes a buffer, which it must not keep, and the length of the reply
    */
@@ -94,6 +95,16 @@ public final class Responder {
         sender.accept(out, length);
       }
     }
+  }
+
+  /** Whether a request has lacked only the permit, and that has returned; true once. */
+  @Internal
+  public boolean pollEndedLapse() {
+    if (!lapsed || !isPermitted(permitUntilNanos.getAsLong(), clock.getAsLong())) {
+      return false;
+    }
+    lapsed = false;
+    return true;
   }
 
   /** Reports later replies from {@code neighbour} to the {@link Radar}. */
@@ -223,7 +234,7 @@ public final class Responder {
       reason = refusal(table, target, senderMac);
     }
     if (reason != null) {
-      return reason == DropReason.NOT_OWNED ? remember(frame, out) : reason.verdict();
+      return refuse(reason, frame, out);
     }
     counters.countAnswer(senderIp == 0 ? AnswerKind.ARP_PROBE : AnswerKind.ARP_REQUEST);
     return ReplyFrames.arpReply(frame, at, table.macValue(), table.macOf(target), out);
@@ -281,7 +292,7 @@ public final class Responder {
     }
     DropReason reason = refusal(table, target, sourceMac);
     if (reason != null) {
-      return reason == DropReason.NOT_OWNED ? remember(frame, out) : reason.verdict();
+      return refuse(reason, frame, out);
     }
     boolean probe = (high | low) == 0;
     counters.countAnswer(probe ? AnswerKind.DUPLICATE_ADDRESS_PROBE : AnswerKind.SOLICITATION);
@@ -355,8 +366,16 @@ public final class Responder {
     return until == Long.MAX_VALUE || until - nowNanos > 0;
   }
 
+  private int refuse(DropReason reason, byte[] frame, byte[] out) {
+    if (reason == DropReason.NO_PERMIT) {
+      var _ = unanswered.add(frame, /* unpermitted= */ true, clock.getAsLong());
+      lapsed = true;
+    }
+    return reason == DropReason.NOT_OWNED ? remember(frame, out) : reason.verdict();
+  }
+
   private int remember(byte[] frame, byte[] out) {
-    int position = unanswered.add(frame, clock.getAsLong());
+    int position = unanswered.add(frame, /* unpermitted= */ false, clock.getAsLong());
     // Proxying may have begun meanwhile, and answerRecent may have missed this request.
     int length = answerLate(position, captureScratch, out);
     if (length == 0) {

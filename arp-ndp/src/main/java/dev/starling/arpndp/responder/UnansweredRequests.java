@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The latest valid requests for service IPs that a link has left to their owner. The capture thread
+ * The latest valid requests for service IPs that a link has left unanswered. The capture thread
  * adds them without a lock or an allocation, and overwrites the oldest. Any thread may answer one.
  */
 final class UnansweredRequests {
@@ -15,6 +15,9 @@ final class UnansweredRequests {
 
   /** A client repeats its request after this time. */
   static final long AGE_MAX_NANOS = 1_000_000_000L;
+
+  /** After a pause, the permit returns within this time. */
+  static final long LAPSE_MAX_NANOS = 100_000_000L;
 
   /** Covers a request through its target address, even with a VLAN tag; a reply needs no more. */
   static final int KEPT_BYTES = 96;
@@ -27,6 +30,7 @@ final class UnansweredRequests {
 
     final byte[] frame = new byte[KEPT_BYTES];
     long nanos;
+    boolean unpermitted;
   }
 
   private final Slot[] slots = new Slot[CAPACITY];
@@ -37,20 +41,21 @@ final class UnansweredRequests {
   }
 
   /** Remembers a request, and returns its position. */
-  int add(byte[] frame, long nowNanos) {
+  int add(byte[] frame, boolean unpermitted, long nowNanos) {
     int position = (int) (added++ % CAPACITY);
     Slot slot = slots[position];
     // Unlike set, this keeps the writes below from becoming visible first.
     slot.stamp.getAndSet(EMPTY);
     System.arraycopy(frame, 0, slot.frame, 0, Math.min(frame.length, KEPT_BYTES));
     slot.nanos = nowNanos;
+    slot.unpermitted = unpermitted;
     slot.stamp.set(added);
     return position;
   }
 
   /**
    * Forgets the request at {@code position} and writes its reply, if the request is recent and
-   * {@code table} holds its IP for another host.
+   * {@code table} holds its IP for another host, or the request has lacked only the permit.
    *
    * @param frame the calling thread's buffer of {@link #KEPT_BYTES} bytes
    * @return the length of the reply, or 0
@@ -58,7 +63,9 @@ final class UnansweredRequests {
   int answer(int position, AnswerTable table, long nowNanos, byte[] frame, byte[] out) {
     Slot slot = slots[position];
     long stamp = slot.stamp.get();
-    if (stamp == EMPTY || nowNanos - slot.nanos >= AGE_MAX_NANOS) {
+    boolean unpermitted = slot.unpermitted;
+    if (stamp == EMPTY
+        || nowNanos - slot.nanos >= (unpermitted ? LAPSE_MAX_NANOS : AGE_MAX_NANOS)) {
       return 0;
     }
     System.arraycopy(slot.frame, 0, frame, 0, KEPT_BYTES);
@@ -73,7 +80,11 @@ final class UnansweredRequests {
             ? table.find(Octets.i32(frame, at + ArpPacket.TARGET_IP))
             : Solicited.target(table, frame, at);
     long asker = Octets.u48(frame, arp ? at + ArpPacket.SENDER_MAC : Ethernet.SOURCE);
-    if (!table.holds(target, asker) || !slot.stamp.compareAndSet(stamp, EMPTY)) {
+    boolean due =
+        unpermitted
+            ? table.isService(target) && table.answers(target, asker)
+            : table.holds(target, asker);
+    if (!due || !slot.stamp.compareAndSet(stamp, EMPTY)) {
       return 0;
     }
     if (arp) {

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests that come just before a hold begins. */
+/** Requests that come just before a hold begins, or before the permit returns. */
 class UnansweredRequestsTest {
   private static final MacAddress HOST = new MacAddress(0x0200_0000_7777L);
   private static final InetAddress V4 = ReferenceTable.V4;
@@ -89,6 +91,25 @@ class UnansweredRequestsTest {
         };
     assertThat(ask(V4)).isNotEmpty();
     assertThat(hold(V4, HOST)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"99, true, 2", "100, true, 0", "10, false, 0"})
+  void anOwnerAnswersAfterAShortLapse(long millis, boolean stillOwns, int replies) {
+    ask(V4);
+    responder.publish(BLANK.withOwned(List.of(V4, V6)));
+    permitNanos = nowNanos;
+    assertThat(List.of(ask(V4), ask(V6))).allMatch(reply -> reply.length == 0);
+    assertThat(responder.pollEndedLapse()).isFalse();
+
+    nowNanos += millis * 1_000_000;
+    responder.publish(stillOwns ? responder.published() : BLANK);
+    permitNanos = Long.MAX_VALUE;
+    List<Integer> sent = new ArrayList<>();
+    assertThat(responder.pollEndedLapse()).isTrue();
+    responder.answerRecent((_, length) -> sent.add(length));
+    assertThat(sent).hasSize(replies);
+    assertThat(responder.pollEndedLapse()).isFalse();
   }
 
   private long now() {

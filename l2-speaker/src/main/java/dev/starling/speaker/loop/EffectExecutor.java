@@ -168,6 +168,10 @@ public final class EffectExecutor {
     return ports.pollUnpermitted();
   }
 
+  void answerAfterLapse() {
+    ports.answerAfterLapse();
+  }
+
   /** Whether announcements went out of which the core has not heard. */
   boolean hasAnnounced() {
     return announced;

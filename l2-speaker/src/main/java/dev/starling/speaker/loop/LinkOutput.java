@@ -23,6 +23,9 @@ public interface LinkOutput {
   /** Returns whether an announcement was dropped for want of a permit since the last call. */
   boolean pollUnpermitted();
 
+  /** Answers the requests that have come during a short lapse of the permit, if that is over. */
+  void answerAfterLapse();
+
   /** Probes the witnesses of a link. */
   void askWitness(String link);
 

@@ -256,6 +256,7 @@ public final class Loop {
       core.worked(clock.getAsLong() - done);
     }
     permit.turned(done);
+    executor.answerAfterLapse();
   }
 
   private void act(EventQueue.@Nullable Waiting item, long now) {

@@ -3,6 +3,8 @@ package dev.starling.speaker.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.link.InMemoryLink;
+import dev.starling.arpndp.responder.WitnessProbe;
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
@@ -211,6 +213,29 @@ class LoopTest {
     membership.permit(Long.MAX_VALUE);
     turns(1);
     assertThat(status().state()).isEqualTo(SpeakerState.ACTIVE);
+  }
+
+  @Test
+  void aRequestDuringAShortLapseIsAnsweredAfterIt() throws InterruptedException {
+    InMemoryLink link = joinTwo();
+    MacAddress client = new MacAddress(0x0200_0000_0077L);
+    List<byte[]> requests =
+        table.addresses().get("eth0").ips().stream()
+            .flatMap(ip -> WitnessProbe.frame(ip.address(), client, List.of()).stream())
+            .toList();
+    link.takeSent();
+    requests.forEach(link::deliver);
+    List<byte[]> replies = link.takeSent();
+    assertThat(replies).isNotEmpty();
+
+    membership.permit(now);
+    requests.forEach(link::deliver);
+    turns(1);
+    assertThat(link.takeSent()).isEmpty();
+    now += 20 * MILLI_NANOS;
+    membership.permit(now + 100 * MILLI_NANOS);
+    turns(1);
+    assertThat(link.takeSent()).containsAll(replies);
   }
 
   @Test

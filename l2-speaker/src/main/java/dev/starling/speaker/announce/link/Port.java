@@ -277,6 +277,13 @@ public final class Port {
     }
   }
 
+  void answerAfterLapse() {
+    Link open = link;
+    if (open != null && responder().pollEndedLapse()) {
+      responder().answerRecent(open::send);
+    }
+  }
+
   Set<ServiceIp> proxied() {
     return proxied;
   }

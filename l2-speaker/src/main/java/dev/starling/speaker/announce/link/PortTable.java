@@ -130,6 +130,11 @@ public final class PortTable implements LinkOutput {
   }
 
   @Override
+  public void answerAfterLapse() {
+    ports.values().forEach(Port::answerAfterLapse);
+  }
+
+  @Override
   public boolean pollUnpermitted() {
     boolean was = leaseLapsed;
     leaseLapsed = false;
