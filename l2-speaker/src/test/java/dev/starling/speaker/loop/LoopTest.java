@@ -220,7 +220,8 @@ class LoopTest {
     InMemoryLink link = joinTwo();
     MacAddress client = new MacAddress(0x0200_0000_0077L);
     List<byte[]> requests =
-        table.addresses().get("eth0").ips().stream()
+        table.addresses().values().stream()
+            .flatMap(onLink -> onLink.ips().stream())
             .flatMap(ip -> WitnessProbe.frame(ip.address(), client, List.of()).stream())
             .toList();
     link.takeSent();
