@@ -78,7 +78,7 @@ final class MissedRestarts {
     this.table = table;
   }
 
-  /** A member has left without a sign of a restart, or must describe itself anew. */
+  /** A member has left without a sign of a restart, or a merge has discarded its description. */
   void left(AbsentNode.Departure departure, long nowNanos) {
     long endNanos = Instants.after(nowNanos, departure.graceMillis());
     add(new Departed(departure, endNanos, Instants.NEVER));
