@@ -126,7 +126,7 @@ final class PeerReports {
   /** Returns the reports of the members whose files announce other routes than {@code digest}. */
   SortedMap<String, RouteReport> differingFrom(int digest) {
     SortedMap<String, RouteReport> differing = new TreeMap<>();
-    if (members.allUseFields()) {
+    if (members.knowsAll() && members.allUseFields()) {
       peers.forEach((node, peer) -> differing.put(node, peer.report));
       differing.values().removeIf(report -> report.digest() == digest);
     }

@@ -93,6 +93,11 @@ public final class DescriptionExchange {
     }
   }
 
+  /** Acknowledges the descriptions that came before their view, which spares their repetition. */
+  public void acknowledgeEarly(StepEffects out) {
+    memberTable.earlyDescriptions().forEach((from, early) -> acknowledge(from, from, early, out));
+  }
+
   private void handle(
       MemberId origin, MemberId hop, @Nullable PeerMessage message, StepEffects out) {
     switch (message) {

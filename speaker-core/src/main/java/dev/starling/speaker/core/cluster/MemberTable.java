@@ -47,6 +47,10 @@ public final class MemberTable {
   private final SortedMap<MemberId, Long> mergeSequences = new TreeMap<>();
   private final Deque<ViewId> pastViews = new ArrayDeque<>();
   private final SortedMap<MemberId, SortedMap<Integer, List<Byte>>> fields = new TreeMap<>();
+
+  /** The last speaker of each expected node that was seen to use fields, in any view. */
+  private final SortedMap<Long, MemberId> fieldUsers = new TreeMap<>();
+
   private List<MemberId> others = List.of();
   private int expectedMembers;
   private long revision;
@@ -70,6 +74,7 @@ public final class MemberTable {
     nodes.clear();
     nodes.put(self.node(), selfNode);
     expected.forEach(node -> nodes.put(MemberId.hash(node), node));
+    fieldUsers.keySet().retainAll(nodes.keySet());
     countExpected();
   }
 
@@ -118,7 +123,9 @@ public final class MemberTable {
               revision,
               countConfirmed(),
               others.stream().anyMatch(member -> knows(member) && !usesFields(member)),
-              others.stream().allMatch(this::usesFields));
+              others.stream()
+                  .allMatch(
+                      it -> knows(it) ? usesFields(it) : it.equals(fieldUsers.get(it.node()))));
     }
     return summary;
   }
@@ -143,6 +150,14 @@ public final class MemberTable {
     return current == null
         ? List.of()
         : others().stream().filter(it -> !describedIn(it, current.id())).toList();
+  }
+
+  /** Returns the descriptions of new members that have overtaken the current view. */
+  SortedMap<MemberId, PeerMessage.Described> earlyDescriptions() {
+    var early = new TreeMap<>(descriptions);
+    previous().members().forEach(early::remove);
+    unconfirmed().forEach(early::remove);
+    return early;
   }
 
   private boolean describedIn(MemberId member, ViewId id) {
@@ -248,6 +263,9 @@ public final class MemberTable {
     }
     descriptions.put(member, message);
     revision++;
+    if (usesFields(member) && nodeOf(member) != null) {
+      fieldUsers.put(member.node(), member);
+    }
     if (!outsider && !usesFields(member)) {
       // While a member of an older release is present, no member sends extension fields. Drop the
       // stored ones, which would be out of date when that member leaves.
@@ -293,7 +311,11 @@ public final class MemberTable {
     return summary().anyOlder;
   }
 
-  /** Whether every other member is known to send and use all fields of this build. */
+  /**
+   * Whether every other member is known to send and use all fields of this build. That knowledge
+   * outlasts a merge, because peers would rank a speaker without fields as healthy and stable while
+   * one member is late.
+   */
   public boolean allUseFields() {
     return summary().allUseFields;
   }

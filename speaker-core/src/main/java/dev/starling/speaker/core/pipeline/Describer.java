@@ -76,6 +76,9 @@ final class Describer implements ElectionPart {
     } else if (own.isRepeatDue(nowNanos)) {
       exchange.relayToUnacknowledged(send(out), out);
     }
+    if (viewIsNew) {
+      exchange.acknowledgeEarly(out);
+    }
     own.applyIfAcknowledged(ownership.requiredAcks(), nowNanos);
   }
 
