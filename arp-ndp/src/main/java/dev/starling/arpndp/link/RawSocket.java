@@ -80,6 +80,11 @@ public final class RawSocket implements AutoCloseable {
 
   /** Attaches a classic BPF program. */
   public void filter(byte[] program) throws IOException {
+    filter(descriptor, program);
+  }
+
+  /** Attaches a classic BPF program to any socket, in place of its last one. */
+  public static void filter(int descriptor, byte[] program) throws IOException {
     int headerBytes = 2 * Native.POINTER_SIZE;
     try (Memory memory = new Memory((long) headerBytes + program.length)) {
       memory.setShort(0, (short) (program.length / 8));

@@ -53,7 +53,7 @@ public record CaptureFilter(String expression) {
 
   /**
    * Returns a filter that also passes every unicast reply. The targets of link probes change with
-   * the peers, and a change of the filter loses frames.
+   * the peers, and a changed filter applies only a moment later.
    */
   @Internal
   public CaptureFilter withUnicastReplies() {

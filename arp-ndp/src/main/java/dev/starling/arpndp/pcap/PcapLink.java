@@ -12,7 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
-import org.pcap4j.core.BpfProgram.BpfCompileMode;
 import org.pcap4j.core.NotOpenException;
 import org.pcap4j.core.PcapHandle;
 import org.pcap4j.core.PcapHandle.PcapDirection;
@@ -112,7 +111,7 @@ public final class PcapLink implements Link {
         return new OpenResult.Refused(
             OpenResult.Reason.NOT_ETHERNET, String.valueOf(handle.getDlt()));
       }
-      install(handle, filter);
+      KernelFilter.install(handle, filter);
     } catch (PcapNativeException | NotOpenException e) {
       handle.close();
       return new OpenResult.Refused(OpenResult.Reason.FAILED, e.toString());
@@ -135,7 +134,7 @@ public final class PcapLink implements Link {
         .immediateMode(true)
         .timeoutMillis(sleepMillis(Pcaps.libVersion()))
         .bufferSize(RING_BYTES)
-        // Avoid "inbound" in the filter: after a filter change libpcap briefly filters in user
+        // Avoid "inbound" in the filter: at first libpcap briefly filters in user
         // space, where the direction of a frame is unknown.
         .direction(PcapDirection.IN)
         .build();
@@ -167,22 +166,12 @@ public final class PcapLink implements Link {
     };
   }
 
-  private static void install(PcapHandle handle, CaptureFilter filter)
-      throws PcapNativeException, NotOpenException {
-    try {
-      handle.setFilter(filter.expression(), BpfCompileMode.OPTIMIZE);
-    } catch (PcapNativeException e) {
-      // The filter may exceed the kernel's size limit, so fall back to the short one.
-      handle.setFilter(CaptureFilter.ALL.expression(), BpfCompileMode.OPTIMIZE);
-    }
-  }
-
   @Override
   public LinkInfo info() {
     return info;
   }
 
-  /** Installs a changed filter asynchronously. A frame that arrives meanwhile may be lost. */
+  /** Installs a changed filter asynchronously. No frame is lost that both filters pass. */
   public void replaceFilter(CaptureFilter filter) {
     if (!filter.equals(lastFilter.getAndSet(filter))) {
       nextFilter.set(filter);
@@ -301,7 +290,7 @@ public final class PcapLink implements Link {
     while (!closing) {
       CaptureFilter filter = nextFilter.getAndSet(null);
       if (filter != null) {
-        install(handle, filter);
+        KernelFilter.replace(handle, filter);
       }
       try {
         handle.loop(-1, receive);

@@ -86,6 +86,26 @@ class CaptureFilterIT {
   }
 
   @Test
+  void losesNoRequestWhileItIsReplaced() throws InterruptedException {
+    List<CaptureFilter> filters =
+        List.of(CaptureFilter.of(List.of(ReferenceTable.V4)), CaptureFilter.ALL);
+    byte[] request = ReferenceTable.request(_ -> {});
+    try (PcapLink near = pair.openNear(filters.getFirst(), (_, _, _) -> 0)) {
+      // Each round fits into the capture's ring.
+      for (long sent = 1_000; sent <= 20_000; sent += 1_000) {
+        for (int i = 0; i < 1_000; i++) {
+          near.replaceFilter(filters.get(i % 2));
+          pair.send(request);
+        }
+        long expected = sent;
+        await()
+            .atMost(PATIENCE)
+            .untilAsserted(() -> assertThat(near.stats().received()).isEqualTo(expected));
+      }
+    }
+  }
+
+  @Test
   void letsNothingThroughWhereNothingIsOfInterest() throws InterruptedException {
     try (PcapLink near = pair.openNear(CaptureFilter.of(List.of()), responder::respond)) {
       pair.send(ReferenceTable.request(f -> {}));
