@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +49,8 @@ public final class MemberTable {
   private final Deque<ViewId> pastViews = new ArrayDeque<>();
   private final SortedMap<MemberId, SortedMap<Integer, List<Byte>>> fields = new TreeMap<>();
 
-  /** The last speaker of each expected node that was seen to use fields, in any view. */
-  private final SortedMap<Long, MemberId> fieldUsers = new TreeMap<>();
+  /** The last speaker of each expected node that has declared all capabilities, in any view. */
+  private final SortedMap<Long, MemberId> fullyCapable = new TreeMap<>();
 
   private List<MemberId> others = List.of();
   private int expectedMembers;
@@ -74,7 +75,7 @@ public final class MemberTable {
     nodes.clear();
     nodes.put(self.node(), selfNode);
     expected.forEach(node -> nodes.put(MemberId.hash(node), node));
-    fieldUsers.keySet().retainAll(nodes.keySet());
+    fullyCapable.keySet().retainAll(nodes.keySet());
     countExpected();
   }
 
@@ -123,9 +124,7 @@ public final class MemberTable {
               revision,
               countConfirmed(),
               others.stream().anyMatch(member -> knows(member) && !usesFields(member)),
-              others.stream()
-                  .allMatch(
-                      it -> knows(it) ? usesFields(it) : it.equals(fieldUsers.get(it.node()))));
+              others.stream().allMatch(it -> knows(it) ? usesFields(it) : isFullyCapable(it)));
     }
     return summary;
   }
@@ -263,8 +262,10 @@ public final class MemberTable {
     }
     descriptions.put(member, message);
     revision++;
-    if (usesFields(member) && nodeOf(member) != null) {
-      fieldUsers.put(member.node(), member);
+    if (nodeOf(member) != null
+        && !isFullyCapable(member)
+        && Stream.of(Capability.values()).allMatch(it -> it.isIn(message))) {
+      fullyCapable.put(member.node(), member);
     }
     if (!outsider && !usesFields(member)) {
       // While a member of an older release is present, no member sends extension fields. Drop the
@@ -328,6 +329,10 @@ public final class MemberTable {
   /** Whether this member's fields have arrived, or none will because of an older member. */
   public boolean hasFields(MemberId member) {
     return fields.containsKey(member) || hasOlderMember();
+  }
+
+  private boolean isFullyCapable(MemberId member) {
+    return member.equals(fullyCapable.get(member.node()));
   }
 
   private boolean usesFields(MemberId member) {

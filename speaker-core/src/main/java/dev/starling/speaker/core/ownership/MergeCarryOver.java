@@ -77,7 +77,7 @@ public final class MergeCarryOver {
             new Description(true, self.draining(), self.usableLinks(), self.lostSubnets()));
     for (MemberId member : members.others()) {
       // Skip a member until it has sent its health and preferences, which its first description in
-      // a view lacks.
+      // a view may lack.
       if (!members.hasFields(member)) {
         candidates.remove(members.nameOf(member));
       }

@@ -278,7 +278,7 @@ public final class RestartGrace implements Part, FieldSource {
 
   /**
    * Whether a running group has yet to report which IPs this node must declare to keep them. Until
-   * every member has described itself, this node cannot send its standing either.
+   * every member has described itself, a new speaker cannot send its standing either.
    */
   private boolean mayInherit() {
     // After a merge the peers settle again, and so do not count as established.

@@ -209,7 +209,8 @@ public final class PeerHolders {
       each.merged = merged;
       each.merging = merged && !live().containsKey(each.node);
       if (isReady(each.node)) {
-        each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + RETURNED_NANOS);
+        long waitNanos = members.unconfirmed().isEmpty() ? RETURNED_NANOS : PeerWait.LIMIT_NANOS;
+        each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + waitNanos);
       }
     }
   }
