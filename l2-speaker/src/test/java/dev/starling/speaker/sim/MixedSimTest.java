@@ -125,7 +125,10 @@ class MixedSimTest {
         940_001_102,
         777_485_864,
         777_486_078,
-        777_486_501
+        777_486_501,
+        584_361_891,
+        584_361_979,
+        584_362_198
       })
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);

@@ -154,13 +154,14 @@ public final class HiddenOwners implements Part {
   /** Begins and ends graces, and probes their hosts. */
   void update(boolean lacksQuorum, long nowNanos, StepEffects out) {
     boolean applies = lacksQuorum && !local.isolation().isCutOff();
+    // A quorum's verdict stands once a peer has confirmed the view, even if that quorum ends.
+    boolean confirmed = !lacksQuorum && step.hasLease() && local.members().confirmedMembers() > 1;
     boolean due = dueNanos == Instants.NEVER || Instants.hasCome(dueNanos, nowNanos);
     graceEnds.values().removeIf(end -> !applies || Instants.hasCome(end, nowNanos));
     hosts.forEach(
         (node, host) -> {
           boolean before = host.hasHeadStart;
-          // The verdict of a quorum that hears this speaker stands, even if that quorum ends.
-          boolean confirmed = !lacksQuorum && step.hasLease();
+
           host.hasHeadStart = (applies || confirmed) && table.reservations.hasHeadStart(node);
           if (applies && host.hasHeadStart && !before) {
             begin(node, nowNanos);

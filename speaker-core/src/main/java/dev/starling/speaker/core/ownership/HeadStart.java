@@ -295,11 +295,14 @@ public final class HeadStart {
     } else if (!settled && (peer.state == State.PRESENT || peer.state == State.MERGED)) {
       peer.state = State.RESETTLING;
       peer.resettlingNanos = nowNanos;
+      peer.fieldsNanos = Instants.NEVER;
       reservations.put(Reason.RESETTLING.of(node), nowNanos + resettleNanos());
     }
     if (peer.state == State.RESETTLING) {
-      long waitNanos = mayHoldUnseen(member) ? resettleNanos() : RESUME_NANOS;
-      reservations.put(Reason.ARRIVING.of(node), peer.resettlingNanos + waitNanos);
+      if (members.hasFields(member)) {
+        peer.fieldsNanos = Instants.earlier(peer.fieldsNanos, nowNanos);
+      }
+      reservations.put(Reason.ARRIVING.of(node), arrivalEndNanos(peer));
     }
     // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
     if (peer.justMerged && settled && members.hasFields(member) && !peersCutOff.of(node)) {
@@ -309,12 +312,18 @@ public final class HeadStart {
   }
 
   /**
-   * Only its fields tell what it holds. A move from a settled or dead owner must not await them.
+   * Only its fields tell what it holds, so its time to settle begins with them. A move from a
+   * settled or dead owner must not await them.
    */
-  private boolean mayHoldUnseen(MemberId member) {
-    return !members.hasFields(member)
-        && step.viewChange().view().isMerge()
-        && members.others().stream().noneMatch(it -> members.descriptionOf(it).settled());
+  private long arrivalEndNanos(PeerProgress peer) {
+    if (!step.viewChange().view().isMerge()
+        || members.others().stream().anyMatch(it -> members.descriptionOf(it).settled())) {
+      return peer.resettlingNanos + RESUME_NANOS;
+    }
+    long limitNanos = peer.resettlingNanos + resettleNanos();
+    return peer.fieldsNanos == Instants.NEVER
+        ? limitNanos
+        : Instants.earlier(limitNanos, peer.fieldsNanos + RESUME_NANOS);
   }
 
   /** A member that is slow to settle keeps its IPs as long as a stalled one does. */

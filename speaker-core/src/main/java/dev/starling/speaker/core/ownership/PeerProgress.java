@@ -52,6 +52,10 @@ final class PeerProgress {
 
   long silentSinceNanos;
   long resettlingNanos;
+
+  /** When its fields arrived after it had begun to settle again. */
+  long fieldsNanos = Instants.NEVER;
+
   long resumedNanos = Instants.NEVER;
   long heardOutsideNanos = Instants.NEVER;
 

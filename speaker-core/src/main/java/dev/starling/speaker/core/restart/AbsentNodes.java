@@ -314,9 +314,7 @@ final class AbsentNodes {
   }
 
   private void interrupt(Predicate<AbsentNode> over, long nowNanos, StepEffects out) {
-    all().stream()
-        .filter(each -> over.test(each) && each.moved.isEmpty())
-        .forEach(each -> missed.interrupted(each, nowNanos));
+    all().stream().filter(over).forEach(each -> missed.interrupted(each, nowNanos));
     end(over, Grace.End.MERGED, out);
   }
 

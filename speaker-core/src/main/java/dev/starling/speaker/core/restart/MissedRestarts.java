@@ -39,6 +39,9 @@ final class MissedRestarts {
     /** Until when its IPs wait, even if no new speaker has joined. */
     final long arrivalNanos;
 
+    /** The IPs that its interrupted grace had given up, with those that share their owner. */
+    final Set<ServiceIp> moved = new HashSet<>();
+
     Set<ServiceIp> ips = Set.of();
 
     /** The same IPs, the held ones first, because a long list is cut short. */
@@ -86,7 +89,13 @@ final class MissedRestarts {
 
   /** A merge has ended a grace, because the other side did not know of it. */
   void interrupted(AbsentNode absent, long nowNanos) {
-    add(new Departed(absent.departure, absent.endNanos, nowNanos + ARRIVAL_NANOS));
+    var departed = new Departed(absent.departure, absent.endNanos, nowNanos + ARRIVAL_NANOS);
+    for (ServiceIp ip : absent.moved) {
+      if (departed.moved.add(ip)) {
+        departed.moved.addAll(table.standings().together(ip));
+      }
+    }
+    add(departed);
   }
 
   private void add(Departed departed) {
@@ -213,12 +222,11 @@ final class MissedRestarts {
   private boolean isOver(
       Departed each, Map<String, MemberId> present, Predicate<String> hasGrace, long nowNanos) {
     MemberId member = present.get(each.departure.node());
-    // A speaker that has merged gets no ordinary grace until it has described itself.
+    // A speaker that has merged gets no ordinary grace until it has settled and sent its fields.
     boolean back =
         member != null
-            && (member.equals(each.departure.member())
-                ? members.hasFields(member)
-                : !isStarting(member));
+            && !isStarting(member)
+            && (members.hasFields(member) || !member.equals(each.departure.member()));
     return back
         || Instants.hasCome(each.endNanos, nowNanos)
         || hasGrace.test(each.departure.node());
@@ -242,7 +250,7 @@ final class MissedRestarts {
           (node, each) ->
               each.setIps(
                   last.getOrDefault(node, List.of()).stream()
-                      .filter(ip -> !hasServiceMoved(ip, node))
+                      .filter(ip -> !each.moved.contains(ip) && !hasServiceMoved(ip, node))
                       .toList()));
     }
   }
