@@ -82,6 +82,7 @@ final class PartitionMerger extends MERGE3 {
   private final AtomicBoolean armed = new AtomicBoolean();
   private @Nullable Future<?> hellos;
   private @Nullable View lastView;
+  private volatile @Nullable View abandonedIn;
   private volatile long viewSinceNanos = System.nanoTime();
   private final AtomicInteger deferrals = new AtomicInteger();
   private final HelloTargets targets = new HelloTargets();
@@ -253,6 +254,24 @@ final class PartitionMerger extends MERGE3 {
               .setFlag(Message.Flag.OOB, Message.Flag.DONT_BUNDLE)
               .setFlag(Message.TransientFlag.DONT_LOOPBACK, Message.TransientFlag.DONT_BLOCK));
     }
+  }
+
+  /**
+   * Abandons a merge when the coordinator fails. JGroups would discard that suspicion until the
+   * merge has timed out. Once in a view is enough, and lets a later merge end.
+   */
+  @Override
+  public Object up(Event event) {
+    View current = view;
+    if (event.getType() == Event.SUSPECT
+        && current != null
+        && !current.equals(abandonedIn)
+        && event.<List<Address>>getArg().contains(current.getCoord())
+        && isMerging()) {
+      abandonedIn = current;
+      gms().cancelMerge();
+    }
+    return super.up(event);
   }
 
   @Override

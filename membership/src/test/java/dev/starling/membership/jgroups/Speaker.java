@@ -92,7 +92,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
     return Objects.requireNonNull(transport, "not started").getProtocolStack().getProtocols();
   }
 
-  private <T extends Protocol> T protocol(Class<T> type) {
+  <T extends Protocol> T protocol(Class<T> type) {
     return Objects.requireNonNull(transport, "not started").getProtocolStack().findProtocol(type);
   }
 

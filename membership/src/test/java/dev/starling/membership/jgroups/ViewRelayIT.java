@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jgroups.Message;
 import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.util.MergeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -84,6 +85,21 @@ class ViewRelayIT {
       cluster.awaitViewOf(cluster.speakers);
       assertThat(lost).hasPositiveValue();
       assertThat(others.getFirst().views).hasSize(known + 1);
+    }
+  }
+
+  @Test
+  void aCoordinatorThatDiesInAMergeIsReplacedBeforeThatTimesOut() {
+    try (Cluster cluster = Cluster.of("dies-merging", 3, PATIENT)) {
+      Speaker coordinator = cluster.speakers.getFirst();
+      MergeId merge = MergeId.create(Addresses.address(coordinator.membership.self()));
+      for (Speaker member : cluster.without(coordinator)) {
+        GMS gms = member.protocol(GMS.class);
+        gms.setMergeTimeout(Duration.ofHours(1).toMillis());
+        assertThat(gms.getMerger().setMergeId(null, merge)).isTrue();
+      }
+      coordinator.crash();
+      cluster.awaitViewOf(cluster.without(coordinator));
     }
   }
 
