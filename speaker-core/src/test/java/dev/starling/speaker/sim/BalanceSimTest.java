@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** All fit nodes serve a balanced IP, and only a node's own failure breaks its connections. */
 class BalanceSimTest {
@@ -211,6 +213,32 @@ class BalanceSimTest {
           }
           assertThat(run.status().alone()).isEqualTo(Alone.NO_OTHER_NODE);
           assertThat(run.status().leftOut().values()).containsOnly(LeftOut.PATH_FAILED);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2_000, 6_500})
+  void anOwnerThatBootsSlowlyClaimsOnlyWithItsTables(long surveyMillis) {
+    simulate(
+        200,
+        3,
+        5,
+        run -> {
+          run.startAll();
+          ServiceIp ip = run.ips.getFirst();
+          int owner = run.owner(ip);
+          run.cluster.faults.cut(owner);
+          run.cluster.kill(owner);
+          run.tcp.ask(run.cluster.nodes.get(owner), new KernelRequest.RemoveTable(Set.of()));
+          run.cluster.runMillis(5_000);
+          List<Integer> others = run.alive();
+          run.cluster.faults.heal();
+          run.tcp.surveyMillis = surveyMillis;
+          run.start(owner);
+          for (int millis = 0; millis < 10_000 && run.owner(ip) != owner; millis++) {
+            run.cluster.runMillis(1);
+          }
+          assertThat(run.tcp.buckets.shares(ip, owner).keySet()).containsAll(others);
         });
   }
 

@@ -75,6 +75,9 @@ final class SimConnections {
   private final Map<SimNode, KernelRequest.Watch> watches = new HashMap<>();
   private final Map<Integer, KernelRequest.Replicate> replicas = new HashMap<>();
 
+  /** How long a starting speaker takes to find out what its kernel supports. */
+  long surveyMillis;
+
   SimConnections(Cluster cluster) {
     this.cluster = cluster;
     paths = new SimPaths(cluster, this);
@@ -103,7 +106,11 @@ final class SimConnections {
     if (!inherited.isEmpty()) {
       report(node, new KernelReport.Inherited(inherited));
     }
-    support(node, able);
+    if (surveyMillis == 0) {
+      support(node, able);
+    } else {
+      cluster.timeline.in(surveyMillis * 1_000_000, () -> support(node, able));
+    }
     if (able) {
       paths.start(node);
     }

@@ -39,6 +39,7 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.PeerWait;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.ArrayList;
@@ -62,9 +63,6 @@ import org.jspecify.annotations.Nullable;
 public final class Connections implements Part, FieldSource {
   /** What no announcement depends on waits for a later step. */
   private static final long AFTERWARDS_NANOS = 20_000_000L;
-
-  /** A start waits this long for the first {@link KernelReport.Support}. */
-  private static final long SUPPORT_NANOS = 5_000_000_000L;
 
   /** The members tell a new speaker of its predecessor's drains within this time. */
   private static final long REPORTS_NANOS = 1_250_000_000L;
@@ -188,7 +186,7 @@ public final class Connections implements Part, FieldSource {
             .map(KeptIp::ip)
             .collect(Collectors.toSet());
     if (!planned && !inspected && !drained.isEmpty()) {
-      supportNanos = nowNanos + SUPPORT_NANOS;
+      supportNanos = nowNanos + PeerWait.LIMIT_NANOS;
     }
     planned = true;
     forwarding.outlast(ips.values());

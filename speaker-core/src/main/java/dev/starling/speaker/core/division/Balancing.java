@@ -221,8 +221,8 @@ public final class Balancing {
 
   private void followFirstTables(long nowNanos) {
     boolean awaited = firstTables.areAwaited();
-    // A description that brings the first offer may also end the settling.
-    boolean unknown = isJoining() && !ips.isEmpty() && !members.knowsAll();
+    // The first offer, or the kernel's first report, may also end every other wait.
+    boolean unknown = isJoining() && !ips.isEmpty() && !(surveyed && members.knowsAll());
     boolean unwritten =
         untested
             || Instants.hasCome(divideNanos, nowNanos + AFTERWARDS_NANOS)

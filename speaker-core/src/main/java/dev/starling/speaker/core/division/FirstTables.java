@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.division;
 
 import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.PeerWait;
 
 /**
  * Delays the candidacy of a host that has booted until its bucket tables are in force. If it
@@ -8,7 +9,6 @@ import dev.starling.speaker.core.time.Instants;
  * nodes.
  */
 final class FirstTables {
-  private static final long WAIT_NANOS = 3_000_000_000L;
 
   private long untilNanos = Instants.NEVER;
   private boolean missing;
@@ -18,7 +18,7 @@ final class FirstTables {
   void setMissing(boolean next, long nowNanos) {
     missing = next;
     if (missing && untilNanos == Instants.NEVER) {
-      untilNanos = nowNanos + WAIT_NANOS;
+      untilNanos = nowNanos + PeerWait.LIMIT_NANOS;
     }
     expired |= Instants.hasCome(untilNanos, nowNanos);
   }
