@@ -11,8 +11,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The primary's event loop stands still for 2.5 s, while its heartbeats stay on time. */
 class LateLoopSimTest {
-  private static final String SCRIPT =
-      """
+  /** The stop makes the standby the first choice of the hash. */
+  private static Script script(int hosts, String fault) {
+    String text =
+        """
       hosts %s
       pace exact
       simulate one-service
@@ -20,14 +22,16 @@ class LateLoopSimTest {
       wait 10s
       %s standby for 5s
       wait 4.9s
-      """;
+      """
+            .formatted(hosts, fault);
+    return Script.parse("late loop", text);
+  }
 
-  /** The stop makes the standby the first choice of the hash. */
   @ParameterizedTest
   @ValueSource(strings = {"power", "cable", "port", "stall", "partition"})
   void aReturningStandbyLeavesThePrimaryAlone(String fault) {
     for (int hosts = 2; hosts <= 4; hosts++) {
-      Script script = Script.parse("late loop", SCRIPT.formatted(hosts, fault));
+      Script script = script(hosts, fault);
       var player = new MixedPlayer(script, MixedSettings.BOTH, hosts, new MixedExcuses());
       player.run(
           () -> {
