@@ -37,7 +37,10 @@ final class KernelFilter {
       throws PcapNativeException, NotOpenException {
     if (!tryAttach(handle, filter)) {
       // The kernel limits the sum of the old and the new filter. The short one may have to stay.
-      attach(handle, CaptureFilter.ALL);
+      if (!tryAttach(handle, CaptureFilter.ALL)) {
+        // This may lose a frame, but keeps the link open.
+        handle.setFilter(CaptureFilter.ALL.expression(), BpfCompileMode.OPTIMIZE);
+      }
       var _ = tryAttach(handle, filter);
     }
   }
