@@ -109,7 +109,8 @@ final class StatusReport {
     return hosts.of(member.node()).map(Hosts.Host::name).orElse(member.toString());
   }
 
+  /* A datagram may arrive while the report is made, and a negative age would mean "never". */
   private long millisSince(long nanos) {
-    return (nowNanos - nanos) / 1_000_000;
+    return Math.max(0, nowNanos - nanos) / 1_000_000;
   }
 }

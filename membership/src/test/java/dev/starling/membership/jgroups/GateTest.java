@@ -38,6 +38,16 @@ final class GateTest {
   }
 
   @Test
+  void aPeerThatIsHeardDuringAReportHasNoNegativeAge() {
+    Hosts hosts = new Hosts(MemberId.hash("self"));
+    hosts.expect(List.of(peer("a", A)), 0);
+    assertThat(exchange(gateA, A, gateB, B)).isEqualTo(1);
+    long beforeNanos = gateB.source(A).orElseThrow().lastNanos() - 1_000_000;
+    var report = new StatusReport(gateB, hosts, new TreeMap<>(), beforeNanos);
+    assertThat(report.peers().getFirst().lastHeardMillis()).isZero();
+  }
+
+  @Test
   void anUnheardPeerGetsOneCopyForEachKeyAndThenOnlyOne() {
     gateA.install(Cluster.ring(2));
     assertThat(gateA.seal(B, DATA, 0, DATA.length)).hasSize(2);
