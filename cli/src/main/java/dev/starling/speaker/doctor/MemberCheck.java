@@ -117,12 +117,20 @@ public final class MemberCheck {
       results.add(
           Topic.SETTINGS.failure(
               name + " has refused its changed settings file: " + faults.getFirst(),
-              (view.isOnKubernetes()
-                      ? "Correct the Helm values or the ConfigMap"
-                      : "Correct the file" + (node.self() ? "" : " there"))
-                  + "; 'starling check' lists every fault."));
+              remedy(node, faults.getFirst())));
       reported.add(List.of(Topic.SETTINGS, name));
     }
+  }
+
+  private String remedy(ClusterStatus.Node node, String fault) {
+    // A fault is only text on the wire, and 'starling check' accepts such a file.
+    if (fault.contains("this change needs a restart")) {
+      return "Restart the speaker of " + node.name() + ", or undo the change.";
+    }
+    return (view.isOnKubernetes()
+            ? "Correct the Helm values or the ConfigMap"
+            : "Correct the file" + (node.self() ? "" : " there"))
+        + "; 'starling check' lists every fault.";
   }
 
   /** The speaker may spell the file's name differently, and cuts a long text. */

@@ -206,6 +206,20 @@ class ChecksTest {
   }
 
   @Test
+  void aChangeThatNeedsARestartIsNoFaultOfTheFile() throws IOException {
+    SpeakerView view =
+        view(
+            """
+            {'name':'n1','self':true,'state':'ACTIVE',
+             'report':{'settings':{'faults':['a.yaml: port: this change needs a restart']}}}
+            """);
+    assertThat(MemberCheck.judge(view, true, List.of()))
+        .filteredOn(Finding::isBad)
+        .extracting(Finding::remedy)
+        .containsExactly("Restart the speaker of n1, or undo the change.");
+  }
+
+  @Test
   void peersAreComparedOnlyAsFarAsTheyReport() throws IOException {
     SpeakerView view =
         view(
