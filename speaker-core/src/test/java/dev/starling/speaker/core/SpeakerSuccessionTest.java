@@ -14,9 +14,12 @@ import static dev.starling.speaker.core.Cast.viewOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.Membership;
 import dev.starling.membership.View;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +150,27 @@ class SpeakerSuccessionTest {
     assertThat(one.answered()).doesNotContain(theirs);
     one.runMillis(1);
     assertThat(one.answered()).contains(theirs);
+  }
+
+  @Test
+  void aPairsOwnerKeepsAnIpThroughAMergeUntilAnotherHostAnnouncesIt() {
+    // The lower id wins a merge of equal sides.
+    String peer =
+        Stream.of("b", "c", "d", "e").min(Comparator.comparing(it -> member(it))).orElseThrow();
+    ServiceIp ip = ipOf("a", peer);
+    Hand owner = Hand.settled(plan(setOf("a", peer), service(false, ip)), "a", peer);
+    owner.step(new Event.ViewInstalled(view(2, "a")));
+    owner.step(new Event.WitnessHeard());
+    owner.runMillis(200);
+    var woken = new Membership.Outsider(member(peer), view(1, "a", peer).id(), 2);
+    owner.step(new Event.OutsiderHeard(woken));
+    View merged = viewOf(3, members(peer, "a"), List.of(members(peer), members("a")));
+    owner.step(new Event.ViewInstalled(merged));
+    owner.runMillis(900);
+    assertThat(owner.status().state()).isEqualTo(SpeakerState.SETTLING);
+    assertThat(owner.answered()).containsExactly(ip);
+    owner.step(new Event.ForeignClaim(ip, "eth0", "02:ff:00:00:00:01", true));
+    assertThat(owner.answered()).isEmpty();
   }
 
   @Test

@@ -16,16 +16,22 @@ import java.util.TreeMap;
 
 /**
  * Lets a speaker on the smaller side of a merge answer for its IPs while it settles again. Its
- * probes have just shown that the larger side does not serve them. It releases an IP as soon as it
- * learns of a better candidate, and that candidate claims only after this speaker's
- * acknowledgement.
+ * probes have just shown that the larger side does not serve them, or that side is a peer that has
+ * woken after its eviction. It releases an IP as soon as it learns of a better candidate, and that
+ * candidate claims only after this speaker's acknowledgement.
  */
 public final class MergeCarryOver {
   /**
-   * The longest carry-over. It ends before the peers stop waiting for this speaker's
-   * acknowledgement, and claim the IPs.
+   * The longest carry-over with three or more nodes. It ends before the peers stop waiting for this
+   * speaker's acknowledgement, and claim the IPs.
    */
   static final long LIMIT_NANOS = 400_000_000L;
+
+  /**
+   * The same in a pair, where one late peer delays the settling, and no third node could serve. If
+   * that peer claims an IP, its announcement ends the carry-over.
+   */
+  private static final long PAIR_LIMIT_NANOS = 3_000_000_000L;
 
   private final String node;
   private final MemberTable members;
@@ -45,18 +51,19 @@ public final class MergeCarryOver {
     this.placement = placement;
   }
 
-  /** Starts at a merge, with the IPs that this speaker kept while it yielded to the larger side. */
+  /** Starts at a merge, with the IPs that this speaker owns. */
   public void begin(Set<ServiceIp> owned, long nowNanos) {
     ips.clear();
     ips.addAll(owned);
-    endNanos = ips.isEmpty() ? Instants.NEVER : nowNanos + LIMIT_NANOS;
+    long limitNanos = isPair() ? PAIR_LIMIT_NANOS : LIMIT_NANOS;
+    endNanos = ips.isEmpty() ? Instants.NEVER : nowNanos + limitNanos;
     membersRevision = -1;
   }
 
   /**
    * Refreshes the candidates against which this speaker ranks the IPs that it has kept through a
    * merge. Ends this carry-over once the speaker has settled or lost its lease, another speaker has
-   * replaced it, a member runs an older release, or {@link #LIMIT_NANOS} has passed.
+   * replaced it, a member runs an older release, or the time limit has passed.
    */
   public void update(boolean leased, long nowNanos) {
     if (endNanos == Instants.NEVER) {
@@ -94,6 +101,21 @@ public final class MergeCarryOver {
     SortedMap<String, NodeFacts> rivals = new TreeMap<>(candidates);
     rivals.keySet().removeIf(peer -> placement.outranks(peer, ranking.ip()));
     return node.equals(ranking.winner(rivals));
+  }
+
+  /**
+   * In a pair, releases an IP that a host has announced, because this speaker does not probe for
+   * it.
+   */
+  public void claimedElsewhere(ServiceIp ip) {
+    if (isPair() && ips.remove(ip)) {
+      release(placement.standings().together(ip));
+      revision++;
+    }
+  }
+
+  private boolean isPair() {
+    return members.knownNodes().size() == 2;
   }
 
   /** Forgets the IPs that an election has taken from this node. */

@@ -41,6 +41,7 @@ final class Continuity implements ElectionPart, FieldSource {
   private final StallGrace stalls;
   private final StepContext step;
   private final LocalNode local;
+  private final LinkTable links;
   private final HeadStart headStart;
   private final MergeCarryOver carryOver;
   private final OwnerProbe probe;
@@ -58,6 +59,7 @@ final class Continuity implements ElectionPart, FieldSource {
       MergeCarryOver carryOver) {
     this.step = step;
     this.local = local;
+    this.links = links;
     this.quorums = quorums;
     this.placement = placement;
     this.ownership = ownership;
@@ -93,6 +95,10 @@ final class Continuity implements ElectionPart, FieldSource {
         && (members.mayMerge(outsider) || isEvictedAlive(outsider.member()))) {
       boolean majority = quorums.at(nowNanos).hasQuorum();
       headStart.outsiderHeard(members.nameOf(outsider.member()), majority, nowNanos);
+    } else if (event instanceof Event.ForeignClaim claim
+        && claim.states()
+        && !links.hasMac(claim.mac())) {
+      carryOver.claimedElsewhere(claim.ip());
     }
   }
 

@@ -50,7 +50,7 @@ record Recorder(
         (kept || step.hasLease()) && before.hasQuorum(),
         step.plan() != null && members.covers(step.expected()),
         lostMerge ? ViewChange.Resettling.FULL : resettling(view, mayBeCutOff),
-        lostMerge && before.yields());
+        lostMerge && (before.yields() || quorums.isOnlyPeerInPastView()));
   }
 
   private SortedMap<String, Description> leaversOf(View view) {

@@ -13,8 +13,8 @@ import java.util.SortedMap;
  * @param hadQuorum whether this speaker's previous view had a quorum, and no peer can have taken
  *     over its IPs since
  * @param complete whether the view has every expected node
- * @param carriesOver whether this speaker was on the smaller side of a merge, and keeps the IPs for
- *     which its probes found no owner on the larger side
+ * @param carriesOver whether this speaker was on the smaller side of a merge, and keeps the IPs
+ *     that the other side does not serve
  */
 public record ViewChange(
     View view,
