@@ -131,7 +131,8 @@ public final class LapseSummary {
         what
             + " "
             + millis.getCount()
-            + " more times in a minute, for up to "
+            + (millis.getCount() == 1 ? " more time" : " more times")
+            + " in a minute, for up to "
             + millis.getMax()
             + " ms; the speakers may lack CPU time, or detection.timeout may be too short",
         fields);
