@@ -20,8 +20,8 @@ class LateStandbySimTest {
         simulate one-service
         stop n2 for 2s
         wait 10s
-        %s n2 for 4s
-        wait 4.02s
+        %s n2 for 5s
+        wait 5.02s
         """
             .formatted(fault);
     return Script.parse("late standby", text);

@@ -14,7 +14,6 @@ import static dev.starling.speaker.core.Cast.viewOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import java.util.Comparator;
 import java.util.List;
@@ -162,8 +161,6 @@ class SpeakerSuccessionTest {
     owner.step(new Event.ViewInstalled(view(2, "a")));
     owner.step(new Event.WitnessHeard());
     owner.runMillis(200);
-    var woken = new Membership.Outsider(member(peer), view(1, "a", peer).id(), 2);
-    owner.step(new Event.OutsiderHeard(woken));
     View merged = viewOf(3, members(peer, "a"), List.of(members(peer), members("a")));
     owner.step(new Event.ViewInstalled(merged));
     owner.runMillis(900);

@@ -28,7 +28,6 @@ public final class QuorumTracker implements Part {
   private final long keepNanos;
   private boolean viewIsTrusted;
   private boolean hadQuorum;
-  private boolean heardPastView;
 
   /** The most members that have confirmed a view. */
   private record Peak(@Nullable View view, Set<String> expected, int confirmed) {}
@@ -52,19 +51,10 @@ public final class QuorumTracker implements Part {
       hadQuorum = step.viewChange().hadQuorum();
       viewIsTrusted = step.hasLease() && (!view.isMerge() || (hadQuorum && bringsQuorum(view)));
       holdDown.viewInstalled();
-      heardPastView = false;
-    } else if (event instanceof Event.OutsiderHeard(var outsider)) {
-      heardPastView = members.isPast(outsider.view());
-      if (members.mayMerge(outsider)) {
-        View view = step.viewChange().view();
-        holdDown.outsiderHeard(outsider, view, at(nowNanos).hasQuorum(), nowNanos);
-      }
+    } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
+      View view = step.viewChange().view();
+      holdDown.outsiderHeard(outsider, view, at(nowNanos).hasQuorum(), nowNanos);
     }
-  }
-
-  /** Whether a pair's other speaker has not noticed its eviction, and so has claimed nothing. */
-  public boolean isOnlyPeerInPastView() {
-    return heardPastView && step.expected().size() == 2;
   }
 
   @Override

@@ -95,7 +95,8 @@ public final class MergeCarryOver {
 
   /** Whether this node keeps a carried-over IP, because it would win the IP if it had settled. */
   boolean keeps(IpRanking ranking) {
-    if (!ips.contains(ranking.ip())) {
+    // No probe or announcement would reveal a second owner of a routed IP.
+    if (!ips.contains(ranking.ip()) || ranking.service().isRouted()) {
       return false;
     }
     SortedMap<String, NodeFacts> rivals = new TreeMap<>(candidates);

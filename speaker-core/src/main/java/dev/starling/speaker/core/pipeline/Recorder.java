@@ -42,6 +42,9 @@ record Recorder(
         leavers.entrySet().stream()
             .allMatch(each -> each.getValue().draining() || restarts.isRestarting(each.getKey()));
     boolean mayBeCutOff = !step.hasLease() && !kept && !lacksOnlyRestarting(view, leavers);
+    // A peer with a view of its own sends hellos, so this side yields. One that wakes after its
+    // eviction has claimed nothing, and may merge unheard.
+    boolean mergesWokenPeer = before.isAlone() && before.expected() == 2;
     return new ViewChange(
         view,
         nowNanos,
@@ -50,7 +53,7 @@ record Recorder(
         (kept || step.hasLease()) && before.hasQuorum(),
         step.plan() != null && members.covers(step.expected()),
         lostMerge ? ViewChange.Resettling.FULL : resettling(view, mayBeCutOff),
-        lostMerge && (before.yields() || quorums.isOnlyPeerInPastView()));
+        lostMerge && (before.yields() || mergesWokenPeer));
   }
 
   private SortedMap<String, Description> leaversOf(View view) {
