@@ -69,7 +69,7 @@ abstract class ServedCase extends ChaosCase {
   final String awaitProblem(String node, String cause) {
     Patience.await(
         node + " reports " + cause,
-        // Two ports take turns every 20 s, and a running trial may cost a port its turn.
+        // A port that refused the probes at the speaker's start is probed again after 40 s.
         LIMIT.plusSeconds(60),
         () -> problem(node, cause).isPresent(),
         () -> Ledger.page(lab, node, "/status"));

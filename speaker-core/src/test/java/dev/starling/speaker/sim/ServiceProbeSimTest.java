@@ -11,11 +11,14 @@ import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
 import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.probe.Observation;
+import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.core.probe.RoundResult.Forwarding;
+import dev.starling.speaker.core.probe.ServicePort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Traffic goes only to nodes that serve, and only a difference between nodes moves it. */
@@ -300,6 +304,35 @@ class ServiceProbeSimTest {
           run.cluster.probes.answers.clear();
           run.talk(onHosts(run.cluster, 30_000, 5_000));
           run.expectServers(List.of(0, 1, 2));
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 35", "15, 25", "30, 25", "45, 25"})
+  void aClosedPortIsFoundSoonAlthoughItsServersStartedLateAndAnotherHasNone(
+      int openSeconds, int foundSeconds) {
+    balanced(
+        run -> {
+          Cluster cluster = run.cluster;
+          Map<ServicePort, ProbePlan.Target> targets = new LinkedHashMap<>();
+          for (int port : List.of(80, 443)) {
+            for (ServiceIp ip : run.ips) {
+              targets.put(new ServicePort(ip, port), new ProbePlan.Target("web", null, false));
+            }
+          }
+          cluster.configuration.probes = new ProbePlan(true, targets, Set.of());
+          cluster.probes.unusedPorts.addAll(List.of(80, 443));
+          run.start(0);
+          run.start(1);
+          cluster.runMillis(3_000);
+          // A joiner is probed before it is a candidate, and again before it gets a share.
+          run.start(2);
+          cluster.runMillis(12_000);
+          cluster.probes.unusedPorts.remove(443);
+          cluster.runMillis(openSeconds * 1_000L);
+          cluster.probes.answers.put(2, 0.0);
+          cluster.runMillis(foundSeconds * 1_000L);
+          assertThat(run.status().leftOut()).isEqualTo(Map.of("n3", LeftOut.PROBE_FAILED));
         });
   }
 

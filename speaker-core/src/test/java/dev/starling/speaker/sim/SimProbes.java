@@ -34,6 +34,9 @@ final class SimProbes {
   /** How each host's server listens, unless on all addresses. */
   final Map<Integer, Listening> listening = new HashMap<>();
 
+  /** The ports at which no host has a server. */
+  final Set<Integer> unusedPorts = new HashSet<>();
+
   final Set<Integer> unhealthyProxies = new HashSet<>();
   Forwarding forwarding = Forwarding.ALL;
   boolean onHosts;
@@ -97,7 +100,8 @@ final class SimProbes {
     boolean hosts = onHosts || cluster.fromFiles;
     Listening way =
         listening.getOrDefault(host, hosts ? Listening.ON_ALL_ADDRESSES : Listening.UNKNOWN);
-    double part = listening.containsKey(host) ? 0 : answers.getOrDefault(host, 1.0);
+    boolean closed = listening.containsKey(host) || unusedPorts.contains(port.port());
+    double part = closed ? 0 : answers.getOrDefault(host, 1.0);
     int answered = (int) random.doubles(count).filter(it -> it < part).count();
     boolean hasIp = !hosts || cluster.addresses.has(host, port.ip());
     return new Replies(hasIp, way, hasIp ? answered : 0, answered);

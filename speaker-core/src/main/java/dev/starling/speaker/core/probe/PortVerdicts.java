@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class PortVerdicts {
   /**
    * The least time between two trials of ports that never pass, as behind a firewall on all nodes.
+   * Hosts need none, because {@link RefusedPorts} pauses each port.
    */
   private static final long QUIET_MILLIS = 20_000;
 
@@ -83,7 +84,7 @@ final class PortVerdicts {
           if (each.own().passes(1)) {
             passed.add(port);
             refused.ports().remove(port);
-          } else if (passed.remove(port)) {
+          } else if (passed.remove(port) || pace == Pace.HOSTS) {
             begin(port, nowNanos);
           } else if (!quiet && !running.contains(port)) {
             quietNanos = Instants.after(nowNanos, QUIET_MILLIS);

@@ -38,8 +38,12 @@ final class RefusedPorts {
     return byPort.keySet();
   }
 
-  /** Records a refusal, and doubles the pause before the port's next sample. */
+  /** Records a refusal. The first one after a pause doubles the next pause. */
   void add(ServicePort port, long nowNanos) {
+    if (isPaused(port, nowNanos)) {
+      // A start has several comparisons in a row, often before the host's servers listen.
+      return;
+    }
     Refusal it = byPort.computeIfAbsent(port, _ -> new Refusal());
     it.watchNanos = it.trials == 0 ? nowNanos : it.watchNanos;
     it.probeNanos =
