@@ -7,6 +7,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.step.Part;
@@ -107,7 +108,9 @@ public final class HiddenOwners implements Part {
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
     if (event instanceof Event.ForeignClaim claim && claim.states()) {
-      graceEnds.keySet().removeIf(node -> hasMac(node, claim.mac()));
+      hosts.keySet().stream()
+          .filter(node -> hasMac(node, claim.mac()))
+          .forEach(node -> answered(node, nowNanos));
       followOutsider(claim);
     } else if (event instanceof Event.ProbeAnswered reply) {
       for (var grace : graceEnds.entrySet()) {
@@ -118,6 +121,13 @@ public final class HiddenOwners implements Part {
           newReply |= host.replies.put(reply.link(), reply.mac()) == null;
         }
       }
+    }
+  }
+
+  /** An owner that resumes claims each IP when its kernel is ready, so the others may be late. */
+  private void answered(String node, long nowNanos) {
+    if (graceEnds.remove(node) != null && table.reservations.hasHeadStart(node)) {
+      table.reservations.put(Reservation.Reason.HIDDEN.of(node), nowNanos + HeadStart.RESUME_NANOS);
     }
   }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeadStart {
   /** The head start of an owner whose host answers: time to probe for its IPs and reclaim them. */
-  static final long RESUME_NANOS = 500_000_000L;
+  public static final long RESUME_NANOS = 500_000_000L;
 
   /**
    * The head start of all absent nodes after this one reconnects. It exceeds the kernel's ARP retry
