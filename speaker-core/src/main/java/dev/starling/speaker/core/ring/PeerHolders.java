@@ -92,6 +92,12 @@ public final class PeerHolders {
     /** Whether its speaker was stalled when it left, so that its host answered then. */
     private boolean stalled;
 
+    /** Whether a member has been stalled since it is back, and so may lack it in the ring. */
+    private boolean missed;
+
+    /** When the wait for such a member ends. */
+    private long missedLimitNanos = Instants.NEVER;
+
     Absent(String node, HolderReport report, long nowNanos) {
       this.node = node;
       this.report = report;
@@ -143,6 +149,7 @@ public final class PeerHolders {
         case LATE, RESUMED, HOST_SILENT -> stalled.remove(stall.member());
         case EXPIRED, REVOKED -> {}
       }
+      absent.forEach(it -> it.missed |= isAnyStalled() && isReady(it.node));
     }
   }
 
@@ -211,6 +218,9 @@ public final class PeerHolders {
       if (isReady(each.node)) {
         long waitNanos = members.unconfirmed().isEmpty() ? RETURNED_NANOS : PeerWait.LIMIT_NANOS;
         each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + waitNanos);
+        each.missed |= isAnyStalled();
+        each.missedLimitNanos =
+            Instants.earlier(each.missedLimitNanos, nowNanos + PeerWait.LIMIT_NANOS);
       }
     }
   }
@@ -394,6 +404,7 @@ public final class PeerHolders {
    * Ends the drains of absent hosts that are dead or out of time, and returns the next such time.
    */
   public long expire(HostSilence silence, long nowNanos) {
+    awaitStalledMembers(nowNanos);
     absent.removeIf(each -> Instants.hasCome(each.forgetNanos, nowNanos));
     long next = Instants.NEVER;
     awaitLateMembers(silence, nowNanos);
@@ -431,6 +442,16 @@ public final class PeerHolders {
               .reduce(Instants.earlier(next, each.forgetNanos), Instants::earlier);
     }
     return next;
+  }
+
+  /** The rule of a stalled member reaches a node that has returned only through the tails. */
+  private void awaitStalledMembers(long nowNanos) {
+    for (Absent each : absent) {
+      if (each.missed && Instants.hasCome(each.forgetNanos, nowNanos)) {
+        each.missed = isAnyStalled();
+        each.forgetNanos = Instants.earlier(nowNanos + RETURNED_NANOS, each.missedLimitNanos);
+      }
+    }
   }
 
   /** A member that has not handled the view has no tail that leads to a node that has just left. */
