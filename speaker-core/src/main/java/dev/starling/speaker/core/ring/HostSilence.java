@@ -37,6 +37,7 @@ public final class HostSilence {
   public boolean probed(Map<Neighbour, Boolean> answered, long nowNanos) {
     boolean changed = false;
     boolean anyAnswered = anyAnswers();
+    boolean allSilent = areAllSilent();
     for (var each : answered.entrySet()) {
       Probes probes = watched.get(each.getKey());
       if (probes != null) {
@@ -48,7 +49,7 @@ public final class HostSilence {
         probes.answered = each.getValue();
       }
     }
-    return changed || anyAnswered != anyAnswers();
+    return changed || anyAnswered != anyAnswers() || allSilent != areAllSilent();
   }
 
   /** Suspends the verdicts while this node's own port may explain them, and then restarts them. */
@@ -66,9 +67,12 @@ public final class HostSilence {
     return watched.values().stream().anyMatch(it -> it.answered);
   }
 
-  /** Whether no probed host has answered for the whole wait, whatever the cause. */
+  /**
+   * Whether the probed hosts may soon take this one for dead, because none answers. It takes half
+   * their wait, because a node that is cut off changes its view later than they do.
+   */
   boolean areAllSilent() {
-    return !watched.isEmpty() && watched.values().stream().allMatch(it -> it.silent);
+    return !watched.isEmpty() && watched.values().stream().allMatch(it -> it.misses == MISSES_MIN);
   }
 
   boolean answers(String node) {
