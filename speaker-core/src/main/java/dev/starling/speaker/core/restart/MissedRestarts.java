@@ -130,7 +130,7 @@ final class MissedRestarts {
     // A peer may learn that a speaker has settled a moment before this one does.
     table.reservations.limit(
         Reason.RESTARTING, node -> nowNanos + (isStarting(node) ? AbsentNodes.SKEW_NANOS : 0));
-    boolean joining = merged && peers.all().anyMatch(each -> !each.absent().isEmpty());
+    boolean joining = merged && peers.all().anyMatch(each -> each.resuming() || !each.absent().isEmpty());
     merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));
     if (byNode.isEmpty() && !joining) {
       return;
@@ -161,7 +161,7 @@ final class MissedRestarts {
     for (String node : joining ? members.knownNodes() : List.<String>of()) {
       MemberId member = present.get(node);
       if (!hasGrace.test(node)
-          && isDeclared(node)
+          && (isDeclared(node) || resumesUnseen(node))
           && (member == null ? isRunning(mergeEndNanos, nowNanos) : isStarting(member))) {
         until.merge(node, member == null ? mergeEndNanos : Instants.NEVER, Instants::earlier);
       }
@@ -176,6 +176,15 @@ final class MissedRestarts {
         .all()
         .flatMap(each -> each.absent().getOrDefault(MemberId.hash(node), List.of()).stream())
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether a member has kept IPs through a restart that no other speaker has lived through. A
+   * settled peer may serve them meanwhile, and a move from that peer must not wait.
+   */
+  private boolean resumesUnseen(String node) {
+    return peers.of(node).resuming()
+        && members.others().stream().noneMatch(it -> members.descriptionOf(it).settled());
   }
 
   private boolean isDeclared(String node) {

@@ -14,16 +14,17 @@ import java.util.TreeMap;
 /**
  * The restart field of a member's description.
  *
- * <p>On the wire: the grace in milliseconds (4 bytes), flags (1 byte; 1 restarting), the number of
+ * <p>On the wire: the grace in milliseconds (4 bytes), flags (1 byte; 1 restarting, 2 resuming), the number of
  * absent nodes (1 byte), and for each the hash of its name (8 bytes) and a list of IPs.
  *
  * @param graceMillis how long the peers are to answer for this member's IPs; 0 is off
  * @param restarting whether the member is about to leave for a restart
+ * @param resuming whether its restart file lists IPs, and it has not settled
  * @param absent the nodes whose grace this member honours, each with the IPs that it held until a
  *     failback, so that its next speaker can hold them again
  */
-record RestartField(int graceMillis, boolean restarting, SortedMap<Long, List<ServiceIp>> absent) {
-  static final RestartField NONE = new RestartField(0, false, Collections.emptySortedMap());
+record RestartField(int graceMillis, boolean restarting, boolean resuming, SortedMap<Long, List<ServiceIp>> absent) {
+  static final RestartField NONE = new RestartField(0, false, false, Collections.emptySortedMap());
 
   /** An address must not live longer than 300 s, or it looks like the operator's. */
   static final int GRACE_MILLIS_MAX = 240_000;
@@ -39,7 +40,8 @@ record RestartField(int graceMillis, boolean restarting, SortedMap<Long, List<Se
   List<Byte> encode(int room) {
     ByteBuffer out =
         ByteBuffer.allocate(Math.max(room, HEAD_BYTES + absent.size() * ENTRY_BYTES_MIN));
-    out.putInt(graceMillis).put((byte) (restarting ? 1 : 0)).put((byte) absent.size());
+    int flags = (restarting ? 1 : 0) | (resuming ? 2 : 0);
+    out.putInt(graceMillis).put((byte) flags).put((byte) absent.size());
     int left = absent.size();
     for (Map.Entry<Long, List<ServiceIp>> entry : absent.entrySet()) {
       left--;
@@ -56,7 +58,7 @@ record RestartField(int graceMillis, boolean restarting, SortedMap<Long, List<Se
 
   private static RestartField read(ByteBuffer in) {
     int graceMillis = Math.clamp(in.getInt(), 0, GRACE_MILLIS_MAX);
-    boolean restarting = (in.get() & 1) != 0;
+    int flags = in.get();
     int count = Byte.toUnsignedInt(in.get());
     if (count > ABSENT_MAX) {
       throw new IllegalArgumentException(count + " absent nodes");
@@ -65,6 +67,6 @@ record RestartField(int graceMillis, boolean restarting, SortedMap<Long, List<Se
     for (int i = 0; i < count; i++) {
       absent.put(in.getLong(), IpListCodec.read(in));
     }
-    return new RestartField(graceMillis, restarting, absent);
+    return new RestartField(graceMillis, (flags & 1) != 0, (flags & 2) != 0, absent);
   }
 }

@@ -223,7 +223,8 @@ public final class RestartGrace implements Part, FieldSource {
     missed.declared().entrySet().stream()
         .limit(RestartField.ABSENT_MAX - honoured.size())
         .forEach(each -> honoured.put(each.getKey(), each.getValue()));
-    wanted = new RestartField(own.graceMillis(), own.isRestarting(), honoured);
+    boolean hadIps = restored != null && !restored.owned().isEmpty();
+    wanted = new RestartField(own.graceMillis(), own.isRestarting(), hadIps, honoured);
     updateWaits(honoured.keySet(), nowNanos);
   }
 
