@@ -195,8 +195,13 @@ final class MixedInvariants {
         "a draining host lacks the route",
         hosts.stream().anyMatch(host -> host.isAwake() && host.hasDrain() && !host.hasRoute()),
         MOVE_MILLIS);
-    tolerate(
-        "a route on a standby", !serving.isEmpty() && !serving.containsAll(routing), MOVE_MILLIS);
+    // An IP that moves and returns leaves two routes in turn, each with its own time.
+    for (MixedHost host : hosts) {
+      tolerate(
+          "a route on the standby " + host,
+          !serving.isEmpty() && routing.contains(host) && !serving.contains(host),
+          MOVE_MILLIS);
+    }
   }
 
   /** Whether a sick host knows of a fit one. In a partition each side has its own last resort. */

@@ -188,7 +188,7 @@ final class Groups {
         boolean ignored =
             !view.isMerge() && node.view != null && !node.view.members().contains(coordinator.id);
         if (!ignored) {
-          node.awaitsView(cluster.nowNanos() + OFFER_NANOS, cluster.nowNanos());
+          node.awaitsView(cluster.nowNanos() + OFFER_NANOS);
         }
         cluster.wires.reliably(
             coordinator, node, ignored ? () -> {} : () -> offer(node, view, before));
@@ -200,7 +200,7 @@ final class Groups {
   /* A view is taken from one's own coordinator; a merged one, if it merges what one still has. */
   private void offer(SimNode node, View view, @Nullable ViewId before) {
     View current = node.view;
-    node.gotView(cluster.nowNanos());
+    node.gotView();
     boolean fits =
         current == null
             || (view.isMerge()
@@ -257,7 +257,7 @@ final class Groups {
 
   private void takeRelayed(SimNode node, SimNode from, View view) {
     if (continues(node, from, view)) {
-      node.gotView(cluster.nowNanos());
+      node.gotView();
       install(node, view);
     }
   }

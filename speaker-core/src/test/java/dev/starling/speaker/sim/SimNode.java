@@ -11,6 +11,8 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Speaker;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -71,8 +73,7 @@ final class SimNode {
   /** The view that the speaker has handled; the detector gets a view first. */
   @Nullable View speakersView;
 
-  private long awaitsViewUntilNanos;
-  private int awaitedViews;
+  private final Deque<Long> offerEndsNanos = new ArrayDeque<>();
   boolean alive = true;
   boolean linkUp;
   boolean draining;
@@ -110,7 +111,6 @@ final class SimNode {
     pausedUntilNanos = nowNanos;
     deafUntilNanos = nowNanos;
     mergeQuietUntilNanos = nowNanos;
-    awaitsViewUntilNanos = nowNanos;
     majorityNanos = nowNanos;
     speakerWakeNanos = nowNanos;
     detectorWakeNanos = nowNanos;
@@ -156,20 +156,18 @@ final class SimNode {
   }
 
   /** A view is on its way to this node, for which it waits until then at most. */
-  void awaitsView(long untilNanos, long nowNanos) {
-    awaitedViews = isAwaitingView(nowNanos) ? awaitedViews + 1 : 1;
-    awaitsViewUntilNanos = untilNanos;
+  void awaitsView(long untilNanos) {
+    offerEndsNanos.addLast(untilNanos);
   }
 
-  void gotView(long nowNanos) {
-    awaitedViews--;
-    if (awaitedViews == 0) {
-      awaitsViewUntilNanos = nowNanos;
-    }
+  /** The newest wait ends, so that a view that arrives prolongs no wait for one that is lost. */
+  void gotView() {
+    offerEndsNanos.pollLast();
   }
 
   boolean isAwaitingView(long nowNanos) {
-    return awaitsViewUntilNanos - nowNanos > 0;
+    offerEndsNanos.removeIf(end -> end - nowNanos <= 0);
+    return !offerEndsNanos.isEmpty();
   }
 
   boolean isAwake(long nowNanos) {
