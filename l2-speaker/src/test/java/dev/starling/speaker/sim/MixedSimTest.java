@@ -196,53 +196,6 @@ class MixedSimTest {
   }
 
   @Test
-  void aSlowPrimaryThatResumesOneIpKeepsTheOthers() {
-    String script =
-        """
-    hosts 2
-    options no-damping shared-check web-balanced
-    prefer n1
-    pace exact
-    simulate connections link-address one-service
-    timing 707594825
-    slow n1 for 13.097s
-    wait 0.492s
-    connect
-    firewall n2 for 5.359s
-    wait 0.56s
-    switch for 0.368s
-    wait 3s
-    """;
-    assertThatNoException()
-        .isThrownBy(() -> MixedScripts.check(Script.parse("resumes", script), EXCUSES));
-  }
-
-  @Test
-  void aHostThatReturnsBesideAStalledOwnerKeepsItsConnections() {
-    String script =
-        """
-    hosts 4
-    options shared-check web-balanced
-    web-failback 0s
-    pace exact
-    simulate bgp connections link-address no-graceful-restart one-service
-    timing 707595215
-    slow n2 for 14.714s
-    wait 0.254s
-    connect
-    stop n3 for 3.192s
-    wait 0.1s
-    port n2 for 3.116s
-    wait 3.3s
-    stall n1 for 4.482s
-    allow unfinished-merge
-    wait 5s
-    """;
-    assertThatNoException()
-        .isThrownBy(() -> MixedScripts.check(Script.parse("returns", script), EXCUSES));
-  }
-
-  @Test
   void aPartitionedPrimaryIsDemotedSoonAfterItsSuccessorHasAnnounced() {
     String script =
         "hosts 3\npace exact\nsimulate one-service\npartition primary for 6s\nwait 6s\n";

@@ -1,0 +1,112 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import dev.starling.chaos.history.script.Script;
+import org.junit.jupiter.api.Test;
+
+/** Overlapping faults that need the simulation's exact timing, so the lab does not play them. */
+class OverlapsSimTest {
+  @Test
+  void aSlowPrimaryThatResumesOneIpKeepsTheOthers() {
+    check(
+        """
+        hosts 2
+        options no-damping shared-check web-balanced
+        prefer n1
+        pace exact
+        simulate connections link-address one-service
+        timing 707594825
+        slow n1 for 13.097s
+        wait 0.492s
+        connect
+        firewall n2 for 5.359s
+        wait 0.56s
+        switch for 0.368s
+        wait 3s
+        """);
+  }
+
+  @Test
+  void aHostThatReturnsBesideAStalledOwnerKeepsItsConnections() {
+    check(
+        """
+        hosts 4
+        options shared-check web-balanced
+        web-failback 0s
+        pace exact
+        simulate bgp connections link-address no-graceful-restart one-service
+        timing 707595215
+        slow n2 for 14.714s
+        wait 0.254s
+        connect
+        stop n3 for 3.192s
+        wait 0.1s
+        port n2 for 3.116s
+        wait 3.3s
+        stall n1 for 4.482s
+        allow unfinished-merge
+        wait 5s
+        """);
+  }
+
+  @Test
+  void aStandbyThatRebootsDuringARestartWaitsForThePrimarysFirstCheck() {
+    check(
+        """
+        hosts 2
+        options shared-check web-balanced
+        prefer n1 n2
+        web-failback 0s
+        pace exact
+        simulate connections failing-minor-check link-address one-service
+        timing 707595371
+        connect
+        stop n2 for 4.849s
+        wait 1.62s
+        firewall n2 for 3.717s
+        wait 3.9s
+        switch for 3.505s
+        wait 3.72s
+        rest
+        connect
+        firewall n1 for 0.556s
+        wait 3.32s
+        restart n1 for 1.387s
+        wait 0.32s
+        power n2 for 3.386s
+        wait 8s
+        """);
+  }
+
+  @Test
+  void aHostThatReturnsJustAfterItsPeersTookItForDeadResetsNothing() {
+    check(
+        """
+        hosts 4
+        options db-unique shared-check
+        prefer n4 n1 n2 n3
+        pace exact
+        simulate bgp connections no-graceful-restart one-service provider
+        timing 707595600
+        connect
+        cable n3 for 4.513s
+        wait 0.4s
+        switch for 4.832s
+        wait 5.04s
+        rest
+        connect
+        stall n4 for 0.9s
+        wait 0.44s
+        port n3 for 2.783s
+        wait 0.62s
+        stall n4 for 1.836s
+        wait 4s
+        """);
+  }
+
+  private static void check(String script) {
+    assertThatNoException()
+        .isThrownBy(() -> MixedScripts.check(Script.parse("overlap", script), new MixedExcuses()));
+  }
+}
