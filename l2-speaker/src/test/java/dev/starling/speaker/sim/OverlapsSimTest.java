@@ -105,6 +105,29 @@ class OverlapsSimTest {
         """);
   }
 
+  @Test
+  void aRestartedStandbyIsNoCandidateWhileAColdJoinerHoldsUpItsStanding() {
+    check(
+        """
+        hosts 3
+        options no-damping shared-check
+        prefer n2
+        web-failback 2s
+        pace exact
+        simulate bgp connections failing-minor-check link-address one-service provider
+        timing 907911098
+        strict
+        connect
+        wait 0.008s
+        restart n3 for 2.524s
+        wait 0.005s
+        restart n1 for 3.758s
+        wait 0.912s
+        restart n2 for 3.821s
+        wait 8s
+        """);
+  }
+
   private static void check(String script) {
     assertThatNoException()
         .isThrownBy(() -> MixedScripts.check(Script.parse("overlap", script), new MixedExcuses()));

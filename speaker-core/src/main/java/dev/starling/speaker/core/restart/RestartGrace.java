@@ -282,9 +282,10 @@ public final class RestartGrace implements Part, FieldSource {
    * every member has described itself, a new speaker cannot send its standing either.
    */
   private boolean mayInherit() {
-    // After a merge the peers settle again, and so do not count as established.
+    // After a merge or a restart of all speakers, no peer counts as established.
     View view = members.view();
-    boolean running = members.isEstablished() || (view != null && view.isMerge());
+    boolean running =
+        members.isEstablished() || restored != null || (view != null && view.isMerge());
     return (placement.declaresIps() || placement.field() != null)
         && !knowsPeers()
         && (running || members.others().stream().noneMatch(members::knows));
