@@ -128,6 +128,29 @@ class OverlapsSimTest {
         """);
   }
 
+  @Test
+  void aTakeoverFromBeforeAMergeEndsNoStallGraceAfterIt() {
+    check(
+        """
+        hosts 3
+        options shared-check web-balanced
+        prefer n2 n3 n1
+        web-failback 2s
+        pace exact
+        simulate bgp connections failing-minor-check link-address one-service
+        timing 907911711
+        slow n3 for 17.487s
+        wait 0.058s
+        connect
+        port n3 for 4.489s
+        wait 0.18s
+        stall n1 for 3.453s
+        wait 3.78s
+        stall n2 for 1.2s
+        wait 3s
+        """);
+  }
+
   private static void check(String script) {
     assertThatNoException()
         .isThrownBy(() -> MixedScripts.check(Script.parse("overlap", script), new MixedExcuses()));

@@ -44,6 +44,11 @@ final class EvictionSigns {
     return takes;
   }
 
+  /** Forgets the takeovers, because they show only the eviction that this merge has ended. */
+  void merged() {
+    takeovers.clear();
+  }
+
   /** The silent members may have merged with the announcing node, and left this speaker out. */
   void announcedOutside(ServiceIp ip, long nowNanos) {
     if (isOwn(ip) && silent.keySet().containsAll(members.others())) {

@@ -182,6 +182,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       case Event.LinkSeen _, Event.LinkAddressed _ when !withoutEcho.isEmpty() ->
           membersRevision = -1;
       case Event.PlanChanged changed -> plan(changed);
+      case Event.ViewInstalled(View view) when view.isMerge() -> eviction.merged();
       case Event.PortClosed(MemberId member) -> serving.remove(member);
       case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
       case Event.ProbeAnswered reply -> answered(reply, nowNanos, out);
