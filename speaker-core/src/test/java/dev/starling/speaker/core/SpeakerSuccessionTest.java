@@ -171,6 +171,27 @@ class SpeakerSuccessionTest {
   }
 
   @Test
+  void aLoneOwnerResumesAtOnceIfTheWinnerOfAMergeDiesUnheard() {
+    String peer =
+        Stream.of("b", "c", "d", "e").min(Comparator.comparing(it -> member(it))).orElseThrow();
+    ServiceIp ip = ipOf("a", peer, "z");
+    Hand owner = Hand.settled(plan(setOf("a", peer, "z"), service(false, ip)), "a", peer, "z");
+    owner.step(new Event.ViewInstalled(view(2, "a")));
+    owner.step(new Event.WitnessHeard());
+    owner.runMillis(600);
+    View merged = viewOf(3, members(peer, "a"), List.of(members(peer), members("a")));
+    owner.step(new Event.ViewInstalled(merged));
+    owner.runMillis(200);
+    assertThat(owner.status().state()).isEqualTo(SpeakerState.SETTLING);
+
+    owner.step(new Event.ViewInstalled(view(4, "a")));
+    owner.step(new Event.WitnessHeard());
+    owner.runMillis(350);
+
+    assertThat(owner.answered()).containsExactly(ip);
+  }
+
+  @Test
   void whatIsOursStaysOurs() {
     ServiceIp ours = ipOf("a", "b", "c");
     Hand owner = Hand.settled(plan(setOf("a", "b", "c"), service(true, ours)), "a", "b", "c");

@@ -69,6 +69,11 @@ public final class Settling {
       begin(nowNanos);
       untilConnected = true;
     }
+    peersLeft();
+  }
+
+  /** Shortens a wait for merged peers to a test of the connection. */
+  public void peersLeft() {
     untilConnected |= afterMerge;
   }
 

@@ -82,7 +82,12 @@ final class Candidacy implements Part {
         local.own().startOver();
       }
       case UNTIL_CONNECTED -> settling.beginUntilConnected(nowNanos);
-      case NONE -> {}
+      case NONE -> {
+        // The lease may outlast a peer that dies just after a merge.
+        if (members.others().isEmpty()) {
+          settling.peersLeft();
+        }
+      }
     }
   }
 
