@@ -151,6 +151,30 @@ class OverlapsSimTest {
         """);
   }
 
+  @Test
+  void aHostThatReturnsLearnsTheNewRankOfARestartingHolder() {
+    check(
+        """
+        hosts 3
+        options db-excludes shared-check web-balanced web-drains
+        prefer n2 n1 n3
+        pace exact
+        simulate bgp connections one-service provider
+        timing 907911938
+        slow n1 for 9.966s
+        wait 0.37s
+        connect
+        cable n2 for 3.107s
+        wait 1.46s
+        cable n2 for 3.213s
+        wait 1.78s
+        restart n1 for 1.575s
+        wait 2.26s
+        restart n3 for 1.963s
+        wait 4s
+        """);
+  }
+
   private static void check(String script) {
     assertThatNoException()
         .isThrownBy(() -> MixedScripts.check(Script.parse("overlap", script), new MixedExcuses()));

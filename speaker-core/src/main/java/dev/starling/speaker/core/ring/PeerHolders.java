@@ -113,6 +113,12 @@ public final class PeerHolders {
       return report.rank(key) - (wasDead ? Ranks.RANK_MAX + 1 : 0);
     }
 
+    private boolean supersedes(Absent known, int key) {
+      boolean later = sinceNanos - known.sinceNanos > SKEW_NANOS;
+      return report.holds(key)
+          && (!known.report.holds(key) || (later && report.rank(key) != known.report.rank(key)));
+    }
+
     boolean isInRing(int key) {
       return merging || (beside != null && beside.holds(key));
     }
@@ -198,13 +204,11 @@ public final class PeerHolders {
     informed |= witnessed || predecessor != null;
     absent.removeIf(it -> it.assumed && witnessed);
     for (HolderReport.Absence told : told().toList()) {
-      if (!told.node().equals(self)
-          && members.knownNodes().contains(told.node())
-          && (starting ? !sawLeave(told.node()) : missedMoves(told, ips))) {
-        remember(
-            new Absent(told.node(), told.last(), nowNanos - told.ageMillis() * 1_000_000L),
-            ips,
-            addressNanos);
+      var gone = new Absent(told.node(), told.last(), nowNanos - told.ageMillis() * 1_000_000L);
+      if (!gone.node.equals(self)
+          && members.knownNodes().contains(gone.node)
+          && (starting ? !sawLeave(gone.node) : missedMoves(gone, ips))) {
+        remember(gone, ips, addressNanos);
       }
     }
     stalled.retainAll(members.members());
@@ -229,17 +233,14 @@ public final class PeerHolders {
     return absent.stream().anyMatch(it -> it.node.equals(node) && !it.assumed);
   }
 
-  /** Whether an absent node has taken IPs while this node was cut off from it. */
-  private boolean missedMoves(HolderReport.Absence told, Collection<KeptIp> ips) {
+  /** Whether an absent node has taken IPs or changed its rank while this node was cut off. */
+  private boolean missedMoves(Absent told, Collection<KeptIp> ips) {
     // Without a reunion, the report is merely older than that node's last one.
-    return !isReady(told.node())
+    return !isReady(told.node)
         && live().keySet().stream().anyMatch(this::hasJustReturned)
         && absent.stream()
-            .filter(it -> it.node.equals(told.node()))
-            .anyMatch(
-                it ->
-                    ips.stream()
-                        .anyMatch(ip -> told.last().holds(ip.key()) && !it.report.holds(ip.key())));
+            .filter(it -> it.node.equals(told.node))
+            .anyMatch(it -> ips.stream().anyMatch(ip -> told.supersedes(it, ip.key())));
   }
 
   /** Takes over what this node's previous speaker knew. Call it before the first {@link #read}. */
