@@ -130,7 +130,8 @@ final class MissedRestarts {
     // A peer may learn that a speaker has settled a moment before this one does.
     table.reservations.limit(
         Reason.RESTARTING, node -> nowNanos + (isStarting(node) ? AbsentNodes.SKEW_NANOS : 0));
-    boolean joining = merged && peers.all().anyMatch(each -> each.resuming() || !each.absent().isEmpty());
+    boolean joining =
+        merged && peers.all().anyMatch(each -> each.resuming() || !each.absent().isEmpty());
     merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));
     if (byNode.isEmpty() && !joining) {
       return;

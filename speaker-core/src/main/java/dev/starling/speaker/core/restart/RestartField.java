@@ -14,8 +14,9 @@ import java.util.TreeMap;
 /**
  * The restart field of a member's description.
  *
- * <p>On the wire: the grace in milliseconds (4 bytes), flags (1 byte; 1 restarting, 2 resuming), the number of
- * absent nodes (1 byte), and for each the hash of its name (8 bytes) and a list of IPs.
+ * <p>On the wire: the grace in milliseconds (4 bytes), flags (1 byte; 1 restarting, 2 resuming),
+ * the number of absent nodes (1 byte), and for each the hash of its name (8 bytes) and a list of
+ * IPs.
  *
  * @param graceMillis how long the peers are to answer for this member's IPs; 0 is off
  * @param restarting whether the member is about to leave for a restart
@@ -23,7 +24,11 @@ import java.util.TreeMap;
  * @param absent the nodes whose grace this member honours, each with the IPs that it held until a
  *     failback, so that its next speaker can hold them again
  */
-record RestartField(int graceMillis, boolean restarting, boolean resuming, SortedMap<Long, List<ServiceIp>> absent) {
+record RestartField(
+    int graceMillis,
+    boolean restarting,
+    boolean resuming,
+    SortedMap<Long, List<ServiceIp>> absent) {
   static final RestartField NONE = new RestartField(0, false, false, Collections.emptySortedMap());
 
   /** An address must not live longer than 300 s, or it looks like the operator's. */
