@@ -109,7 +109,15 @@ final class Excuses {
   /** Whether one host was present, healthy and undrained all that time. */
   boolean hasFitHost(Service service, double from, double to) {
     return present(from, to)
-        .anyMatch(host -> of(host, from, to).noneMatch(each -> unfits(each.kind(), service)));
+        .filter(host -> of(host, from, to).noneMatch(each -> unfits(each.kind(), service)))
+        .anyMatch(host -> of(host, from, to).noneMatch(each -> delaysRecovery(each, service)));
+  }
+
+  /** The lab's firewall also drops the checks, and a recovery needs two that pass. */
+  private boolean delaysRecovery(Episode fault, Service service) {
+    return fault.kind() == Kind.FIREWALL
+        && of(fault.host(), fault.from() - 2 * Timers.CHECK_INTERVAL, fault.from())
+            .anyMatch(each -> each.kind() != Kind.DRAIN && unfits(each.kind(), service));
   }
 
   private Stream<String> present(double from, double to) {

@@ -118,10 +118,14 @@ final class OutageCauses {
 
   private void addFault(Episode fault) {
     switch (fault.kind()) {
-      case POWER -> allowed.add(after(Excuse.IN_A_FAILOVER, fault.from(), failover(fault)));
+      case POWER -> {
+        allowed.add(after(Excuse.IN_A_FAILOVER, fault.from(), failover(fault)));
+        addDoubt(fault);
+      }
       case CABLE, PORT, LINK, MUTE, DEAF, SPLIT -> {
         allowed.add(after(Excuse.IN_A_FAILOVER, fault.from(), failover(fault)));
         allowed.add(after(Excuse.AS_A_PARTITION_HEALS, fault.to(), Timers.HEALING));
+        addDoubt(fault);
       }
       case WEB, DB -> {
         if (Excuses.unfits(fault.kind(), service)) {
@@ -150,6 +154,14 @@ final class OutageCauses {
         fault.kind() == Kind.SPLIT
             || (setup.hostCount() > 2 && !excuses.hasQuorum(fault.from(), fault.from()));
     return Timers.FAILOVER + (minority || setup.isUnique(service) ? Timers.TIMEOUT : 0);
+  }
+
+  /** A pair's standby cannot tell a host that fails in a stall grace from a pause of the switch. */
+  private void addDoubt(Episode fault) {
+    if (setup.hostCount() == 2 && occurred(Kind.FIREWALL, fault.from(), fault.from())) {
+      allowed.add(
+          after(Excuse.IN_A_HEAD_START, fault.from(), failover(fault) + Timers.SHORT_HEAD_START));
+    }
   }
 
   /** Another host may be the successor, or the move may wait for its acknowledgement. */

@@ -19,6 +19,9 @@ final class Timers {
   /** The longest usual wait for the last owner. */
   static final double HEAD_START = 2;
 
+  /** failover.md: the wait for an owner whose host has fallen silent in a stall grace. */
+  static final double SHORT_HEAD_START = 0.5;
+
   /** From a host's silence to its successor's announcement. */
   static final double FAILOVER = TIMEOUT + ASKING + KERNEL;
 

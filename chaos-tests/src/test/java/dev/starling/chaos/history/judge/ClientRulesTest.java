@@ -105,6 +105,30 @@ class ClientRulesTest {
   }
 
   @Test
+  void aPairsOwnerThatFailsDuringAFirewallReloadHasAShortHeadStart() {
+    MadeUp pair =
+        new MadeUp(Setup.of(2)).fault(Kind.CABLE, "n1", 10, 14).dead(Service.DNS, 10.1, 10.8);
+
+    assertThat(pair.broken()).containsExactly(Rule.OUTAGE);
+    assertThat(pair.fault(Kind.FIREWALL, "n2", 9.5, 10.02).broken()).isEmpty();
+    assertThat(pair.dead(Service.DNS, 10.1, 11).broken()).containsExactly(Rule.OUTAGE);
+  }
+
+  @Test
+  void aFirewallReloadDelaysOnlyARecoveryThatItInterrupts() {
+    for (double recovered : List.of(6.5, 7.9)) {
+      MadeUp pair =
+          new MadeUp(Setup.of(2))
+              .fault(Kind.WEB, "n2", 4, recovered)
+              .fault(Kind.FIREWALL, "n2", 8.4, 9.5)
+              .fault(Kind.PORT, "n1", 10, 14)
+              .dead(Service.WEB, 10, 11);
+
+      assertThat(pair.broken().isEmpty()).isEqualTo(recovered > 7);
+    }
+  }
+
+  @Test
   void aPartitionThatHealsExcusesTwoAnswersUnlessTheIpIsUnique() {
     three.fault(Kind.PORT, "n1", 10, 14);
 
