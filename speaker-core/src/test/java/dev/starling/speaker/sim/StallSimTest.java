@@ -199,6 +199,23 @@ class StallSimTest {
   }
 
   @Test
+  void onlyTheSuccessorAnswersForACrashedOwnerWhileTheViewIsLate() {
+    simulate(
+        4,
+        0,
+        run -> {
+          Cluster cluster = run.cluster;
+          cluster.nodes.forEach(node -> cluster.keepingViews.add(node.index));
+          cluster.kill(run.victim);
+          cluster.runMillis(400);
+          ServiceIp ip = cluster.ips.getFirst();
+          assertThat(cluster.nodes.stream().filter(it -> it.alive && it.proxied.containsKey(ip)))
+              .hasSize(1);
+          cluster.resumeViews();
+        });
+  }
+
+  @Test
   void anOwnerThatSleepsThroughAViewKeepsItsIps() {
     simulate(
         4,

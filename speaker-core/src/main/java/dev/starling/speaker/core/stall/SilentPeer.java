@@ -83,12 +83,12 @@ final class SilentPeer {
   }
 
   /** Updates {@link #nearEviction}, and returns whether it has changed. */
-  boolean foreseeEviction(int misses, long nowNanos) {
+  boolean foreseeEviction(int misses, boolean suspected, long nowNanos) {
     if (Instants.hasCome(lastTimeoutNanos, nowNanos)) {
       lastTimeoutNanos = Instants.NEVER;
     }
     boolean before = nearEviction;
-    nearEviction = lastTimeoutNanos == Instants.NEVER || hasFailingLink(misses);
+    nearEviction = suspected || lastTimeoutNanos == Instants.NEVER || hasFailingLink(misses);
     return nearEviction != before;
   }
 
