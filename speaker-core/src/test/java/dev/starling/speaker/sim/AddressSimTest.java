@@ -118,7 +118,27 @@ class AddressSimTest {
   }
 
   @Test
-  void hangingNetlinkDelaysAFailoverOnlyBriefly() {
+  void aLateAddressThreadDelaysAPlannedMoveAndLosesNoPacket() {
+    simulate(
+        OWNER,
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.addresses.strict = true;
+          placed.startAll();
+          ServiceIp ip = cluster.ips.getFirst();
+          int owner = ownerOf(placed, ip);
+          cluster.addresses.lateMillis = 600;
+          cluster.drain(owner, true);
+          for (int millis = 0; millis < 900; millis++) {
+            cluster.runMillis(1);
+            assertThat(placed.answering(ip)).isNotEmpty().isSubsetOf(nodesWith(placed, ip));
+          }
+          assertThat(placed.answering(ip)).hasSize(1).doesNotContain(SimNode.nameOf(owner));
+        });
+  }
+
+  @Test
+  void hangingNetlinkDoesNotOutlastADrain() {
     simulate(
         OWNER,
         placed -> {
@@ -128,7 +148,7 @@ class AddressSimTest {
           int owner = ownerOf(placed, ip);
           cluster.nodes.forEach(node -> cluster.addresses.hanging.add(node.index));
           cluster.drain(owner, true);
-          cluster.runMillis(100);
+          cluster.runMillis(800);
           assertThat(placed.answering(ip)).hasSize(1).doesNotContain(SimNode.nameOf(owner));
         });
   }

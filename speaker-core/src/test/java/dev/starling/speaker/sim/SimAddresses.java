@@ -30,6 +30,9 @@ final class SimAddresses {
   /** The nodes that lack the capability. */
   final Set<Integer> denied = new HashSet<>();
 
+  /** The longest time that a request takes, unless its host is slower. */
+  long lateMillis = 5;
+
   /** Whether an announcement without the address fails the history. */
   boolean strict;
 
@@ -44,8 +47,9 @@ final class SimAddresses {
   void submit(SimNode node, Effect.SetAddresses request) {
     latest.put(node, request);
     onCards.addAll(request.cards().keySet());
+    long millis = Math.max(lateMillis, cluster.loops.slowHosts.getOrDefault(node.index, 0L));
     cluster.timeline.in(
-        1 + random.nextLong(5_000_000), () -> cluster.whenAwake(node, () -> apply(node)));
+        1 + random.nextLong(millis * 1_000_000), () -> cluster.whenAwake(node, () -> apply(node)));
   }
 
   private void apply(SimNode node) {

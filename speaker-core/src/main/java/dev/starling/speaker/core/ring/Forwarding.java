@@ -28,11 +28,8 @@ public final class Forwarding {
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final int LIFETIME_SECONDS = 5;
 
-  /**
-   * How long a claim waits for its rule while the old owner's host serves the clients. A draining
-   * owner waits 1 s for its successor.
-   */
-  private static final long HANDOVER_NANOS = 750_000_000L;
+  /** How long a claim waits for its rule if the old owner's host may be dead. */
+  private static final long URGENT_NANOS = 50_000_000L;
 
   /** A client that has missed an announcement asks again within this time. */
   private static final long NEIGHBOUR_NANOS = 60 * SECOND_NANOS;
@@ -113,9 +110,9 @@ public final class Forwarding {
     }
     // The step that elects 1,000 IPs would use up the short wait, so a later one starts it.
     if (urgent && claiming) {
-      gate.startWaiting(nowNanos);
+      gate.startWaiting(URGENT_NANOS, nowNanos);
     } else {
-      gate.startWaiting(HANDOVER_NANOS, nowNanos);
+      gate.startWaiting(nowNanos);
     }
     claiming = !gate.waiting().isEmpty();
   }

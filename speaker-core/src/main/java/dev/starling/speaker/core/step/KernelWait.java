@@ -17,10 +17,10 @@ import java.util.Set;
  */
 public final class KernelWait {
   /**
-   * The longest wait for the kernel. Netlink takes under a millisecond, unless another process has
-   * the kernel's lock.
+   * The longest wait for the kernel. Netlink takes under a millisecond, unless the host is busy or
+   * another process has the kernel's lock. A draining owner waits 1 s for its successor.
    */
-  private static final long WAIT_NANOS = 50_000_000L;
+  private static final long WAIT_NANOS = 750_000_000L;
 
   private static final int MESSAGES_MAX = 1_024;
 
