@@ -175,6 +175,27 @@ class OverlapsSimTest {
         """);
   }
 
+  @Test
+  void aPrimaryThatCrashesJustAfterAMergeKeepsItsRestartGrace() {
+    check(
+        """
+        hosts 2
+        options db-excludes no-damping shared-check
+        prefer n1 n2
+        pace exact
+        simulate one-service provider
+        timing 477669898
+        slow n2 for 12.385s
+        wait 0.382s
+        firewall n1 for 4.303s
+        wait 1.82s
+        partition n1 for 2.545s
+        wait 2.72s
+        crash n2 for 1.941s
+        wait 4s
+        """);
+  }
+
   private static void check(String script) {
     assertThatNoException()
         .isThrownBy(() -> MixedScripts.check(Script.parse("overlap", script), new MixedExcuses()));

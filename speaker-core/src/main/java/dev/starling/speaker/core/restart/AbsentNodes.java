@@ -93,6 +93,9 @@ final class AbsentNodes {
         continue;
       }
       boolean restarted = hasRestarted(member, node, next, nowNanos);
+      if (restarted && !before.hasFields(member)) {
+        missed.crashed(node, member, nowNanos);
+      }
       // A merge may discard a member's description, and with it the length of its grace.
       boolean stays = peersAtDeparture.contains(member) && members.hasFields(member);
       if ((!restarted && stays) || !isGranted(before, member, node)) {

@@ -37,7 +37,7 @@ final class MissedRestarts {
     final long endNanos;
 
     /** Until when its IPs wait, even if no new speaker has joined. */
-    final long arrivalNanos;
+    long arrivalNanos;
 
     /** The IPs that its interrupted grace had given up, with those that share their owner. */
     final Set<ServiceIp> moved = new HashSet<>();
@@ -85,6 +85,14 @@ final class MissedRestarts {
   void left(AbsentNode.Departure departure, long nowNanos) {
     long endNanos = Instants.after(nowNanos, departure.graceMillis());
     add(new Departed(departure, endNanos, Instants.NEVER));
+  }
+
+  /** A member has returned in a merge, and has crashed before it could describe itself again. */
+  void crashed(String node, MemberId member, long nowNanos) {
+    Departed departed = byNode.get(node);
+    if (departed != null && departed.departure.member().equals(member)) {
+      departed.arrivalNanos = nowNanos + ARRIVAL_NANOS;
+    }
   }
 
   /** A merge has ended a grace, because the other side did not know of it. */
