@@ -9,6 +9,7 @@ import dev.starling.chaos.history.script.Step;
 import dev.starling.membership.View;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -80,6 +81,9 @@ final class MixedDisturbance {
   /** A standby that restarts in an outage returns from that outage only with its new speaker. */
   private final List<Drawn> restartedInOutage = new ArrayList<>();
 
+  /** The standbys' speakers that have been in a view with the primary. */
+  private final Set<SimNode> acquainted = new HashSet<>();
+
   private final Set<Limit> allowed = EnumSet.noneOf(Limit.class);
 
   /** For how long the running speakers have shared a view. */
@@ -125,6 +129,12 @@ final class MixedDisturbance {
     player.play(new Line.Fault(choice.kind(), target, millis));
     var next = new Drawn(choice, player.faults.all.getLast());
     allowIf(grownMillis < HEARTBEAT_MILLIS || mergesSlowly(), Limit.UNFINISHED_MERGE);
+    meetThePrimary();
+    allowIf(
+        choice == Choice.CRASH
+            && host == primary
+            && hosts.stream().noneMatch(it -> acquainted.contains(it.node())),
+        Limit.FORGOTTEN_CRASH);
     for (Drawn other : open) {
       boolean joins = other.fault.endsTheSpeaker() && next.fault.strikes(other.fault.host);
       allowIf(
@@ -140,6 +150,13 @@ final class MixedDisturbance {
       allowOverlap(other, next);
     }
     open.add(next);
+  }
+
+  private void meetThePrimary() {
+    View view = primary.node().view;
+    hosts.stream()
+        .filter(it -> it != primary && view != null && view.equals(it.node().view))
+        .forEach(it -> acquainted.add(it.node()));
   }
 
   /** The loop of a slow primary may finish a merge long after its detector. */
@@ -187,6 +204,7 @@ final class MixedDisturbance {
           isPrimaryAway() && !told && open.stream().anyMatch(this::returns), Limit.EARLY_RETURN);
       View last = primary.node().view;
       player.play(new Line.Wait(MixedPlayer.TICK_MILLIS));
+      meetThePrimary();
       View view = primary.node().view;
       grownMillis =
           view != null && view.isMerge() && !view.equals(last)
