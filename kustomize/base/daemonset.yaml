@@ -44,7 +44,7 @@ spec:
         - key: node-role.kubernetes.io/master
           operator: Exists
           effect: NoSchedule
-      # It needs 2 s at most to tell a restart from a stop, and 5 s to hand over and end.
+      # It needs 2 s at most to tell a restart from a stop, and 7.5 s to hand over and end.
       terminationGracePeriodSeconds: 10
       securityContext:
         seccompProfile:

@@ -141,14 +141,7 @@ class ManagedAddressIT extends ServedCase {
   @Test
   void aStopLeavesOnlyAnAddressWithConnectionsUntilTheNextSpeakerOrACleanup() throws IOException {
     String ip = lab.plan().ipv4();
-    nodes.forEach(node -> setMode(node, "healthy, connections: {drain: 5m}"));
-    for (String node : nodes) {
-      Patience.await(
-          "the table of " + node,
-          EXPIRY,
-          () -> run(node, "nft", "list", "tables").contains("starling"),
-          speaker(node).log()::lastLines);
-    }
+    keepConnections();
     try (ServerSocket server = lab.network().node(owner).call(() -> new ServerSocket(0));
         Socket client = lab.network().client().call(() -> new Socket(ip, server.getLocalPort()));
         Socket accepted = server.accept()) {
@@ -185,6 +178,58 @@ class ManagedAddressIT extends ServedCase {
     } finally {
       lab.files().configure(owner, withMode(lab.files().settings(owner), "owner").withDrain(false));
       others(owner).forEach(node -> setMode(node, "owner"));
+    }
+  }
+
+  @Test
+  void aSpeakerThatStallsDuringItsStopStillLeavesTheAddress() throws IOException {
+    String ip = lab.plan().ipv4();
+    String third = others(owner, heir).getFirst();
+    keepConnections();
+    try (ServerSocket server = lab.network().node(owner).call(() -> new ServerSocket(0));
+        Socket client = lab.network().client().call(() -> new Socket(ip, server.getLocalPort()));
+        Socket accepted = server.accept()) {
+      accepted.setSoTimeout(5_000);
+      Watch watch = Watch.start(lab);
+      // The drain waits for the third speaker, so the stall begins before its end.
+      speaker(third).signal(Posix.SIGSTOP);
+      speaker(owner).end(Posix.SIGTERM);
+      Patience.await(
+          "the drain",
+          SOON,
+          () ->
+              watch.events(owner).stream()
+                  .anyMatch(it -> it.fields().path("to").asText().equals("DRAINING")),
+          speaker(owner).log()::lastLines);
+      speaker(owner).signal(Posix.SIGSTOP);
+      speaker(third).signal(Posix.SIGCONT);
+      Patience.pause(2_000);
+      speaker(owner).signal(Posix.SIGCONT);
+      speaker(owner).awaitEnd(EXIT_LIMIT);
+
+      awaitServedBy(heir);
+      assertThat(addresses(owner))
+          .singleElement()
+          .asString()
+          .containsPattern("valid_lft \\d{3}sec");
+      client.getOutputStream().write(1);
+      assertThat(accepted.getInputStream().read()).isEqualTo(1);
+    } finally {
+      speaker(third).signal(Posix.SIGCONT);
+      run(owner, setup().launcher().toString(), "cleanup");
+      lab.files().configure(owner, withMode(lab.files().settings(owner), "owner"));
+      others(owner).forEach(node -> setMode(node, "owner"));
+    }
+  }
+
+  private void keepConnections() {
+    nodes.forEach(node -> setMode(node, "healthy, connections: {drain: 5m}"));
+    for (String node : nodes) {
+      Patience.await(
+          "the table of " + node,
+          EXPIRY,
+          () -> run(node, "nft", "list", "tables").contains("starling"),
+          speaker(node).log()::lastLines);
     }
   }
 

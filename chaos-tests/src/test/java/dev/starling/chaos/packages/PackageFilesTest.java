@@ -36,7 +36,7 @@ final class PackageFilesTest {
       Map.of("app.kubernetes.io/name", "starling", "app.kubernetes.io/component", "speaker");
 
   private static final Pattern FIXED_IMAGE = Pattern.compile("[^:]+:(?!latest$)[\\w.-]+");
-  private static final int SHUTDOWN_SECONDS_MAX = 5;
+  private static final double SHUTDOWN_SECONDS_MAX = 2 + 7.5;
   private static final int MEBIBYTES_MAX = 120;
 
   @Test
@@ -194,7 +194,7 @@ final class PackageFilesTest {
   void theGraceFitsTheDrainAndTheLimitTheMemory() throws IOException {
     JsonNode pod = daemonSet().at("/spec/template/spec");
 
-    assertThat(pod.path("terminationGracePeriodSeconds").asInt())
+    assertThat(pod.path("terminationGracePeriodSeconds").asDouble())
         .isGreaterThan(SHUTDOWN_SECONDS_MAX);
     assertThat(container().at("/resources/limits").has("cpu")).isFalse();
     String limit = container().at("/resources/limits/memory").asText();

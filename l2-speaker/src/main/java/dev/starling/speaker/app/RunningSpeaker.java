@@ -91,7 +91,13 @@ import org.slf4j.LoggerFactory;
 /** Wires the speaker's threads together, starts them and stops them. */
 final class RunningSpeaker {
   private static final Logger LOG = LoggerFactory.getLogger(RunningSpeaker.class);
-  private static final long DRAIN_LIMIT_MILLIS = 1_500;
+
+  /** The core ends a drain by itself within this time. */
+  private static final Duration DRAIN_TIME = Duration.ofMillis(1_500);
+
+  /** A late loop gets the default stall grace more. Only its last step keeps the connections. */
+  private static final Duration DRAIN_LIMIT = DRAIN_TIME.plusSeconds(3);
+
   private static final Duration LEAVE_LIMIT = Duration.ofMillis(1_500);
 
   /** From the start of the stop, for a BGP session with graceful restart to return. */
@@ -508,7 +514,7 @@ final class RunningSpeaker {
   }
 
   /**
-   * Hands over, falls silent, leaves the group and closes everything, within 4.5 s.
+   * Hands over, falls silent, leaves the group and closes everything, within 7.5 s.
    *
    * @param restart asks the core to keep the IPs; it hands them over if the group cannot hold them
    */
@@ -522,7 +528,7 @@ final class RunningSpeaker {
     queue.post(restart ? new Event.RestartRequested() : new Event.DrainRequested());
     systemd.stopping(commandsLimit().plusSeconds(10));
     shutdown.begin();
-    long limitMillis = DRAIN_LIMIT_MILLIS + applications.providerLimit().toMillis();
+    long limitMillis = DRAIN_LIMIT.plus(applications.providerLimit()).toMillis();
     boolean drained = left.await(limitMillis, TimeUnit.MILLISECONDS);
     ports.silence();
     timer.close();
@@ -535,7 +541,8 @@ final class RunningSpeaker {
       bgp.beginRestart();
     } else {
       applications.leaveDrains(restart);
-      bgp.beginStop(RECONNECT_LIMIT.minusNanos(System.nanoTime() - beganNanos));
+      long spentNanos = Math.min(System.nanoTime() - beganNanos, DRAIN_TIME.toNanos());
+      bgp.beginStop(RECONNECT_LIMIT.minusNanos(spentNanos));
     }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
     leaveGroup();

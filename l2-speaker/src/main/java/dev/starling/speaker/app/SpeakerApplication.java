@@ -31,14 +31,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The start is ordered for speed: the join begins as soon as the key is derived, links open
  * during the join, and metrics and HTTP come last. SIGTERM or SIGINT drains the speaker, silences
- * it, leaves the group and closes the rest, within five seconds whatever hangs. Commands add at
- * most ten. With {@code restartGrace}, SIGUSR1 ends it in the same way but keeps its IPs.
+ * it, leaves the group and closes the rest, within 7.5 seconds whatever hangs. Commands add at most
+ * ten. With {@code restartGrace}, SIGUSR1 ends it in the same way but keeps its IPs.
  */
 public final class SpeakerApplication {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerApplication.class);
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_BAD_FILE = 2;
-  private static final Duration END_LIMIT = Duration.ofMillis(4_500);
+  private static final Duration END_LIMIT = Duration.ofMillis(7_500);
 
   /**
    * With the value INT, SIGINT restarts too. The unit uses that signal, because it stops an older
