@@ -492,7 +492,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       } else if (peer.node.equals(before)) {
         boolean serves = knowsOwners && !peer.unclaimed.contains(ranking.ip());
         proxyOnLinks(peer, ranking, now, serves && mayAnswer(peer, ranking, now, others));
-      } else if (before != null) {
+      } else if (before != null && !isCutOffWith(ranking, self)) {
         neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
       }
     }
@@ -500,6 +500,13 @@ public final class StallGrace implements ElectionPart, FieldSource {
         neededNanos == Instants.NEVER
             ? neededNanos
             : Instants.earlier(peer.neededNanos, neededNanos);
+  }
+
+  /* The loss of a subnet may have silenced all peers, and this node would only reclaim the IP. */
+  private boolean isCutOffWith(IpRanking ranking, @Nullable NodeFacts self) {
+    return self != null
+        && ranking.demand().touches(self.lostSubnets())
+        && silent.size() >= members.others().size();
   }
 
   private void proxyAsSuccessor(SilentPeer peer, Input now, SortedMap<String, NodeFacts> facts) {
