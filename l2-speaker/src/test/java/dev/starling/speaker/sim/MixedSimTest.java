@@ -81,7 +81,10 @@ class MixedSimTest {
         920_001_754,
         920_001_971,
         950_000_627,
-        777_487_181
+        777_487_181,
+        477_669_967,
+        477_670_382,
+        477_670_580
       })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);

@@ -3,6 +3,8 @@ package dev.starling.speaker.core.placement;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -25,10 +27,12 @@ final class HashKeys {
   private SortedMap<ServiceIp, Set<ServiceIp>> groups = new TreeMap<>();
 
   private Set<ServiceIp> planned = Set.of();
+  private Set<ServiceIp> restored = Set.of();
 
   /** Takes the keys of the previous speaker, before the first plan. */
   void restore(Map<ServiceIp, ServiceIp> saved) {
     keys = saved;
+    restored = saved.keySet();
   }
 
   void plan(Event.PlanChanged changed) {
@@ -50,14 +54,21 @@ final class HashKeys {
         keys.put(service.ips().getFirst(), service.ips().getFirst());
       }
     }
-    adopt(before::get);
+    adopt(groups.values(), before::get);
+  }
+
+  /** A restored key stays, because the peer may have started without its own. */
+  void adoptFromPeer(Function<ServiceIp, @Nullable ServiceIp> peer) {
+    adopt(
+        groups.values().stream().filter(ips -> Collections.disjoint(ips, restored)).toList(), peer);
   }
 
   /**
    * Takes the key that {@code source} has for any IP of a service, unless another service uses it.
    */
-  void adopt(Function<ServiceIp, @Nullable ServiceIp> source) {
-    for (Set<ServiceIp> ips : groups.values()) {
+  private void adopt(
+      Collection<Set<ServiceIp>> services, Function<ServiceIp, @Nullable ServiceIp> source) {
+    for (Set<ServiceIp> ips : services) {
       for (ServiceIp ip : ips) {
         ServiceIp key = source.apply(ip);
         if (key != null

@@ -312,7 +312,7 @@ public final class Placement implements Part, FieldSource {
       }
     }
     if (!wasCandidate) {
-      settled.reversed().forEach(peer -> local.keys.adopt(peer::hashKey));
+      settled.reversed().forEach(peer -> local.keys.adoptFromPeer(peer::hashKey));
     }
     // The rank of a departed node is irrelevant. It stays, so that a failover sorts few IPs.
     absent.retainAll(members.knownNodes());

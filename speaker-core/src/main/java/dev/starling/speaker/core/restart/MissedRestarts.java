@@ -39,7 +39,7 @@ final class MissedRestarts {
     /** Until when its IPs wait, even if no new speaker has joined. */
     long arrivalNanos;
 
-    /** The IPs that its interrupted grace had given up, with those that share their owner. */
+    /** The IPs that its interrupted grace had given up, or whose service has moved. */
     final Set<ServiceIp> moved = new HashSet<>();
 
     Set<ServiceIp> ips = Set.of();
@@ -147,6 +147,10 @@ final class MissedRestarts {
     Map<String, MemberId> present = new HashMap<>();
     members.others().forEach(member -> present.put(members.nameOf(member), member));
     byNode.values().removeIf(each -> isOver(each, present, hasGrace, nowNanos));
+    if (table.hasRefusals()) {
+      // The refusal that shows a service's move ends when its new owner restarts.
+      followOwners();
+    }
     Map<String, Long> until = new HashMap<>();
     for (Departed each : byNode.values()) {
       if (present.containsValue(each.departure.member())) {
@@ -265,11 +269,11 @@ final class MissedRestarts {
       owners = table.owners();
       Map<String, List<ServiceIp>> last = table.lastOwned();
       byNode.forEach(
-          (node, each) ->
-              each.setIps(
-                  last.getOrDefault(node, List.of()).stream()
-                      .filter(ip -> !each.moved.contains(ip) && !hasServiceMoved(ip, node))
-                      .toList()));
+          (node, each) -> {
+            List<ServiceIp> ips = last.getOrDefault(node, List.of());
+            ips.stream().filter(ip -> hasServiceMoved(ip, node)).forEach(each.moved::add);
+            each.setIps(ips.stream().filter(ip -> !each.moved.contains(ip)).toList());
+          });
     }
   }
 
