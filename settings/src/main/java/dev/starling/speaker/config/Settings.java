@@ -208,9 +208,9 @@ public final class Settings {
           .byDefault("200ms")
           .needsRestart()
           .doc(
-              "Silence after which an observer suspects a member. A shorter time speeds up"
-                  + " failover, and risks false ones. Use one value on all nodes, or a node that is"
-                  + " cut off may answer until the longest has passed.");
+              "Silence after which an observer suspects a member: at least 3.34 intervals. A"
+                  + " shorter time speeds up failover, and risks false ones. Use one value on all"
+                  + " nodes, or a node that is cut off may answer until the longest has passed.");
   static final Setting DETECTION_OBSERVERS =
       ROWS.row("detection.observers", Kind.INTEGER, 1, 16)
           .byDefault("4", "`4`; with Kubernetes `16` while an older speaker is a member")

@@ -219,7 +219,7 @@ public final class StatusTable {
     List<String> faults = config.faults();
     faults.forEach(fault -> line("refused", fault));
     if (!faults.isEmpty()) {
-      line("  remedy", "The previous settings stay in force. Correct the file as the fault says.");
+      line("  remedy", "The previous settings stay in force. Do what the fault says.");
     }
   }
 
