@@ -188,6 +188,7 @@ public final class EventQueue {
       case Event.HostAnswered _ -> "HostAnswered";
       case Event.SessionsChanged _ -> "SessionsChanged";
       case Event.KernelReported _ -> "KernelReported";
+      case Event.LinksListed _ -> "LinksListed";
       case Event.LinksConfigured _ -> "LinksConfigured";
       case Event.AddressesReserved _ -> "AddressesReserved";
       case Event.AddressesSet _ -> "AddressesHeld";

@@ -143,6 +143,10 @@ public sealed interface Event {
     }
   }
 
+  /** The first {@link LinkSeen} of each of these links follows. */
+  @Internal
+  record LinksListed(Set<String> names) implements Event {}
+
   /** The links are configured for the last {@link Effect.ConfigureLinks}. */
   @Internal
   record LinksConfigured() implements Event {}

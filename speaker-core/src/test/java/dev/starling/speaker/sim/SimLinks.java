@@ -3,7 +3,9 @@ package dev.starling.speaker.sim;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkState;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /** The link thread of a simulated node: it learns a plan's IPs some time after it is asked to. */
@@ -30,8 +32,18 @@ final class SimLinks {
     } else {
       // The host's kernel uses the link meanwhile.
       node.linkUp = true;
+      cluster.timeline.in(
+          openNanos / 2, () -> cluster.whenAwake(node, () -> reportAbsentCard(node)));
       cluster.timeline.in(openNanos, () -> cluster.link(node, true));
     }
+  }
+
+  /** The link thread reports unusable links first. */
+  private void reportAbsentCard(SimNode node) {
+    var card =
+        new LinkState("eth9", false, false, false, false, null, 0, false, 0, false, List.of());
+    cluster.step(node, new Event.LinksListed(Set.of(card.name(), SimNode.LINK)));
+    cluster.step(node, new Event.LinkSeen(card));
   }
 
   void configure(SimNode node, Effect.ConfigureLinks request) {

@@ -345,6 +345,9 @@ public final class Ports {
       inspect(true, now);
     }
     if (posted.isEmpty()) {
+      if (table.all().size() > 1 && table.all().stream().allMatch(Port::isSeen)) {
+        queue.post(new Event.LinksListed(names()));
+      }
       // At the start, postState posts nothing until the watcher has reported every port. Unusable
       // links then go first. Otherwise the core could claim an IP because one card works, before it
       // learns that the card with the IP's subnet is down.

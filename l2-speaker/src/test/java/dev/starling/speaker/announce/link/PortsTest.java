@@ -15,6 +15,7 @@ import dev.starling.speaker.core.LinkState;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -235,5 +236,15 @@ class PortsTest extends PortsCase {
     ports.seen(LinkInfo.absent("eth1"));
 
     assertThat(links()).extracting(LinkState::name).containsExactly("eth1", "eth0");
+  }
+
+  @Test
+  void theListOfAllLinksPrecedesTheFirstOfThem() throws InterruptedException {
+    ports.configure(Configs.links(Configs.THREE.replace("[eth0]", "[eth0, eth1]")));
+    ports.seen(UP);
+    ports.seen(LinkInfo.absent("eth1"));
+
+    assertThat(events().stream().takeWhile(it -> !(it instanceof Event.LinkSeen)))
+        .containsOnlyOnce(new Event.LinksListed(Set.of("eth0", "eth1")));
   }
 }

@@ -16,7 +16,9 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Decides how this speaker describes itself: whether it has settled, drains, and has links. */
@@ -33,6 +35,7 @@ final class Candidacy implements Part {
   private final LocalNode local;
   private final MemberTable members;
   private final Settling settling;
+  private final Set<String> unseenLinks = new HashSet<>();
   private boolean knowsLinks;
 
   Candidacy(
@@ -61,7 +64,12 @@ final class Candidacy implements Part {
   /** Must run before the link table stores a link event, to compare it with the previous state. */
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
-    knowsLinks |= event instanceof Event.LinkSeen;
+    if (event instanceof Event.LinksListed(var names)) {
+      unseenLinks.addAll(names);
+    } else if (event instanceof Event.LinkSeen(LinkState link)) {
+      unseenLinks.remove(link.name());
+      knowsLinks |= unseenLinks.isEmpty();
+    }
     if (event instanceof Event.ViewInstalled) {
       viewChanged(step.viewChange().resettling(), nowNanos);
     } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
@@ -113,7 +121,7 @@ final class Candidacy implements Part {
   }
 
   /**
-   * A restarted speaker that became a candidate before its first link is open would lose its IPs.
+   * A restarted speaker that became a candidate before it knows all its links would lose its IPs.
    * Its peers answer for them meanwhile, and the end of the grace ends the wait.
    */
   private boolean awaitsLinks() {
