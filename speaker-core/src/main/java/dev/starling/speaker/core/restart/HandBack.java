@@ -5,7 +5,9 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.PeerWait;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -18,6 +20,7 @@ final class HandBack {
   private record Answer(String owner, Map<String, MacAddress> byLink) {}
 
   private final Map<ServiceIp, Answer> answers = new HashMap<>();
+  private final Set<ServiceIp> unannounced = new HashSet<>();
   private long endNanos = Instants.NEVER;
 
   /** Keeps the published answers for an IP. */
@@ -29,18 +32,24 @@ final class HandBack {
     Map<String, MacAddress> byLink = new HashMap<>();
     published.forEach((link, ips) -> byLink.compute(link, (_, _) -> ips.get(ip)));
     answers.put(ip, new Answer(owner, byLink));
+    unannounced.add(ip);
     endNanos = nowNanos + PeerWait.LIMIT_NANOS;
   }
 
-  /** The first announcement ends all answers, because a speaker claims its IPs together. */
+  /** The last announcement ends all answers, because some claims may wait for the kernel. */
   boolean announced(ServiceIp ip) {
-    Answer answer = answers.get(ip);
-    return answer != null && retain((_, owner) -> !owner.equals(answer.owner));
+    return unannounced.remove(ip) && unannounced.isEmpty() && retain((_, _) -> false);
   }
 
   /** Keeps the answers whose IP and owner pass the test, and returns whether that is a change. */
   boolean retain(BiPredicate<ServiceIp, String> test) {
-    return answers.entrySet().removeIf(each -> !test.test(each.getKey(), each.getValue().owner));
+    int before = answers.size();
+    answers.entrySet().removeIf(each -> !test.test(each.getKey(), each.getValue().owner));
+    unannounced.retainAll(answers.keySet());
+    if (unannounced.isEmpty()) {
+      answers.clear();
+    }
+    return answers.size() < before;
   }
 
   boolean expire(long nowNanos) {
