@@ -90,9 +90,9 @@ public final class Forwarding {
       Predicate<ServiceIp> lost,
       long nowNanos) {
     if (!next.equals(rules)) {
-      rules = next;
       // A claim waits for its present rule, even if the kernel has an earlier one.
-      gate.request(Set.of());
+      gate.request(unchangedIn(next));
+      rules = next;
       forwarded = new HashSet<>();
       next.values().forEach(forwarded::addAll);
       renewNanos = nowNanos;
@@ -100,6 +100,19 @@ public final class Forwarding {
     gate.retain(forwarded);
     gate.claim(claimed.stream().filter(forwarded::contains).collect(Collectors.toSet()));
     urgent = gate.waiting().stream().anyMatch(lost);
+  }
+
+  private Set<ServiceIp> unchangedIn(Map<Hop, Set<ServiceIp>> next) {
+    Map<Hop, Set<ServiceIp>> last = Objects.requireNonNullElse(rules, Map.of());
+    Set<Hop> hops = new HashSet<>(last.keySet());
+    hops.addAll(next.keySet());
+    Set<ServiceIp> unchanged = new HashSet<>(forwarded);
+    for (Hop hop : hops) {
+      Set<ServiceIp> before = last.getOrDefault(hop, Set.of());
+      Set<ServiceIp> after = next.getOrDefault(hop, Set.of());
+      unchanged.removeIf(ip -> before.contains(ip) != after.contains(ip));
+    }
+    return unchanged;
   }
 
   public void sendIfDue(long nowNanos, StepEffects out) {

@@ -27,10 +27,17 @@ public final class KernelWait {
   /** For each requested IP, the number of the first request to the kernel that included it. */
   private final Map<ServiceIp, Long> wantedSince = new HashMap<>();
 
+  /** A later claim gets its whole wait, and not the rest of an earlier one's. */
+  private final Map<ServiceIp, Long> deadlines = new HashMap<>();
+
   private final List<Effect> delayed = new ArrayList<>();
   private Set<ServiceIp> waiting = Set.of();
   private long requests;
   private long confirmed;
+
+  /** Whether the messages have waited long enough, although later claims may still wait. */
+  private boolean overdue;
+
   private long untilNanos = Instants.NEVER;
 
   /** Returns the IPs whose claims wait: an immutable set, and the same object until it changes. */
@@ -68,8 +75,11 @@ public final class KernelWait {
 
   /** Like {@link #startWaiting(long)} with another length. It never postpones the deadline. */
   public void startWaiting(long waitNanos, long nowNanos) {
-    if (waiting.stream().anyMatch(wantedSince::containsKey)) {
-      untilNanos = Instants.earlier(untilNanos, nowNanos + waitNanos);
+    for (ServiceIp ip : waiting) {
+      if (wantedSince.containsKey(ip)) {
+        deadlines.merge(ip, nowNanos + waitNanos, Instants::earlier);
+        untilNanos = Instants.earlier(untilNanos, nowNanos + waitNanos);
+      }
     }
   }
 
@@ -79,17 +89,20 @@ public final class KernelWait {
   }
 
   public void expire(long nowNanos) {
-    if (Instants.hasCome(untilNanos, nowNanos)) {
+    overdue = Instants.hasCome(untilNanos, nowNanos);
+    if (overdue) {
+      deadlines.keySet().retainAll(wantedSince.keySet());
       Set<ServiceIp> next = new HashSet<>(waiting);
-      next.removeAll(wantedSince.keySet());
-      untilNanos = Instants.NEVER;
+      next.removeIf(ip -> Instants.hasCome(deadlines.getOrDefault(ip, Instants.NEVER), nowNanos));
       waitFor(next);
+      untilNanos = deadlines.values().stream().reduce(Instants.NEVER, Instants::earlier);
     }
   }
 
   private void waitFor(Set<ServiceIp> next) {
     next.removeIf(ip -> wantedSince.getOrDefault(ip, Long.MAX_VALUE) <= confirmed);
     waiting = next.equals(waiting) ? waiting : Set.copyOf(next);
+    deadlines.keySet().retainAll(waiting);
     untilNanos = waiting.isEmpty() ? Instants.NEVER : untilNanos;
   }
 
@@ -99,7 +112,10 @@ public final class KernelWait {
       return;
     }
     delayed.addAll(out.takePeerMessages());
-    if (untilNanos == Instants.NEVER || out.stop() != null || delayed.size() > MESSAGES_MAX) {
+    if (untilNanos == Instants.NEVER
+        || overdue
+        || out.stop() != null
+        || delayed.size() > MESSAGES_MAX) {
       out.sendDelayed(delayed);
       delayed.clear();
     }
