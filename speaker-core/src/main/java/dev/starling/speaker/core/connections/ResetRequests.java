@@ -7,6 +7,7 @@ import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.kernel.KeptIp;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ring.AbsentHolder;
 import dev.starling.speaker.core.ring.Departures;
 import dev.starling.speaker.core.ring.PeerHolders;
 import dev.starling.speaker.core.step.StepEffects;
@@ -66,7 +67,7 @@ final class ResetRequests {
                 || peers.absent().stream().filter(it -> it.dead).count() == 1);
     Set<String> dead = new HashSet<>();
     Set<String> vanished = new HashSet<>();
-    for (PeerHolders.Absent each : peers.absent()) {
+    for (AbsentHolder each : peers.absent()) {
       if (!each.report.leaving()) {
         vanished.add(each.node);
       }
@@ -82,7 +83,7 @@ final class ResetRequests {
   }
 
   /** Resets a dead host's connections to the IPs that this node serves, once. */
-  private static void reset(PeerHolders.Absent host, State state, StepEffects out) {
+  private static void reset(AbsentHolder host, State state, StepEffects out) {
     Set<ServiceIp> due =
         state.ips.stream()
             .map(KeptIp::ip)

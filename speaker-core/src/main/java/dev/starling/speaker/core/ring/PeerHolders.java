@@ -30,121 +30,31 @@ import org.jspecify.annotations.Nullable;
 public final class PeerHolders {
   private static final int ABSENT_MAX = 16;
 
-  /** A host that is shut down this long after its speaker still has its clients woken. */
-  private static final long REMEMBERED_NANOS = 60_000_000_000L;
-
   /** A dead host's IP may wait this long for its next owner, which then wakes the clients. */
   private static final long DEAD_NANOS = 10_000_000_000L;
 
   /** A node that is back stays a tail until every member has it in the ring. */
   static final long RETURNED_NANOS = 1_000_000_000L;
 
-  /** A node that is gone stays in the ring until every member has it as a tail. */
-  private static final long SKEW_NANOS = 500_000_000L;
-
   /** A node that was cut off has rejoined its peers within this time. */
   static final long REJOIN_NANOS = 5_000_000_000L;
 
-  /** A node whose speaker has left the view. */
-  public static final class Absent {
-    public final String node;
-    public final HolderReport report;
-    final long sinceNanos;
-
-    /** The IPs whose connections it may still have, with the end of each drain. */
-    public final Map<Integer, Long> held = new HashMap<>();
-
-    /** What it held when it fell silent; the cause may be this node's own port. */
-    final Map<Integer, Long> suspended = new HashMap<>();
-
-    public final Set<ServiceIp> reset = new HashSet<>();
-    long forgetNanos;
-    public boolean dead;
-
-    /** Whether it left while this node had no speaker, so that it may have served any IP. */
-    boolean assumed;
-
-    /** This node's own report when the other left, for as long as that one stays in the ring. */
-    private @Nullable HolderReport beside;
-
-    /** Since when every member has known that it is gone. */
-    private long knownNanos;
-
-    /** The wait for that ends well before the rule on its host expires. */
-    private long knownLimitNanos;
-
-    private @Nullable MemberId speaker;
-
-    /** Whether the same speaker is in the view again, and its report is on the way. */
-    private boolean merging;
-
-    /**
-     * Whether it has merged after it had left the ring, and its rules may not know the ring yet.
-     */
-    private boolean rejoining;
-
-    /** Whether the same speaker is in the view again. */
-    private boolean merged;
-
-    /** Whether its host has counted as dead, and so may have rebooted without its rules. */
-    private boolean wasDead;
-
-    /** Whether its speaker was stalled when it left, so that its host answered then. */
-    private boolean stalled;
-
-    /** Whether a member has been stalled since it is back, and so may lack it in the ring. */
-    private boolean missed;
-
-    /** When the wait for such a member ends. */
-    private long missedLimitNanos = Instants.NEVER;
-
-    Absent(String node, HolderReport report, long nowNanos) {
-      this.node = node;
-      this.report = report;
-
-      sinceNanos = nowNanos;
-      forgetNanos = nowNanos + REMEMBERED_NANOS;
-    }
-
-    /**
-     * A host that may have lost its rules passes nothing on, so it goes to the end of the chain.
-     */
-    int rank(int key) {
-      return report.rank(key) - (wasDead ? Ranks.RANK_MAX + 1 : 0);
-    }
-
-    private boolean supersedes(Absent known, int key) {
-      boolean later = sinceNanos - known.sinceNanos > SKEW_NANOS;
-      return report.holds(key)
-          && (!known.report.holds(key) || (later && report.rank(key) != known.report.rank(key)));
-    }
-
-    boolean isInRing(int key) {
-      return merging || (beside != null && beside.holds(key));
-    }
-
-    /** Takes it out of the ring in due time, and returns that time until then. */
-    private long age(long skewEndNanos, long nowNanos) {
-      beside = Instants.hasCome(skewEndNanos, nowNanos) ? null : beside;
-      return beside != null ? skewEndNanos : Instants.NEVER;
-    }
-  }
-
   private final String self;
   private final MemberTable members;
+  private final RingExits exits;
 
   private final PeerField<HolderReport> reports =
       new PeerField<>(FieldCodec.CONNECTIONS, HolderReport::decode, null);
-  private final List<Absent> absent = new ArrayList<>();
+  private final List<AbsentHolder> absent = new ArrayList<>();
   private final Map<String, MemberId> speakers = new HashMap<>();
   private final Set<MemberId> stalled = new HashSet<>();
-  private @Nullable Absent predecessor;
+  private @Nullable AbsentHolder predecessor;
   private boolean informed;
-  private boolean anyLate;
 
   public PeerHolders(String self, MemberTable members) {
     this.self = self;
     this.members = members;
+    exits = new RingExits(members, absent);
   }
 
   public void handle(Event event) {
@@ -168,7 +78,7 @@ public final class PeerHolders {
   }
 
   /** Returns the last to leave first. */
-  public List<Absent> absent() {
+  public List<AbsentHolder> absent() {
     return absent;
   }
 
@@ -186,13 +96,14 @@ public final class PeerHolders {
     before.forEach(
         (node, report) -> {
           if (report.ready() && !isReady(node)) {
-            var gone = new Absent(node, report, nowNanos);
+            var gone = new AbsentHolder(node, report, nowNanos);
             gone.speaker = speakers.get(node);
             gone.stalled = stalled.contains(gone.speaker);
-            // The ring may end at a crashed host, whose rule has no tail that leads to this one.
-            boolean stays = !report.stopping() || absent.stream().anyMatch(it -> it.beside != null);
-            gone.beside = stays ? own : null;
+            gone.beside = own;
+            gone.followsAnother = absent.stream().anyMatch(it -> it.mayBeInARing(nowNanos));
             gone.knownNanos = nowNanos;
+            gone.upToDate =
+                !gone.stalled && !members.previous().unconfirmed().contains(gone.speaker);
             // A stall has used up much of the rule's lifetime.
             gone.knownLimitNanos =
                 nowNanos + (gone.stalled ? 0 : Math.min(PeerWait.LIMIT_NANOS, addressNanos / 2));
@@ -203,18 +114,15 @@ public final class PeerHolders {
     boolean witnessed = starting && told().anyMatch(it -> it.node().equals(self));
     informed |= witnessed || predecessor != null;
     absent.removeIf(it -> it.assumed && witnessed);
-    for (HolderReport.Absence told : told().toList()) {
-      var gone = new Absent(told.node(), told.last(), nowNanos - told.ageMillis() * 1_000_000L);
-      if (!gone.node.equals(self)
-          && members.knownNodes().contains(gone.node)
-          && (starting ? !sawLeave(gone.node) : missedMoves(gone, ips))) {
-        remember(gone, ips, addressNanos);
-      }
-    }
+    live()
+        .forEach(
+            (peer, report) ->
+                learnFrom(peer, report, starting, ips, nowNanos)
+                    .forEach(it -> remember(it, ips, addressNanos)));
     stalled.retainAll(members.members());
     speakers.clear();
     members.others().forEach(member -> speakers.put(members.nameOf(member), member));
-    for (Absent each : absent) {
+    for (AbsentHolder each : absent) {
       boolean merged = speakers.containsValue(each.speaker);
       each.rejoining = merged && (each.merged ? each.rejoining : each.beside == null);
       each.merged = merged;
@@ -229,12 +137,33 @@ public final class PeerHolders {
     }
   }
 
+  /** Returns the absent holders of which a member knows more than this node. */
+  private List<AbsentHolder> learnFrom(
+      String peer, HolderReport report, boolean starting, Collection<KeptIp> ips, long nowNanos) {
+    List<AbsentHolder> news = new ArrayList<>();
+    for (HolderReport.Absence told : report.absent()) {
+      var gone =
+          new AbsentHolder(told.node(), told.last(), nowNanos - told.ageMillis() * 1_000_000L);
+      absent.stream()
+          .filter(it -> it.node.equals(gone.node))
+          .forEach(it -> gone.correctedBy.addAll(it.correctedBy));
+      if (!gone.node.equals(self)
+          && members.knownNodes().contains(gone.node)
+          && (starting
+              ? !sawLeave(gone.node)
+              : missedMoves(gone, ips) && gone.correctedBy.add(peer))) {
+        news.add(gone);
+      }
+    }
+    return news;
+  }
+
   private boolean sawLeave(String node) {
     return absent.stream().anyMatch(it -> it.node.equals(node) && !it.assumed);
   }
 
   /** Whether an absent node has taken IPs or changed its rank while this node was cut off. */
-  private boolean missedMoves(Absent told, Collection<KeptIp> ips) {
+  private boolean missedMoves(AbsentHolder told, Collection<KeptIp> ips) {
     // Without a reunion, the report is merely older than that node's last one.
     return !isReady(told.node)
         && live().keySet().stream().anyMatch(this::hasJustReturned)
@@ -251,7 +180,7 @@ public final class PeerHolders {
         continue;
       }
       var gone =
-          new Absent(
+          new AbsentHolder(
               holder.node(), report, Objects.requireNonNullElse(holder.leftNanos(), nowNanos));
       if (holder.node().equals(self)) {
         predecessor = gone;
@@ -316,7 +245,7 @@ public final class PeerHolders {
    * Whether the node stays a mere tail for now. The smaller side has no ring without the others.
    */
   boolean isRejoining(String node) {
-    for (Absent each : absent) {
+    for (AbsentHolder each : absent) {
       if (each.rejoining && each.node.equals(node)) {
         return 2 * absent.stream().filter(it -> it.merged).count() <= speakers.size();
       }
@@ -343,7 +272,7 @@ public final class PeerHolders {
   }
 
   boolean hasJustReturned(String node) {
-    for (Absent each : absent) {
+    for (AbsentHolder each : absent) {
       if (each.node.equals(node)) {
         return true;
       }
@@ -366,7 +295,7 @@ public final class PeerHolders {
     return report != null && report.ready();
   }
 
-  private void remember(Absent gone, Collection<KeptIp> ips, long addressNanos) {
+  private void remember(AbsentHolder gone, Collection<KeptIp> ips, long addressNanos) {
     boolean crashed = !gone.report.stopping() && !gone.assumed;
     for (KeptIp ip : ips) {
       long untilNanos =
@@ -393,7 +322,7 @@ public final class PeerHolders {
    */
   void prolong(long nowNanos) {
     long untilNanos = nowNanos + REJOIN_NANOS;
-    for (Absent each : absent) {
+    for (AbsentHolder each : absent) {
       if (!each.report.stopping() && !isReady(each.node)) {
         each.forgetNanos = Instants.later(each.forgetNanos, untilNanos);
         each.held.replaceAll((_, until) -> Instants.later(until, untilNanos));
@@ -407,17 +336,8 @@ public final class PeerHolders {
   public long expire(HostSilence silence, long nowNanos) {
     awaitStalledMembers(nowNanos);
     absent.removeIf(each -> Instants.hasCome(each.forgetNanos, nowNanos));
-    long next = Instants.NEVER;
-    awaitLateMembers(silence, nowNanos);
-    // They leave the ring together. The last one's rule may have no tail that leads to the others.
-    // For the same reason a host that has stopped leaves after them.
-    long skewEndNanos =
-        absent.stream()
-            .filter(it -> it.beside != null && !it.report.stopping())
-            .map(it -> it.knownNanos + SKEW_NANOS)
-            .reduce(Instants::later)
-            .orElse(nowNanos);
-    for (Absent each : absent) {
+    long next = exits.update(silence, nowNanos);
+    for (AbsentHolder each : absent) {
       boolean dead = silence.isDead(each.node);
       if (dead && !each.dead) {
         each.forgetNanos = nowNanos + DEAD_NANOS;
@@ -428,15 +348,9 @@ public final class PeerHolders {
       }
       each.dead = dead;
       each.wasDead |= dead;
-      long rejoinedNanos = each.forgetNanos - SKEW_NANOS;
+      long rejoinedNanos = each.forgetNanos - RingExits.SKEW_NANOS;
       each.rejoining &= !Instants.hasCome(rejoinedNanos, nowNanos);
       next = Instants.earlier(next, each.rejoining ? rejoinedNanos : Instants.NEVER);
-      next =
-          Instants.earlier(
-              next,
-              each.age(
-                  each.report.stopping() ? each.knownNanos + 2 * SKEW_NANOS : skewEndNanos,
-                  nowNanos));
       each.held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
       next =
           each.held.values().stream()
@@ -447,22 +361,11 @@ public final class PeerHolders {
 
   /** The rule of a stalled member reaches a node that has returned only through the tails. */
   private void awaitStalledMembers(long nowNanos) {
-    for (Absent each : absent) {
+    for (AbsentHolder each : absent) {
       if (each.missed && Instants.hasCome(each.forgetNanos, nowNanos)) {
         each.missed = isAnyStalled();
         each.forgetNanos = Instants.earlier(nowNanos + RETURNED_NANOS, each.missedLimitNanos);
       }
-    }
-  }
-
-  /** A member that has not handled the view has no tail that leads to a node that has just left. */
-  private void awaitLateMembers(HostSilence silence, long nowNanos) {
-    boolean before = anyLate;
-    anyLate = !members.unconfirmed().isEmpty();
-    if (anyLate || before) {
-      absent.stream()
-          .filter(it -> silence.answers(it.node))
-          .forEach(it -> it.knownNanos = Instants.earlier(nowNanos, it.knownLimitNanos));
     }
   }
 
@@ -509,7 +412,7 @@ public final class PeerHolders {
 
   /** Whether this node's previous speaker held the IP, by its own word or that of the members. */
   public boolean wasHeldHere(KeptIp ip, long nowNanos) {
-    Absent stored = predecessor;
+    AbsentHolder stored = predecessor;
     return (stored != null
             && stored.report.holds(ip.key())
             && nowNanos - stored.sinceNanos < ip.drainNanos())

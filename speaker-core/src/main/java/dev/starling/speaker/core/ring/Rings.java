@@ -107,7 +107,7 @@ public final class Rings {
         ranked &= theirs.ranks() != null;
       }
     }
-    for (PeerHolders.Absent each : peers.absent()) {
+    for (AbsentHolder each : peers.absent()) {
       if (each.held.containsKey(key) && !peers.isReady(each.node)) {
         places.add(new Place(each.node, each.rank(key), true));
         ranked &= each.report.ranks() != null;
@@ -130,7 +130,7 @@ public final class Rings {
       chain.sort(Comparator.comparing(name -> !tails.contains(name)));
     }
     // A host that may not have served has no rule, so it comes last.
-    for (PeerHolders.Absent each : peers.absent()) {
+    for (AbsentHolder each : peers.absent()) {
       if (each.assumed && !tails.contains(each.node)) {
         tails.add(each.node);
         chain.add(each.node);

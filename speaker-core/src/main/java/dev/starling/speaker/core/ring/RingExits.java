@@ -1,0 +1,70 @@
+package dev.starling.speaker.core.ring;
+
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.time.Instants;
+import java.util.List;
+
+/** Decides when each absent holder leaves the ring, and is only a tail. */
+final class RingExits {
+  /** A node that is gone stays in the ring until every member has it as a tail. */
+  static final long SKEW_NANOS = 500_000_000L;
+
+  private final MemberTable members;
+  private final List<AbsentHolder> absent;
+  private boolean anyLate;
+
+  /** Follows the list {@code absent}, which has the last to leave first. */
+  RingExits(MemberTable members, List<AbsentHolder> absent) {
+    this.members = members;
+    this.absent = absent;
+  }
+
+  /** Takes the holders out whose time has come, and returns the next such time. */
+  long update(HostSilence silence, long nowNanos) {
+    awaitLateMembers(silence, nowNanos);
+    absent.reversed().forEach(this::awaitEarlierLeavers);
+    long next = Instants.NEVER;
+    for (AbsentHolder each : absent) {
+      next = Instants.earlier(next, each.age(ringEndNanos(each), nowNanos));
+    }
+    return next;
+  }
+
+  /** A member that has not handled the view has no tail that leads to a node that has just left. */
+  private void awaitLateMembers(HostSilence silence, long nowNanos) {
+    boolean before = anyLate;
+    anyLate = !members.unconfirmed().isEmpty();
+    if (anyLate || before) {
+      absent.stream()
+          .filter(it -> silence.answers(it.node))
+          .forEach(it -> it.knownNanos = Instants.earlier(nowNanos, it.knownLimitNanos));
+    }
+  }
+
+  /** A late member may still lead to a host that left earlier, and has no tail for this one. */
+  private void awaitEarlierLeavers(AbsentHolder holder) {
+    for (AbsentHolder each : absent) {
+      if (each.beside != null && !each.report.stopping() && holder.hasTailFor(each)) {
+        long endNanos = Instants.earlier(ringEndNanos(each), holder.knownLimitNanos);
+        holder.knownNanos = Instants.later(holder.knownNanos, endNanos);
+      }
+    }
+  }
+
+  /**
+   * The ring may end at any absent host, so a holder stays in it as long as one whose rule has no
+   * tail for it. For the same reason a host that has stopped leaves last.
+   */
+  private long ringEndNanos(AbsentHolder holder) {
+    if (holder.report.stopping()) {
+      // The members have had notice, and the host may be about to shut down.
+      return holder.knownNanos + (holder.followsAnother ? 2 * SKEW_NANOS : SKEW_NANOS / 2);
+    }
+    return SKEW_NANOS
+        + absent.stream()
+            .filter(it -> it.beside != null && !it.report.stopping())
+            .filter(it -> !it.hasTailFor(holder))
+            .map(it -> it.knownNanos)
+            .reduce(holder.knownNanos, Instants::later);
+  }
+}
