@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** A node whose speaker is gone for a restart, while its grace runs. */
 final class AbsentNode {
@@ -71,6 +72,9 @@ final class AbsentNode {
 
   /** Whether the previous speaker left this grace, for a peer that may well be running. */
   boolean restored;
+
+  /** The other IPs wait for it too, but an answer could lead their clients to the wrong host. */
+  Predicate<ServiceIp> isKnownToServe = _ -> true;
 
   /** When its kernel last answered this speaker; 0 if never. */
   long lastHeardNanos;

@@ -32,6 +32,13 @@ final class MissedRestarts {
   /** No node probes such a host, so the wait for its next speaker is short. */
   static final long ARRIVAL_NANOS = 5_000_000_000L;
 
+  /** How far this speaker has followed a peer's report of a restart, since the last merge. */
+  private enum Report {
+    NONE,
+    ADOPTED,
+    WITHDRAWN
+  }
+
   private static final class Departed {
     final AbsentNode.Departure departure;
     final long endNanos;
@@ -43,6 +50,7 @@ final class MissedRestarts {
     final Set<ServiceIp> moved = new HashSet<>();
 
     Set<ServiceIp> ips = Set.of();
+    Report report = Report.NONE;
 
     /** The same IPs, the held ones first, because a long list is cut short. */
     List<ServiceIp> declared = List.of();
@@ -51,6 +59,16 @@ final class MissedRestarts {
       this.departure = departure;
       this.endNanos = endNanos;
       this.arrivalNanos = arrivalNanos;
+    }
+
+    /** A withdrawal is final, or two speakers would pass the report back and forth. */
+    boolean adopts(boolean reported) {
+      if (report == Report.NONE && reported) {
+        report = Report.ADOPTED;
+      } else if (report == Report.ADOPTED && !reported) {
+        report = Report.WITHDRAWN;
+      }
+      return report == Report.ADOPTED;
     }
 
     void setIps(List<ServiceIp> lastOwned) {
@@ -121,6 +139,7 @@ final class MissedRestarts {
     if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
       merged = true;
       mergeEndNanos = nowNanos + ARRIVAL_NANOS;
+      byNode.values().forEach(each -> each.report = Report.NONE);
     } else if (event instanceof Event.ForeignClaim claim && claim.states()) {
       byNode
           .values()
@@ -158,7 +177,7 @@ final class MissedRestarts {
       }
       boolean joined = present.containsKey(each.departure.node());
       long arrivalNanos =
-          isRunning(mergeEndNanos, nowNanos) && isDeclared(each.departure.node())
+          isRunning(mergeEndNanos, nowNanos) && each.adopts(isDeclared(each.departure.node()))
               ? mergeEndNanos
               : each.arrivalNanos;
       if (joined || isRunning(arrivalNanos, nowNanos)) {
@@ -182,6 +201,14 @@ final class MissedRestarts {
     until.forEach(
         (node, end) ->
             table.reservations.put(new Reservation(Reason.RESTARTING, node, heldBy(node)), end));
+  }
+
+  /** Whether the node has declared its restart, and its IPs wait for its next speaker. */
+  boolean isAwaited(String node) {
+    Departed departed = byNode.get(node);
+    return departed != null
+        && departed.departure.planned()
+        && declared.containsKey(departed.departure.member().node());
   }
 
   private Set<ServiceIp> heldBy(String node) {

@@ -276,7 +276,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
         for (String link : answered.getOrDefault(ip, List.of())) {
           HostMonitor monitor = each.monitors.get(link);
           MacAddress mac = monitor == null ? null : monitor.mac();
-          if (mac != null) {
+          if (mac != null && each.isKnownToServe.test(ip)) {
             next.computeIfAbsent(link, _ -> new TreeMap<>()).put(ip, mac);
             each.answered.add(ip);
           }

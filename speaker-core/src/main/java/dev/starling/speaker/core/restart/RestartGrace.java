@@ -73,6 +73,7 @@ public final class RestartGrace implements Part, FieldSource {
   private long peersRevision;
   private boolean peersHonourOwnGrace;
   private boolean resuming;
+  private boolean sawNoCandidate;
   private boolean hasSettled;
   private boolean mayAwait = true;
   private boolean mayListen = true;
@@ -155,13 +156,33 @@ public final class RestartGrace implements Part, FieldSource {
       case Event.ViewInstalled(View view) -> {
         backlogEndNanos = nowNanos + (step.hasLease() ? 0 : timeoutNanos);
         absent.viewChanged(view, linkChecks::addressesOf, this::heldBy, nowNanos, out);
-        if (resuming && restored != null) {
-          // Until this speaker settles, its election gives its own IPs to their proxy.
-          List<ServiceIp> ours = restored.owned();
-          absent.all().forEach(each -> each.moved.addAll(ours));
-        }
+        absent.all().forEach(this::excludeOwnIps);
+        absent.all().forEach(this::doubtOwnership);
       }
       default -> {}
+    }
+  }
+
+  /**
+   * Until this speaker settles, its election gives its own IPs to a peer. That peer has not served
+   * them if it is their proxy, or has started beside this speaker and claimed none.
+   */
+  private void excludeOwnIps(AbsentNode peer) {
+    if (restored == null || !(resuming || sawNoCandidate)) {
+      return;
+    }
+    Set<ServiceIp> held = Set.copyOf(peer.departure.held());
+    restored.owned().stream()
+        .filter(ip -> resuming || (!held.contains(ip) && !table.ledger.isCertain(ip)))
+        .forEach(peer.moved::add);
+  }
+
+  /** During a grace that this speaker has missed, its election takes the proxy for the owner. */
+  private void doubtOwnership(AbsentNode peer) {
+    if (awaitEndNanos != Instants.NEVER
+        && !peers.of(peer.departure.node()).absent().isEmpty()
+        && step.viewChange().leavers().containsKey(peer.departure.node())) {
+      peer.isKnownToServe = Set.copyOf(peer.departure.held())::contains;
     }
   }
 
@@ -191,6 +212,7 @@ public final class RestartGrace implements Part, FieldSource {
         restored.owned().forEach(ip -> table.ledger.servedBy(ip, node));
       }
       peersHonourOwnGrace = !ours.isEmpty();
+      sawNoCandidate |= restored != null && haveAllPeersJustStarted();
       holdsFromPeers = ours.stream().flatMap(List::stream).collect(Collectors.toSet());
       holdsFromPeers.stream()
           .filter(ip -> !hasSettled && !table.ledger.isCertain(ip))
@@ -226,6 +248,12 @@ public final class RestartGrace implements Part, FieldSource {
     boolean hadIps = restored != null && !restored.owned().isEmpty();
     wanted = new RestartField(own.graceMillis(), own.isRestarting(), hadIps, honoured);
     updateWaits(honoured.keySet(), nowNanos);
+  }
+
+  private boolean haveAllPeersJustStarted() {
+    return !members.others().isEmpty()
+        && members.hasAllFields()
+        && members.others().stream().noneMatch(it -> members.descriptionOf(it).settled());
   }
 
   private void updateWaits(Set<Long> honoured, long nowNanos) {
@@ -409,10 +437,10 @@ public final class RestartGrace implements Part, FieldSource {
     return absent.get(node) != null;
   }
 
-  /** Whether the node is within the grace of a planned restart. */
+  /** Whether the node is within the grace of a planned restart, or the wait that replaces it. */
   public boolean isAwaited(String node) {
     AbsentNode known = absent.get(node);
-    return known != null && known.departure.planned();
+    return known == null ? missed.isAwaited(node) : known.departure.planned();
   }
 
   /** Whether this speaker is to end now, and to leave its addresses and routes in place. */
