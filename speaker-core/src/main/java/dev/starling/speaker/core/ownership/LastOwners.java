@@ -69,6 +69,7 @@ record LastOwners(Set<Reservation> reservations) implements ClaimRule {
         switch (reservation.reason()) {
           case RESETTLING, ARRIVING -> table.isRefused(proposal.ip());
           case RESTARTING -> true;
+          case HIDDEN, STALLED -> table.ledger.lastOwner(proposal.ip()) == null;
           default -> false;
         };
     return mayLack

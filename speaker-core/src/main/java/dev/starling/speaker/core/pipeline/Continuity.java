@@ -104,7 +104,9 @@ final class Continuity implements ElectionPart, FieldSource {
 
   /** A member that replies to a hello just after its eviction has not failed. */
   private boolean isEvictedAlive(MemberId member) {
-    return local.isolation().awaitsHelloReplies() && local.members().nodeOf(member) != null;
+    return local.members().others().isEmpty()
+        && !local.isolation().mayClaimAlone()
+        && local.members().nodeOf(member) != null;
   }
 
   /** An evicted winner that never announced an IP is not its last owner. */

@@ -49,6 +49,9 @@ final class SilentPeer {
   /** Whether the detector knows that its host answers on no link. */
   boolean linksSilent;
 
+  /** Whether its host has answered during this silence. */
+  boolean hostAnswered;
+
   /** When it was last heard. */
   long sinceNanos;
 

@@ -22,8 +22,10 @@ import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
+import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.restart.RestartGrace;
@@ -310,6 +312,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       } else if (!linkChecks.heartbeatsUseOtherLink(peer.node, reply.link())) {
         // A reply on a second link must not hide that the cable of the heartbeats is cut.
         out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.HOST_ANSWERS));
+        peer.hostAnswered = true;
       }
     }
   }
@@ -438,7 +441,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
         input = null;
         out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.REVOKE));
       }
-      reportSilentLinks(peer, listeningNanos, out);
+      reportSilentLinks(peer, nowNanos, out);
       peer.monitors.values().forEach(monitor -> monitor.probe(listeningNanos, out));
       input =
           peer.foreseeEviction(misses, suspected.contains(peer.member), nowNanos) ? null : input;
@@ -446,15 +449,20 @@ public final class StallGrace implements ElectionPart, FieldSource {
   }
 
   /* The detector waits for this, because a firewall may drop its pings. */
-  private void reportSilentLinks(SilentPeer peer, long listeningNanos, StepEffects out) {
+  private void reportSilentLinks(SilentPeer peer, long nowNanos, StepEffects out) {
     boolean before = peer.linksSilent;
     peer.linksSilent =
         !policy.linkReplies()
             || peer.monitors.entrySet().stream()
                 .filter(on -> !linkChecks.heartbeatsUseOtherLink(peer.node, on.getKey()))
-                .allMatch(on -> on.getValue().hasMissed(2, listeningNanos));
+                .allMatch(on -> on.getValue().hasMissed(2, listening.at(nowNanos)));
     if (peer.linksSilent && !before) {
       out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.LINKS_SILENT));
+      if (peer.hostAnswered && !peer.stalled && members.others().size() == 1) {
+        // A power cut silences both at once, so this may be a pause of the switch.
+        table.reservations.put(
+            Reservation.Reason.ABSENT.of(peer.node), nowNanos + HeadStart.RESUME_NANOS);
+      }
     }
   }
 
