@@ -202,11 +202,11 @@ final class RunningSpeaker {
             kernel::checkPorts,
             fatalErrors);
     addresses = new AddressWorker(config, queue::post, this::isSettled, ports::addresses);
-    applications.beforeClaim(addresses::awaitRoutes);
     reporter = new NoteReporter(identity.executed(), this::warmUp);
     reporter.forwardTo(((Consumer<Note>) plans::onNote).andThen(peers::onNote));
     notifications = new NotificationDispatcher(reporter);
     loop = loop(config);
+    applications.beforeClaim(() -> loop.afterLease(addresses::awaitRoutes));
     heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
     timer = new SlowTimer(fatalErrors);
     watchdog = new Watchdog(loop::turnNanos, fatalErrors);

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -44,6 +45,9 @@ public final class Loop {
   /** Half of the second that a probe waits for its reply while the loop never rests. */
   private static final long BEHIND_NANOS = 500_000_000;
 
+  private static final long LEASE_WAIT_NANOS = 1_000_000_000;
+  private static final long LEASE_POLL_NANOS = 5_000_000;
+
   private final EventQueue queue;
   private final Speaker core;
   private final EffectExecutor executor;
@@ -53,6 +57,7 @@ public final class Loop {
   private final Thread thread;
 
   private volatile boolean permitHeld = true;
+  private volatile boolean actedOnPermit = true;
   private volatile boolean stopped;
   private volatile boolean settled;
   private volatile boolean knowsOwners;
@@ -96,6 +101,18 @@ public final class Loop {
   /** Ends the loop; no step begins after the one that may be under way. */
   public void stop() {
     stopped = true;
+  }
+
+  /**
+   * Runs {@code action} once the loop has handled a lease that has just returned, or after 1 s.
+   * Only that step requests the routes of an IP that was won without the lease.
+   */
+  public void afterLease(Runnable action) {
+    long endNanos = clock.getAsLong() + LEASE_WAIT_NANOS;
+    while (!actedOnPermit && hasPermit(clock.getAsLong()) && endNanos - clock.getAsLong() > 0) {
+      LockSupport.parkNanos(LEASE_POLL_NANOS);
+    }
+    action.run();
   }
 
   /** Whether the speaker had settled at the last step. */
@@ -277,9 +294,13 @@ public final class Loop {
     }
   }
 
-  private void lookAtPermit(long now) {
+  private boolean hasPermit(long now) {
     long until = permit.ofGroupNanos();
-    boolean held = until == Long.MAX_VALUE || until - now > 0;
+    return until == Long.MAX_VALUE || until - now > 0;
+  }
+
+  private void lookAtPermit(long now) {
+    boolean held = hasPermit(now);
     if (held != permitHeld) {
       permitHeld = held;
       step(new Event.PermitChanged(held), now);
@@ -301,6 +322,7 @@ public final class Loop {
 
   private void step(Event event, long now) {
     executor.execute(core.step(event, now), now);
+    actedOnPermit = permitHeld;
     // Before the owners, whose listeners read it.
     settled = core.isSettled();
     knowsOwners = core.knowsOwners();

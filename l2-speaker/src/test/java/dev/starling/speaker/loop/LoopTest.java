@@ -35,6 +35,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -213,6 +215,21 @@ class LoopTest {
     membership.permit(Long.MAX_VALUE);
     turns(1);
     assertThat(status().state()).isEqualTo(SpeakerState.ACTIVE);
+  }
+
+  @Test
+  void anActionWaitsUntilTheLoopHasHandledAReturnedLease() throws InterruptedException {
+    joinTwo();
+    membership.permit(now);
+    turns(1);
+    membership.permit(Long.MAX_VALUE);
+    var ran = new CountDownLatch(1);
+
+    Thread.ofPlatform().daemon().start(() -> loop.afterLease(ran::countDown));
+
+    assertThat(ran.await(100, TimeUnit.MILLISECONDS)).isFalse();
+    turns(1);
+    assertThat(ran.await(10, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

@@ -82,6 +82,7 @@ final class MixedHost {
   private CommandScheduler<Hooks> commands;
   private CommandScheduler.Election election = CommandScheduler.Election.NONE;
   private boolean tested;
+  private boolean hasRunCommand;
   private boolean sharedServerIsDown;
   boolean sharedCheckFails;
   private OwnerCheck ownerCheck = newOwnerCheck();
@@ -115,6 +116,11 @@ final class MixedHost {
     return isAwake() && tested;
   }
 
+  /** Whether only an earlier speaker has promoted the application. */
+  boolean hasInheritedPromotion() {
+    return isAwake() && promoted && !hasRunCommand;
+  }
+
   boolean isInService() {
     return isChecking() && isConnected() && !drained && !node().draining;
   }
@@ -140,6 +146,7 @@ final class MixedHost {
   /** Starts a speaker. Half of the first checks take seconds. */
   void start() {
     tested = false;
+    hasRunCommand = false;
     sharedCheckFails = sharedServerIsDown;
     restarting = false;
     keepsRoute = false;
@@ -384,9 +391,7 @@ final class MixedHost {
     for (var start : commands.update(election, node.hasPermit(now), stallNanos, now)) {
       // A stopping speaker waits for its onRelease.
       long waitNanos = start.run().change().owned() ? cluster.loops.waitNanos(node) : 0;
-      // A real onClaim waits for its route, which the loop requests when it notices the lease.
-      waitNanos += start.run().change().owned() && !node.permitHeld ? 30 * MS : 0;
-      if (waitNanos == 0) {
+      if (waitNanos == 0 && (node.permitHeld || !start.run().change().owned())) {
         run(start);
       } else {
         later(node, waitNanos, () -> runLate(start));
@@ -395,6 +400,11 @@ final class MixedHost {
   }
 
   private void runLate(CommandScheduler.Start<Hooks> start) {
+    // As Loop.afterLease does.
+    if (!node().permitHeld && node().hasPermit(cluster.nowNanos())) {
+      later(node(), 5 * MS, () -> runLate(start));
+      return;
+    }
     runCommands();
     if (commands.confirm(start, node().hasPermit(cluster.nowNanos()))) {
       run(start);
@@ -405,6 +415,7 @@ final class MixedHost {
 
   private void run(CommandScheduler.Start<Hooks> start) {
     promoted = start.run().change().owned();
+    hasRunCommand = true;
     promotions += promoted ? 1 : 0;
     if (promoted && !hasRoute()) {
       throw new AssertionError(name + " runs onClaim without the route");
