@@ -41,9 +41,10 @@ class ClusterSimTest {
     assertThatNoException().isThrownBy(() -> Scenarios.run(623179207, _ -> {}));
   }
 
-  @Test
-  void aClaimJustBeforeAPartitionHealsYieldsToTheLargerGroup() {
-    assertThatNoException().isThrownBy(() -> Scenarios.run(655643731, _ -> {}));
+  @ParameterizedTest
+  @ValueSource(longs = {655643731, 359914183})
+  void aClaimJustAsAPartitionHealsYieldsToTheLargerGroup(long seed) {
+    assertThatNoException().isThrownBy(() -> Scenarios.run(seed, _ -> {}));
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.Rendezvous;
@@ -17,6 +18,11 @@ class DifferingFilesSimTest {
   @Test
   void everyIpThatAFileNamesHasOneOwnerThatKnowsIt() {
     assertThat(Histories.firstFailure(Seeds.share(40), DifferingFilesSimTest::run)).isEmpty();
+  }
+
+  @Test
+  void theOldOwnerStopsWhenAnEarlierClaimTurnsOutToBeTheSuccessors() {
+    assertThatNoException().isThrownBy(() -> run(359_913_629));
   }
 
   private static void run(long seed) {

@@ -108,6 +108,7 @@ public final class DuplicateAddressProbe {
     long waitNanos = WAIT_MIN_NANOS;
     long claimedNanos;
     long ignoreClaimsUntilNanos = NEVER;
+    long tieWonNanos = NEVER;
 
     Check(ServiceIp ip) {
       this.ip = ip;
@@ -243,6 +244,14 @@ public final class DuplicateAddressProbe {
     return claimed.size() <= ProbeQueue.BURST;
   }
 
+  /** Gives up the ties just won, because a host of a larger group may not yield in them. */
+  void concedeTies(long nowNanos) {
+    checks.values().stream()
+        .filter(it -> it.claimed && it.tieWonNanos != NEVER)
+        .filter(it -> nowNanos - it.tieWonNanos < SAME_MOMENT_NANOS)
+        .forEach(it -> markAnsweredElsewhere(it, nowNanos));
+  }
+
   /** Begins an election. {@link #end} forgets each IP that was not passed to {@link #admits}. */
   public void begin() {
     election++;
@@ -356,6 +365,7 @@ public final class DuplicateAddressProbe {
       return false;
     }
     check.probes = 0;
+    check.tieWonNanos = nowNanos;
     // Probe sooner than usual: both hosts answer meanwhile, and probes may be lost.
     check.waitNanos = WAIT_MIN_NANOS / 2;
     at(check, nowNanos + tieLeftNanos);

@@ -63,7 +63,8 @@ public final class PlannedMoves {
     }
   }
 
-  private record Released(SortedSet<String> links, long untilNanos) {}
+  /** A member with an earlier {@code claim} may yet turn out to be the successor. */
+  private record Released(SortedSet<String> links, long untilNanos, @Nullable Claim claim) {}
 
   /** An IP that must be announced once more on one link. */
   public record Reminder(String link, ServiceIp ip) {}
@@ -140,8 +141,8 @@ public final class PlannedMoves {
             if (!next.containsKey(ip)
                 && (successor == null
                     ? assignment.refused().test(ip)
-                    : !isClaimedBy(successor, ip, nowNanos))) {
-              released.put(ip, new Released(links, nowNanos + PLAN_SKEW_NANOS));
+                    : !isClaimedBy(successor, claims.get(ip), nowNanos))) {
+              released.put(ip, new Released(links, nowNanos + PLAN_SKEW_NANOS, claims.get(ip)));
               releasedHasChanged = true;
             }
           });
@@ -153,6 +154,13 @@ public final class PlannedMoves {
             .keySet()
             .removeIf(
                 ip -> !mayAnswer || next.containsKey(ip) || !goesToAnotherNode(ip, assignment));
+    releasedHasChanged |=
+        released
+            .entrySet()
+            .removeIf(
+                it ->
+                    isClaimedBy(
+                        assignment.owners().get(it.getKey()), it.getValue().claim, nowNanos));
   }
 
   private static boolean goesToAnotherNode(ServiceIp ip, Assignment assignment) {
@@ -163,9 +171,10 @@ public final class PlannedMoves {
   }
 
   /* Whether the successor answers already, because it received the change before this speaker. */
-  private boolean isClaimedBy(String successor, ServiceIp ip, long nowNanos) {
-    Claim claim = claims.get(ip);
-    return claim != null
+  private static boolean isClaimedBy(
+      @Nullable String successor, @Nullable Claim claim, long nowNanos) {
+    return successor != null
+        && claim != null
         && claim.by != null
         && claim.by.node() == MemberId.hash(successor)
         && (claim.contested || nowNanos - claim.lastNanos < REANNOUNCE_NANOS);

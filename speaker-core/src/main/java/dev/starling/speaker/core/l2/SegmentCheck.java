@@ -111,6 +111,7 @@ public final class SegmentCheck implements SegmentProbe {
     if (!quorum.yields()) {
       groups.clear();
     } else if (!input.yields() || (newGroup && verifies)) {
+      probe.concedeTies(listeningNanos);
       verifies = probe.verify(listeningNanos);
     }
     newGroup = false;
