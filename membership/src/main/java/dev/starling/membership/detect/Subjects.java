@@ -44,6 +44,9 @@ final class Subjects {
    */
   private boolean keepingUp;
 
+  /** Whether so many replies are late that a missing one may wait in our own queue. */
+  private boolean backlogged;
+
   /**
    * Members whose timeout was shortened since the last tick. Their deadline may lie in the past
    * although the tick is on time.
@@ -138,6 +141,18 @@ final class Subjects {
     keepingUp =
         subject.roundTrips.isPrompt()
             || probed.values().stream().anyMatch(s -> s.lastAck > 0 && s.roundTrips.isPrompt());
+    if (backlogged || subject.roundTrips.delayNanos() > 0) {
+      reviewBacklog();
+    }
+  }
+
+  private void reviewBacklog() {
+    long late = all().stream().filter(it -> !it.silent && it.roundTrips.delayNanos() > 0).count();
+    boolean before = backlogged;
+    backlogged = late > 1 && 2 * late >= probed.size();
+    if (before && !backlogged) {
+      shortened.addAll(probed.keySet());
+    }
   }
 
   /**
@@ -308,7 +323,7 @@ final class Subjects {
     if (subject != null && subject.echoes && subject.lastAck > 0 && graceNanos > 0) {
       return timeoutNanos;
     }
-    if (subject != null && !subject.roundTrips.isPrompt()) {
+    if (subject != null && (backlogged || !subject.roundTrips.isPrompt())) {
       return StarvationDetector.TIMEOUTS * timeoutNanos;
     }
     return starvation.timeouts(member, subject != null && subject.isInterrupted()) * timeoutNanos;

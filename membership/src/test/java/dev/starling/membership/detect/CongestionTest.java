@@ -38,6 +38,16 @@ class CongestionTest {
   }
 
   @Test
+  void lateRepliesOfOthersExcuseAMemberWhoseLastReplyWasPrompt() {
+    var all = new DetectorNet(5, 359_913_654);
+    all.runForMillis(1_000);
+    all.members.forEach(member -> all.readingNanos.put(member, SLOW_NANOS));
+    all.runForMillis(1_000);
+
+    assertThat(all.suspicions).isEmpty();
+  }
+
+  @Test
   void theDelayIsToldForAsLongAsItLasts() {
     congest();
     assertThat(net.delayNanos(slow)).isBetween(100 * MS, 800 * MS);
