@@ -68,7 +68,7 @@ final class Departure {
   boolean watch(long nowNanos, Outbox out) {
     report(host.whyAlive(), "the Pods", out);
     host.want(nowNanos);
-    leftNanos = nowNanos;
+    leftNanos = host.answeredNanos();
     confirmed.stop();
     heldSince.clear();
     return isWatched(nowNanos);

@@ -52,6 +52,7 @@ final class Host {
   private boolean suspected;
   private boolean crashed;
   private boolean answered;
+  private long answeredNanos;
 
   /** Whether the latest probe began too early for its silence to count. */
   private boolean early;
@@ -127,6 +128,11 @@ final class Host {
     return answered;
   }
 
+  /** Returns the time of that answer. It may be old, because only the leader probes on. */
+  long answeredNanos() {
+    return answeredNanos;
+  }
+
   boolean isSilent(long nowNanos) {
     return silent.isRunning(nowNanos);
   }
@@ -191,6 +197,7 @@ final class Host {
       learnBaseline(result, nowNanos);
     } else if (result.answered() != null) {
       answered = true;
+      answeredNanos = nowNanos;
       quiet.stop();
       recent.start(nowNanos, EVIDENCE_MILLIS);
       watch.start(nowNanos, WATCH_MILLIS);

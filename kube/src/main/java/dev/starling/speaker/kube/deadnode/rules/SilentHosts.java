@@ -209,8 +209,10 @@ public final class SilentHosts {
     long share = absent * Math.max(2 * GAP_MILLIS, SHARE_MILLIS * (members.size() + 1));
     if (peer.bare) {
       // A TCP probe may leave a line in the kubelet's log, and one without an answer is useless.
+      // But only a probe ends the refusal of a silent host's Pods.
+      long otherMillis = peer.stage == null ? PAUSE_MAX_MILLIS : SLOW_MILLIS;
       return Math.max(
-          share, peer.baseline == ProbeResult.Way.NEIGHBOUR ? BARE_MILLIS : PAUSE_MAX_MILLIS);
+          share, peer.baseline == ProbeResult.Way.NEIGHBOUR ? BARE_MILLIS : otherMillis);
     }
     boolean old =
         peer.misses > 0 && Instants.millisBetween(peer.sinceNanos, nowNanos) > LONG_SILENCE_MILLIS;

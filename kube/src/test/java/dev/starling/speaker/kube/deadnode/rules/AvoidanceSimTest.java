@@ -185,6 +185,19 @@ class AvoidanceSimTest {
   }
 
   @Test
+  void aRefusalEndsSoonAfterAHostWithoutASpeakerAnswersForTheFirstTime() {
+    hasSpeaker = false;
+    probesPass = false;
+    api = false;
+    connect(false);
+    run(21_000);
+    assertThat(rules.refused()).hasSize(2);
+    connect(true);
+    run(1_200);
+    assertThat(rules.refused()).isEmpty();
+  }
+
+  @Test
   void aWholeOutageFailsRequestsOnlyAtItsStart() {
     for (long seed : Seeds.of(100)) {
       var random = new SplittableRandom(seed);

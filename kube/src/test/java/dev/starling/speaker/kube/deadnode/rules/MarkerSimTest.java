@@ -32,6 +32,11 @@ class MarkerSimTest {
     assertThat(marks).isGreaterThanOrEqualTo(SEEDS / 3);
   }
 
+  @Test
+  void aNewLeaderDoesNotTakeAnOldAnswerForARecentOne() {
+    assertThat(history(359_914_587, EnumSet.allOf(Guard.class)).violations).isEmpty();
+  }
+
   @ParameterizedTest
   // These two only say why a host that answers has no speaker.
   @EnumSource(
