@@ -159,11 +159,15 @@ final class MixedJudge {
   }
 
   private void excuseFencing(MixedHost host) {
+    // The tick that ends a lapse counts too, because the peers may have reconnected within it.
+    long millis = lapsedMillis.merge(host, MixedPlayer.TICK_MILLIS, Long::sum);
     if (!host.node().alive || (host.node().permitHeld && host.isAwake())) {
       lapsedMillis.remove(host);
-    } else if (lapsedMillis.merge(host, MixedPlayer.TICK_MILLIS, Long::sum) < FENCED_MILLIS) {
+    }
+    if (!host.node().alive || millis < FENCED_MILLIS) {
       return;
-    } else if (!host.node().permitHeld
+    }
+    if (!host.node().permitHeld
         && faults.any(it -> it.kind == SimulatedKind.SLOW && it.strikes(host))) {
       clients.excuseDatabase(host, "a slow owner is fenced");
     } else if (!strict && hosts.stream().anyMatch(other -> hasEvicted(other, host))) {

@@ -50,7 +50,10 @@ final class MixedOutages {
     ServiceIp ip = cluster.ips.getFirst();
     unlisted = !isServed(ip) && (unlisted || hosts.stream().anyMatch(it -> !it.ips.contains(ip)));
     afterSwitch = !isServed(ip) && (afterSwitch || faults.any(it -> it.kind == Kind.SWITCH));
-    if (isServed(ip) || !couldBeServed(ip) || (afterSwitch && awaitsFirstCheck(ip))) {
+    if (isServed(ip)
+        || !couldBeServed(ip)
+        || (afterSwitch && awaitsFirstCheck(ip))
+        || (unlisted && isPrimaryRestarting())) {
       if (causes > 0) {
         excuses.count(
             "outage",
@@ -92,6 +95,12 @@ final class MixedOutages {
   private boolean awaitsFirstCheck(ServiceIp ip) {
     MixedHost owner = hosts.get(Objects.requireNonNull(cluster.connections.neighbours.get(ip)));
     return owner.isAwake() && !owner.isChecking();
+  }
+
+  /** An IP that joins a {@code together} service must not move the primary to be served. */
+  private boolean isPrimaryRestarting() {
+    return hosts.stream()
+        .anyMatch(it -> it.promoted && (!it.node().alive || (it.isAwake() && !it.isChecking())));
   }
 
   /** The host serves on until another has the IP. */

@@ -235,6 +235,10 @@ final class MixedPlayer {
       pass(100);
       await(() -> hosts.stream().noneMatch(MixedHost::awaitsFailback));
     }
+    if (hosts.stream().anyMatch(MixedHost::hasInheritedPromotion)) {
+      // Without any owner, onRelease runs 4 s after settling, which can follow the first check.
+      pass(1_000);
+    }
     if (settings.provided()) {
       await(provider::isAtRest);
       provider.checkAtRest();

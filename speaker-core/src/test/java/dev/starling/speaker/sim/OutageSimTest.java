@@ -158,7 +158,10 @@ class OutageSimTest {
             run.cluster.runMillis(1);
           }
           run.cutPower(run.owner);
-          run.cluster.runMillis(probed ? 110 : 210);
+          for (int millis = 0; millis < (probed ? 110 : 210); millis++) {
+            probed &= run.areReferencesTested();
+            run.cluster.runMillis(1);
+          }
           run.expectOneMemberLess();
         });
   }
@@ -313,6 +316,20 @@ class OutageSimTest {
       return cluster.nodes.stream()
           .map(node -> node.detector.hostProbeStatus().hosts().get(cluster.nodes.get(owner).id))
           .allMatch(kernel -> kernel == null || kernel == HostProbeStatus.Kernel.ANSWERS);
+    }
+
+    /** A probe counts as missed only while another tested kernel replies. */
+    boolean areReferencesTested() {
+      var owned = cluster.nodes.get(owner).id;
+      return cluster.nodes.stream()
+          .filter(node -> node.index != owner)
+          .allMatch(
+              node ->
+                  node.detector.hostProbeStatus().hosts().entrySet().stream()
+                      .anyMatch(
+                          it ->
+                              !it.getKey().equals(owned)
+                                  && it.getValue() == HostProbeStatus.Kernel.ANSWERS));
     }
 
     String ownerName() {

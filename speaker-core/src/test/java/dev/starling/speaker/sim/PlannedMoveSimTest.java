@@ -45,9 +45,9 @@ class PlannedMoveSimTest {
         }
         allowed.add(SimNode.nameOf(random.nextInt(size)));
         cluster.allow(allowed, within);
-        // What was heard of one change is over before the next.
+        // The last node to hear of a change ends its 3.3 s of announcements before the next.
         // While files differ a third node may serve, and its claim is remembered for longer.
-        cluster.runMillis((cluster.fromFiles ? 9100 : 3300) + random.nextInt(4000));
+        cluster.runMillis((cluster.fromFiles ? 9100 : 5300) + random.nextInt(4000));
       }
       cluster.allow(null, within);
       cluster.runMillis(6000);

@@ -195,6 +195,9 @@ final class OutageCauses {
           double until = Math.min(fault.to(), fault.from() + Timers.HANDOVER);
           allowed.add(new Allowance(Excuse.IN_A_HANDOVER, fault.from(), until, Timers.KERNEL));
         }
+        if (fault.kind() == Kind.STALL && !ofOwner && setup.hostCount() == 2) {
+          addUnrenewedLease(fault);
+        }
         // A standby cannot answer for an owner that is outside its view.
         boolean cutOff = excuses.wasAnyCutOff(fault.from(), spell.from());
         boolean hidden =
@@ -220,6 +223,15 @@ final class OutageCauses {
         }
       }
       default -> {}
+    }
+  }
+
+  /** A stalled peer cannot renew a lease that a pause has ended, so the owner goes on alone. */
+  private void addUnrenewedLease(Episode stall) {
+    for (Episode pause : seen.episodes()) {
+      if (pause.kind() == Kind.SWITCH && stall.touches(pause.to(), pause.to() + Timers.HEARTBEAT)) {
+        allowed.add(after(Excuse.WHILE_A_LONE_OWNER_PROBES, pause.to(), Timers.FAILOVER));
+      }
     }
   }
 

@@ -87,6 +87,16 @@ class ClientRulesTest {
   }
 
   @Test
+  void aPairsOwnerGoesOnAloneIfItsPeerIsStalledAfterAPause() {
+    MadeUp pair =
+        new MadeUp(Setup.of(2)).fault(Kind.SWITCH, ALL, 10, 10.5).silent(Service.DNS, 10, 10.85);
+
+    assertThat(pair.broken()).containsExactly(Rule.NO_ANSWER);
+    assertThat(pair.fault(Kind.STALL, "n2", 10.45, 12).broken()).isEmpty();
+    assertThat(pair.silent(Service.DNS, 10, 11).broken()).containsExactly(Rule.NO_ANSWER);
+  }
+
+  @Test
   void aStopBesideAStallExcusesNoSecondsBesideAFitHost() {
     three.fault(Kind.STALL, "n2", 10, 14.4).fault(Kind.STOP, "n1", 10.1, 16);
 
