@@ -84,7 +84,10 @@ class MixedSimTest {
         777_487_181,
         477_669_967,
         477_670_382,
-        477_670_580
+        477_670_580,
+        839_366_442,
+        603_518_292,
+        204_243_335
       })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);

@@ -196,6 +196,244 @@ class OverlapsSimTest {
         """);
   }
 
+  @Test
+  void aStandbyThatCrashesBesideAStartingPrimaryGetsNoGraceForItsIps() {
+    check(
+        """
+        hosts 2
+        options no-damping shared-check web-drains
+        prefer n2
+        pace exact
+        simulate bgp connections failing-minor-check one-service provider
+        timing 222010984
+        connect
+        firewall n2 for 3.061s
+        wait 3.3s
+        rest
+        connect
+        restart n1 for 1.891s
+        wait 0.24s
+        stop n2 for 3.798s
+        wait 4.3s
+        crash n2 for 0.963s
+        wait 3s
+        """);
+  }
+
+  @Test
+  void twoSpeakersDoNotPassAWithdrawnRestartBackAndForth() {
+    check(
+        """
+        hosts 4
+        options db-unique shared-check web-balanced
+        prefer n3 n1 n2
+        pace exact
+        simulate bgp connections one-service provider
+        timing 222011524
+        connect
+        switch for 3.05s
+        wait 3.7s
+        power n1 for 2.952s
+        wait 0.48s
+        stall n2 for 4.972s
+        wait 4.22s
+        stall n4 for 0.48s
+        wait 1.98s
+        rest
+        connect
+        partition n2 for 4.55s
+        wait 0.5s
+        restart n2 for 2.083s
+        wait 3.7s
+        partition n1 for 1.197s
+        allow lost-lease
+        wait 3s
+        """);
+  }
+
+  @Test
+  void aRestartingHolderLeavesTheRingAfterAStalledOne() {
+    check(
+        """
+        hosts 4
+        options db-excludes even-spread shared-check
+        prefer n3
+        pace exact
+        simulate bgp connections failing-minor-check link-address one-service
+        timing 839366659
+        slow n3 for 16.77s
+        wait 0.389s
+        connect
+        stall n4 for 3.93s
+        wait 3.06s
+        restart n2 for 2.314s
+        wait 2s
+        """);
+  }
+
+  @Test
+  void aStoppedHolderStaysInTheRingBesideAStopThatOneMemberMissed() {
+    check(
+        """
+        hosts 4
+        options shared-check web-balanced
+        prefer n1 n3 n2 n4
+        pace exact
+        simulate bgp connections link-address one-service provider
+        timing 839368848
+        slow n1 for 13.254s
+        wait 0.478s
+        connect
+        firewall n1 for 0.58s
+        wait 0.28s
+        stop n2 for 4.62s
+        wait 0.54s
+        stop n4 for 4.418s
+        wait 2s
+        """);
+  }
+
+  @Test
+  void aClaimDoesNotWaitForTheRuleOfAnotherIp() {
+    check(
+        """
+        hosts 2
+        options shared-check web-balanced web-drains
+        prefer n2 n1
+        pace exact
+        simulate connections one-service
+        timing 839368295
+        slow n2 for 16.032s
+        wait 0.267s
+        connect
+        partition n1 for 6.877s
+        wait 0.32s
+        crash n1 for 1.196s
+        wait 5s
+        """);
+  }
+
+  @Test
+  void aSecondClaimGetsItsWholeWaitForTheAddress() {
+    check(
+        """
+        hosts 2
+        options db-excludes even-spread no-damping shared-check
+        prefer n2
+        pace exact
+        simulate connections link-address one-service
+        timing 839368838
+        slow n1 for 17.548s
+        wait 0.03s
+        connect
+        firewall n2 for 0.77s
+        wait 0.44s
+        port n2 for 4.476s
+        wait 4s
+        """);
+  }
+
+  @Test
+  void aPauseOfTheSwitchJustAfterTheDatagramsFailPromotesNoStandby() {
+    check(
+        """
+        hosts 2
+        options db-excludes no-damping shared-check
+        prefer n1 n2
+        web-failback 2s
+        pace exact
+        simulate bgp no-graceful-restart one-service provider
+        timing 839369184
+        partition n2 for 2.599s
+        wait 0.08s
+        switch for 0.243s
+        wait 2s
+        """);
+  }
+
+  @Test
+  void aStoppedHolderStaysInTheRingUntilALateMemberKnows() {
+    check(
+        """
+        hosts 4
+        options no-damping shared-check web-drains
+        prefer n4
+        web-failback 0s
+        pace exact
+        simulate bgp connections one-service
+        timing 603518361
+        slow n3 for 13.786s
+        wait 0.418s
+        connect
+        stop n1 for 4.384s
+        wait 2s
+        """);
+  }
+
+  @Test
+  void anEvictedOwnerThatRepliesBeforeTheWitnessKeepsItsIps() {
+    check(
+        """
+        hosts 2
+        options shared-check
+        prefer n1
+        pace exact
+        simulate bgp one-service provider
+        timing 603518466
+        slow n2 for 17.986s
+        wait 0.343s
+        stall n1 for 3.326s
+        wait 0.78s
+        router for 3.356s
+        wait 3.3s
+        switch for 0.173s
+        wait 2s
+        """);
+  }
+
+  @Test
+  void aStandbyThatWakesBehindAPartitionGivesTheOwnerAHeadStart() {
+    check(
+        """
+        hosts 2
+        options no-damping shared-check
+        web-failback 0s
+        pace exact
+        simulate bgp one-service provider
+        timing 204242946
+        slow n2 for 18.184s
+        wait 0.133s
+        partition n1 for 4.219s
+        wait 0.18s
+        stall n1 for 3.249s
+        wait 5s
+        """);
+  }
+
+  @Test
+  void twoMembersDoNotSwapTheirReportsOfAnAbsentHolder() {
+    check(
+        """
+        hosts 4
+        options even-spread no-damping shared-check web-drains
+        prefer n1 n3 n2
+        web-failback 2s
+        pace exact
+        simulate bgp connections one-service
+        timing 204243307
+        connect
+        stop n3 for 1.83s
+        wait 3.56s
+        cable n4 for 1.775s
+        wait 0.9s
+        crash n2 for 1.531s
+        wait 1s
+        cable n3 for 1.886s
+        allow unfinished-merge
+        wait 2s
+        """);
+  }
+
   private static void check(String script) {
     assertThatNoException()
         .isThrownBy(() -> MixedScripts.check(Script.parse("overlap", script), new MixedExcuses()));
