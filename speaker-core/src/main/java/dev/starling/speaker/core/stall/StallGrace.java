@@ -510,10 +510,10 @@ public final class StallGrace implements ElectionPart, FieldSource {
             : Instants.earlier(peer.neededNanos, neededNanos);
   }
 
-  /* The loss of a subnet may have silenced all peers, and this node would only reclaim the IP. */
+  /* An eviction helps no IP if this node cannot serve it, and may be the one that is deaf. */
   private boolean isCutOffWith(IpRanking ranking, @Nullable NodeFacts self) {
     return self != null
-        && ranking.demand().touches(self.lostSubnets())
+        && (ranking.demand().touches(self.lostSubnets()) || (self.draining() && silent.size() > 1))
         && silent.size() >= members.others().size();
   }
 
@@ -531,7 +531,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
 
   /*
    * A draining speaker stays the owner in its own election. Of three nodes, the third cannot evict
-   * a stalled successor without this speaker's alert.
+   * a stalled successor without this speaker's alert. If all peers are silent, this one may be deaf.
    */
   private boolean blocksHandover(
       SilentPeer peer,
@@ -539,6 +539,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       SortedMap<String, NodeFacts> all,
       SortedMap<String, NodeFacts> others) {
     return peer.node.equals(ranking.successor(node, all))
+        && silent.size() < members.others().size()
         && ranking.successor(node, others) != null;
   }
 
