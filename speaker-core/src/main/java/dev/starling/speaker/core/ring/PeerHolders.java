@@ -261,7 +261,7 @@ public final class PeerHolders {
 
   /** Whether a member has merged, and its report is on the way. */
   boolean awaitsReports() {
-    return absent.stream().anyMatch(it -> it.merging);
+    return !members.hasAllFields() || absent.stream().anyMatch(it -> it.merging);
   }
 
   /** Returns how many nodes outside the view have announced their stop or restart. */
