@@ -380,6 +380,9 @@ final class MixedHost {
 
   private void tick(SimNode node) {
     runCommands();
+    if (!node.hasPermit(cluster.nowNanos())) {
+      later(node, commands.restNanos(cluster.nowNanos()), this::runCommands);
+    }
     runOwnerCheck();
     later(node, CommandScheduler.TICK_NANOS, () -> tick(node));
   }

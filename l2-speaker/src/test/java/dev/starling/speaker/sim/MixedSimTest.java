@@ -87,7 +87,10 @@ class MixedSimTest {
         477_670_580,
         839_366_442,
         603_518_292,
-        204_243_335
+        204_243_335,
+        311_005_958,
+        311_005_964,
+        311_006_362
       })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);

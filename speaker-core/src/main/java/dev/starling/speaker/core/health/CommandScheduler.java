@@ -108,6 +108,7 @@ public final class CommandScheduler<T> {
   private final Map<Entry, Start<T>> running = new HashMap<>();
   private Election observed = Election.NONE;
   private long unsettledWithPermit;
+  private boolean awaitsPermit;
   private boolean begun;
   private boolean stopped;
   private boolean restarting;
@@ -280,6 +281,7 @@ public final class CommandScheduler<T> {
     long stallNanos = evicted ? 0 : stallGraceNanos + 2 * TICK_NANOS;
     // This also catches a pause of the whole process, during which a peer ran its onClaim.
     boolean lapsed = nowNanos - permitNanos > Math.max(PERMIT_GRACE_NANOS, stallNanos);
+    awaitsPermit = !held && !lapsed;
     if (held) {
       permitNanos = nowNanos;
       unsettledWithPermit = election.unsettled;
@@ -300,7 +302,8 @@ public final class CommandScheduler<T> {
 
   /** Returns the time until the next {@link #update}. A late release prolongs two primaries. */
   public long restNanos(long nowNanos) {
-    long next = nowNanos + TICK_NANOS;
+    // Two stalls would count as one if no update saw the permit between them.
+    long next = nowNanos + (awaitsPermit ? TICK_NANOS / 10 : TICK_NANOS);
     for (Entry entry : entries.values()) {
       long dueNanos = entry.tracker.deadlineNanos();
       // A restart suspends the updates of a tracker, and leaves its deadline in the past.
