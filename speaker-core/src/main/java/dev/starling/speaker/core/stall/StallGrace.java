@@ -531,7 +531,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
 
   /*
    * A draining speaker stays the owner in its own election. Of three nodes, the third cannot evict
-   * a stalled successor without this speaker's alert. If all peers are silent, this one may be deaf.
+   * a stalled successor without this speaker's alert. If all peers are silent, it may be deaf.
    */
   private boolean blocksHandover(
       SilentPeer peer,
