@@ -220,8 +220,7 @@ public final class HeadStart {
     }
     // Without a quorum, a lease that was lost only just now is no evidence: the remaining speaker
     // of a pair loses its lease at the end of every stall grace. One that wakes from a pause of its
-    // own
-    // evicts its peer about a timeout later.
+    // own evicts its peer about a timeout later.
     return peer.contact != Contact.STALLED
         || (lostLease && nowNanos - leaseLostNanos > 3 * step.leaseNanos() / 4);
   }
