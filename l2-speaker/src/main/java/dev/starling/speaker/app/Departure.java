@@ -1,10 +1,13 @@
 package dev.starling.speaker.app;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Footprint;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.connections.kernel.KernelWorker;
+import dev.starling.speaker.core.ring.RingExits;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Set;
@@ -22,8 +25,15 @@ final class Departure {
    * Call it after the threads that keep the changes have ended.
    *
    * @param last whether no later speaker on this node can remove them
+   * @param limitNanos the latest end of the wait for the peers' rings
    */
-  static void clean(SpeakerSettings config, KernelWorker kernel, boolean restart, boolean last) {
+  static void clean(
+      SpeakerSettings config, KernelWorker kernel, boolean restart, boolean last, long limitNanos)
+      throws InterruptedException {
+    if (last && kernel.isInARing()) {
+      // Without its rules, this host would reset the packets that the peers still pass through it.
+      NANOSECONDS.sleep(Math.min(RingExits.AFTER_STOP_NANOS, limitNanos - System.nanoTime()));
+    }
     Set<Footprint.Need> needs = EnumSet.noneOf(Footprint.Need.class);
     if (!last) {
       needs.add(Footprint.Need.NEXT_SPEAKER);

@@ -546,8 +546,7 @@ final class RunningSpeaker {
     }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
     leaveGroup();
-
-    leaveHost(restart);
+    leaveHost(restart, beganNanos + DRAIN_LIMIT.toNanos());
     if (reloader != null) {
       reloader.close();
     }
@@ -576,7 +575,7 @@ final class RunningSpeaker {
         keeping ? " for a restart, and kept its IPs" : drained ? "" : ", not drained in time");
   }
 
-  private void leaveHost(boolean restart) throws InterruptedException {
+  private void leaveHost(boolean restart, long limitNanos) throws InterruptedException {
     kernel.close();
     bgp.awaitStop();
     gateways.end();
@@ -584,7 +583,7 @@ final class RunningSpeaker {
     deadNodes.stopAvoiding();
     addresses.close();
     if (joined.isDone()) {
-      Departure.clean(inForce, kernel, restart, plans.mustRemoveRules());
+      Departure.clean(inForce, kernel, restart, plans.mustRemoveRules(), limitNanos);
     }
   }
 

@@ -5,8 +5,11 @@ import static dev.starling.speaker.sim.ConnectionsSimTest.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.kernel.ConnectionRule;
+import dev.starling.speaker.core.kernel.KernelRequest;
+import dev.starling.speaker.core.ring.RingExits;
 import dev.starling.speaker.sim.ConnectionsSimTest.Run;
 import dev.starling.speaker.sim.SimConnections.Connection;
 import dev.starling.speaker.sim.SimConnections.Fate;
@@ -14,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -148,6 +153,37 @@ class RingSimTest {
           routed.cluster.kill(routed.random.nextInt(routed.size));
           routed.cluster.runMillis(3_000);
         });
+  }
+
+  @Test
+  void theLastSpeakerOfAHostMayRemoveItsRulesAfterItsWait() {
+    routed(
+        routed -> {
+          Cluster cluster = routed.cluster;
+          connect(routed, routed.all().subList(2, routed.size));
+          cluster.connections.applyNanos = 40 * MS;
+          for (SimNode node : cluster.nodes.subList(0, 2).stream().toList()) {
+            cluster.afterStep = cluster.afterStep.andThen(removeRulesAfterStop(cluster, node));
+            cluster.terminate(node.index);
+            cluster.runMillis(routed.random.nextLong(3_000));
+          }
+          cluster.runMillis(5_000);
+          assertThat(cluster.connections.hasTable(1)).isFalse();
+        });
+  }
+
+  private static BiConsumer<SimNode, List<Effect>> removeRulesAfterStop(
+      Cluster cluster, SimNode leaver) {
+    Runnable remove =
+        () -> {
+          cluster.connections.ask(leaver, new KernelRequest.RemoveTable(Set.of()));
+          cluster.afterStep.accept(leaver, List.of());
+        };
+    return (node, effects) -> {
+      if (node == leaver && effects.stream().anyMatch(Effect.Leave.class::isInstance)) {
+        cluster.timeline.in(RingExits.AFTER_STOP_NANOS, remove);
+      }
+    };
   }
 
   @Test

@@ -146,6 +146,12 @@ public final class KernelWorker {
     return needs;
   }
 
+  /** Whether other hosts' packets may pass through this one after this speaker's end. */
+  public boolean isInARing() {
+    Parts running = parts;
+    return running != null && tracked == null && !running.forwarder.rules().isEmpty();
+  }
+
   private static boolean hasOpenConnection(Set<ServiceIp> ips) {
     if (ips.isEmpty()) {
       return false;

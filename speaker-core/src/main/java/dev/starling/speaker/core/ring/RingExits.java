@@ -5,9 +5,12 @@ import dev.starling.speaker.core.time.Instants;
 import java.util.List;
 
 /** Decides when each absent holder leaves the ring, and is only a tail. */
-final class RingExits {
+public final class RingExits {
   /** A node that is gone stays in the ring until every member has it as a tail. */
   static final long SKEW_NANOS = 500_000_000L;
+
+  /** A stopped host must keep its rules this long after its speaker has left the group. */
+  public static final long AFTER_STOP_NANOS = 5 * SKEW_NANOS / 2;
 
   private final MemberTable members;
   private final List<AbsentHolder> absent;
