@@ -184,9 +184,7 @@ final class Groups {
       SimNode node = cluster.node(member);
       if (node != null && node != coordinator) {
         ViewId before = node.view == null ? null : node.view.id();
-        // A member ignores the views of a coordinator that it has evicted.
-        boolean ignored =
-            !view.isMerge() && node.view != null && !node.view.members().contains(coordinator.id);
+        boolean ignored = !view.isMerge() && hasEvicted(node, coordinator);
         if (!ignored) {
           node.awaitsView(cluster.nowNanos() + OFFER_NANOS);
         }
@@ -195,6 +193,16 @@ final class Groups {
       }
     }
     install(coordinator, view);
+  }
+
+  /* Such a member ignores the coordinator's views, unless their merged view is on its way. */
+  private boolean hasEvicted(SimNode node, SimNode coordinator) {
+    View last = Objects.requireNonNull(coordinator.view);
+    boolean merging =
+        last.isMerge()
+            && last.members().contains(node.id)
+            && node.isAwaitingView(cluster.nowNanos());
+    return !merging && node.view != null && !node.view.members().contains(coordinator.id);
   }
 
   /* A view is taken from one's own coordinator; a merged one, if it merges what one still has. */
