@@ -95,10 +95,6 @@ final class MixedJudge {
         invariants.release("a partition");
       }
     }
-    if (fault.isOutage() && hosts.size() == 2 && primary() == null) {
-      // A lone host without the IP cannot rule out another primary, and so ends its drain.
-      hosts.forEach(each -> clients.excuseDatabase(each, "a lone host ends its drain"));
-    }
     if (fault.kind == Kind.SWITCH && fault.millis >= CUT_OFF_MILLIS) {
       hosts.forEach(each -> clients.excuse(each, "an outage of the switch"));
     }

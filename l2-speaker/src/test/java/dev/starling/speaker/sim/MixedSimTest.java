@@ -90,7 +90,8 @@ class MixedSimTest {
         204_243_335,
         311_005_958,
         311_005_964,
-        311_006_362
+        311_006_362,
+        222_012_746
       })
   void rareOperationsKeepThePromises(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);
@@ -137,7 +138,9 @@ class MixedSimTest {
         777_486_501,
         584_361_891,
         584_361_979,
-        584_362_198
+        584_362_198,
+        742_916_964,
+        721_146_425
       })
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);

@@ -437,8 +437,8 @@ public final class Connections implements Part, FieldSource {
     }
     var reach = new Reachability(node, members, peers, support, assignment, facts);
     boolean tail = peers.isTailOfAbsent(ip, silence, forwarding.lifetimeNanos(), nowNanos);
-    return drains.isCutOff(
-            ip.ip(), ready && reach.isUnreachable(ip, tail), reach.mayClaimLate(ip), nowNanos)
+    boolean unreachable = ready && reach.isUnreachable(ip, tail, cutOff.isSeparated());
+    return drains.isCutOff(ip.ip(), unreachable, reach.mayClaimLate(ip), nowNanos)
         ? LocalDrains.End.UNREACHABLE
         : null;
   }

@@ -64,6 +64,11 @@ public final class CutOff {
     return outdated ? mergedNanos : Instants.NEVER;
   }
 
+  /** Whether an absent node may be serving: this node is cut off, or a probed host answers. */
+  public boolean isSeparated() {
+    return cutOff || silence.anyAnswers();
+  }
+
   /** Whether the peers have taken this host for dead, and have not reported to it since. */
   public boolean isOutdated() {
     return outdated;

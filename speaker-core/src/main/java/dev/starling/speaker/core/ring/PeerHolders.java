@@ -242,15 +242,24 @@ public final class PeerHolders {
   }
 
   /**
-   * Whether the node stays a mere tail for now. The smaller side has no ring without the others.
+   * Whether the node stays a mere tail for now. The smaller side has no ring without the others,
+   * and a starting speaker belongs to neither side.
    */
   boolean isRejoining(String node) {
     for (AbsentHolder each : absent) {
       if (each.rejoining && each.node.equals(node)) {
-        return 2 * absent.stream().filter(it -> it.merged).count() <= speakers.size();
+        long merged = absent.stream().filter(it -> it.merged).count();
+        return 2 * merged <= speakers.size() - startingSpeakers();
       }
     }
     return false;
+  }
+
+  private long startingSpeakers() {
+    return speakers.keySet().stream()
+        .filter(node -> !isReady(node))
+        .filter(node -> absent.stream().noneMatch(it -> it.merged && it.node.equals(node)))
+        .count();
   }
 
   /** Whether the node has left without notice, and its host is not known to be dead. */

@@ -16,8 +16,12 @@ public record Reachability(
     KernelReport.Support support,
     Assignment assignment,
     SortedMap<String, NodeFacts> facts) {
-  /** Whether no node passes packets on, or this node's replies would not reach the clients. */
-  public boolean isUnreachable(KeptIp ip, boolean tailOfAbsent) {
+  /**
+   * Whether no node passes packets on, or this node's replies would not reach the clients.
+   *
+   * @param separated whether a node outside the view may serve this node's clients
+   */
+  public boolean isUnreachable(KeptIp ip, boolean tailOfAbsent, boolean separated) {
     NodeFacts self = facts.get(node);
     if (self == null || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))) {
       return true;
@@ -26,7 +30,8 @@ public record Reachability(
     if (owner == null) {
       // The other side of a partition has an owner, and onRelease must not wait for long. An IP
       // without an election has neither.
-      return assignment.services().apply(ip.ip()) != null
+      return separated
+          && assignment.services().apply(ip.ip()) != null
           && 2 * (facts.size() + peers.stopped()) <= members.knownNodes().size()
           && !tailOfAbsent
           && !peers.isHeld(ip.ip())
