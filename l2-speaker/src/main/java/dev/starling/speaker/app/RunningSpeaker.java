@@ -576,12 +576,12 @@ final class RunningSpeaker {
   }
 
   private void leaveHost(boolean restart, long limitNanos) throws InterruptedException {
-    kernel.close();
+    kernel.close(limitNanos);
     bgp.awaitStop();
     gateways.end();
     plans.endPing();
     deadNodes.stopAvoiding();
-    addresses.close();
+    addresses.close(limitNanos);
     if (joined.isDone()) {
       Departure.clean(inForce, kernel, restart, plans.mustRemoveRules(), limitNanos);
     }

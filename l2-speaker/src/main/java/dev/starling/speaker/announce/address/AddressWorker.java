@@ -62,7 +62,7 @@ public final class AddressWorker {
    */
   private static final long FIRST_CLAIM_NANOS = 4_000_000_000L;
 
-  private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
+  private static final long CLOSE_NANOS = 500_000_000L;
 
   private record Request(SetAddresses desired, long madeNanos) {}
 
@@ -329,9 +329,14 @@ public final class AddressWorker {
 
   /** Removes the speaker's addresses. If netlink hangs, they expire. */
   public void close() throws InterruptedException {
+    close(System.nanoTime());
+  }
+
+  /** The same, but waits for a late thread until {@code limitNanos}. */
+  public void close(long limitNanos) throws InterruptedException {
     closed = true;
     wake();
-    if (!thread.join(CLOSE_LIMIT)) {
+    if (!thread.join(Duration.ofNanos(Math.max(CLOSE_NANOS, limitNanos - System.nanoTime())))) {
       LOG.warn("the addresses were not removed in time; they will expire");
     }
   }

@@ -223,16 +223,20 @@ public final class KernelWorker {
   }
 
   /** Applies the last rules, and leaves them to expire. */
-  public synchronized void close() throws InterruptedException {
+  public void close() throws InterruptedException {
+    close(System.nanoTime());
+  }
+
+  /** The same, but waits for late threads until {@code limitNanos}. */
+  public synchronized void close(long limitNanos) throws InterruptedException {
     closed = true;
     Parts running = parts;
     if (running != null) {
-
       running.prober.routine.stop();
       running.paths.routine.stop();
       running.inspector.routine.stop();
-      running.forwarder.upkeep.close();
-      running.divider.upkeep.close();
+      running.forwarder.upkeep.close(limitNanos);
+      running.divider.upkeep.close(limitNanos);
     }
   }
 }

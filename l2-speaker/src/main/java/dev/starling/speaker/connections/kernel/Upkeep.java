@@ -21,7 +21,7 @@ public final class Upkeep {
   private static final long PATIENCE_NANOS = 2_000_000_000L;
 
   private static final long RETRY_NANOS = 20_000_000L;
-  private static final Duration END_LIMIT = Duration.ofMillis(500);
+  private static final long END_NANOS = 500_000_000L;
 
   /** Applies one kind of change. Only the thread calls it. */
   public interface Keeper {
@@ -102,8 +102,14 @@ public final class Upkeep {
 
   /** Applies the last state, and ends the thread. */
   public void close() throws InterruptedException {
+    close(System.nanoTime());
+  }
+
+  /** The same, but waits for a late thread until {@code limitNanos}. */
+  void close(long limitNanos) throws InterruptedException {
     routine.stop();
-    if (started && !routine.awaitEnd(END_LIMIT)) {
+    long waitNanos = Math.max(END_NANOS, limitNanos - System.nanoTime());
+    if (started && !routine.awaitEnd(Duration.ofNanos(waitNanos))) {
       LOG.warn("the thread {} has not applied its last rules in time", name);
     }
   }
