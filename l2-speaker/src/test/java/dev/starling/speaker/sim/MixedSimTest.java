@@ -140,7 +140,8 @@ class MixedSimTest {
         584_361_979,
         584_362_198,
         742_916_964,
-        721_146_425
+        721_146_425,
+        723_003_965
       })
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);

@@ -58,6 +58,9 @@ public final class PeerHolders {
   }
 
   public void handle(Event event) {
+    if (event instanceof Event.PermitChanged(boolean held)) {
+      exits.leaseChanged(held);
+    }
     if (event instanceof Event.StallChanged(Stall stall)
         && live().containsKey(members.nameOf(stall.member()))) {
       switch (stall.phase()) {

@@ -15,11 +15,18 @@ public final class RingExits {
   private final MemberTable members;
   private final List<AbsentHolder> absent;
   private boolean anyLate;
+  private boolean leased = true;
+  private boolean lapsed;
 
   /** Follows the list {@code absent}, which has the last to leave first. */
   RingExits(MemberTable members, List<AbsentHolder> absent) {
     this.members = members;
     this.absent = absent;
+  }
+
+  void leaseChanged(boolean held) {
+    leased = held;
+    lapsed = true;
   }
 
   /** Takes the holders out whose time has come, and returns the next such time. */
@@ -33,15 +40,19 @@ public final class RingExits {
     return next;
   }
 
-  /** A member that has not handled the view has no tail that leads to a node that has just left. */
+  /**
+   * A member that has not handled the view has no tail that leads to a node that has just left. A
+   * silent host would swallow the ring's packets, unless this node's own outage explains that.
+   */
   private void awaitLateMembers(HostSilence silence, long nowNanos) {
     boolean before = anyLate;
     anyLate = !members.unconfirmed().isEmpty();
     if (anyLate || before) {
       absent.stream()
-          .filter(it -> silence.answers(it.node))
+          .filter(it -> lapsed || silence.answers(it.node))
           .forEach(it -> it.knownNanos = Instants.earlier(nowNanos, it.knownLimitNanos));
     }
+    lapsed = !leased;
   }
 
   /** A late member may still lead to a host that left earlier, and has no tail for this one. */
