@@ -259,6 +259,13 @@ final class MixedHost {
             .anyMatch(it -> it.node().equals(name) && it.leftMillis(cluster.nowNanos()) != null);
   }
 
+  /** Whether a delay of the damping waits for this host's recovery, and so outlasts a rest. */
+  boolean isDampedUntilFit() {
+    return sick
+        && node().speaker.diagnosis().failbackDelays().stream()
+            .anyMatch(it -> it.node().equals(name));
+  }
+
   /** Whether the check with {@code when: owner} counts as failing. */
   boolean isBackingOff() {
     return !ownerCheck.verdict().state().isGood();

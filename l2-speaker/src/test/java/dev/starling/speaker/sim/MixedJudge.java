@@ -7,6 +7,7 @@ import dev.starling.chaos.history.script.Line.Limit;
 import dev.starling.chaos.history.script.Line.Mark;
 import dev.starling.chaos.history.script.SimulatedKind;
 import dev.starling.chaos.history.script.Words;
+import dev.starling.speaker.core.health.CommandScheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,9 @@ final class MixedJudge {
     } else if (fault.isOutage() || fault.isolates() || fault.hidesTheHost()) {
       clients.excuse(host, "an outage of its host");
     }
+    if (fault.endsTheSpeaker() && host != invariants.primary && host.isDampedUntilFit()) {
+      invariants.release("a restart ends the damping");
+    }
     if (worsens(fault) && host == invariants.primary) {
       invariants.release("a fault of the primary");
     }
@@ -166,16 +170,17 @@ final class MixedJudge {
     if (!host.node().permitHeld
         && faults.any(it -> it.kind == SimulatedKind.SLOW && it.strikes(host))) {
       clients.excuseDatabase(host, "a slow owner is fenced");
-    } else if (!strict && hosts.stream().anyMatch(other -> hasEvicted(other, host))) {
+    } else if (!strict && hosts.stream().anyMatch(other -> hasEvicted(other, host, millis))) {
       // It cannot rule out that a peer was the primary meanwhile.
       clients.excuseDatabase(host, "an evicted owner is fenced");
     }
   }
 
-  private static boolean hasEvicted(MixedHost other, MixedHost host) {
+  private static boolean hasEvicted(MixedHost other, MixedHost host, long lapsedMillis) {
     var view = other.node().view;
+    // After so long a lapse, the owner does not wait to learn whether that peer is cut off too.
     return other.isAwake()
-        && other.isConnected()
+        && (other.isConnected() || lapsedMillis * 1_000_000 > CommandScheduler.PERMIT_GRACE_NANOS)
         && view != null
         && !view.members().contains(host.node().id);
   }
