@@ -49,6 +49,34 @@ class RestartSimTest {
   }
 
   @Test
+  void aSpeakerWithoutARestartFileResumesItsIpsAlthoughTheirProxyRestarts() {
+    Consumer<Run> history =
+        run -> {
+          run.restart(run.victim);
+          run.cluster.runMillis(1_000);
+          int proxy =
+              run.cluster.nodes.stream()
+                  .filter(it -> it.alive && it.proxied.containsKey(run.ip))
+                  .findFirst()
+                  .orElseThrow()
+                  .index;
+          run.restart(proxy);
+          run.cluster.runMillis(80);
+          run.placed.start(run.victim);
+          run.cluster.runMillis(3_000);
+          // Without a hold, a host that awaits its first check cannot tell that the IP is its own.
+          if (!run.cluster.fromFiles || !run.placed.failback.isZero()) {
+            assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
+          }
+          assertThat(run.given(run.ip)).isSubsetOf(run.macOf(run.name));
+          run.placed.start(proxy);
+          run.cluster.runMillis(3_000);
+          assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
+        };
+    simulate(3, history);
+  }
+
+  @Test
   void aLatePeerHonoursTheGraceAndCountsAsNoOwnerMeanwhile() {
     simulate(
         3,

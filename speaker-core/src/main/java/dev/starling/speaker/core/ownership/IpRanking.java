@@ -38,6 +38,11 @@ public record IpRanking(
     return Election.owner(demand, order.stream().filter(it -> !it.equals(node)).toList(), facts);
   }
 
+  /** Whether {@code node} ranks before {@code other}, be they candidates or not. */
+  public boolean precedes(String node, String other) {
+    return order.stream().takeWhile(it -> !it.equals(other)).anyMatch(node::equals);
+  }
+
   /** Returns all candidates, best first, and why each other node is excluded. */
   public Ranking candidates(SortedMap<String, NodeFacts> facts) {
     return Election.rank(demand, order, facts);

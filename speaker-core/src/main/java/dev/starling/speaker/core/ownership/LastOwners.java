@@ -50,15 +50,15 @@ record LastOwners(Set<Reservation> reservations) implements ClaimRule {
               && (peer.equals(last)
                   || (!table.ledger.isCertain(ip)
                       && reservations.contains(Reason.STARTING.of(peer))
-                      && (reservation.ips().contains(ip) || outranks(peer, round, ranking))));
+                      && (reservation.ips().contains(ip) || ranking.precedes(peer, round.node()))));
       // If the peer was the last owner, its grace has ended.
       case STARTING ->
           eligible && !peer.equals(last) && !wasOwn && table.standings().isHeldBy(peer, ip);
       case RESETTLING ->
           eligible
               && (peer.equals(last) || table.standings().isHeldBy(peer, ip))
-              && outranks(peer, round, ranking);
-      case ARRIVING -> eligible && !wasOwn && outranks(peer, round, ranking);
+              && ranking.precedes(peer, round.node());
+      case ARRIVING -> eligible && !wasOwn && ranking.precedes(peer, round.node());
     };
   }
 
@@ -76,11 +76,5 @@ record LastOwners(Set<Reservation> reservations) implements ClaimRule {
         && table.standings().together(proposal.ip()).stream()
             .map(ip -> table.rankings().get(ip))
             .anyMatch(other -> other != null && covers(reservation, proposal.round, other));
-  }
-
-  private static boolean outranks(String peer, Proposal.Round round, IpRanking ranking) {
-    return ranking.order().stream()
-        .takeWhile(it -> !it.equals(round.node()))
-        .anyMatch(peer::equals);
   }
 }

@@ -14,6 +14,7 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.FailoverTracker;
+import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.step.Part;
@@ -168,20 +169,42 @@ public final class RestartGrace implements Part, FieldSource {
    * them if it is their proxy, or has started beside this speaker and claimed none.
    */
   private void excludeOwnIps(AbsentNode peer) {
+    Set<ServiceIp> held = Set.copyOf(peer.departure.held());
+    if (restored == null && resuming && hasJustLeft(peer)) {
+      inferOwnIps(peer, held);
+    }
     if (restored == null || !(resuming || sawNoCandidate)) {
       return;
     }
-    Set<ServiceIp> held = Set.copyOf(peer.departure.held());
     restored.owned().stream()
         .filter(ip -> resuming || (!held.contains(ip) && !table.ledger.isCertain(ip)))
         .forEach(peer.moved::add);
+  }
+
+  /** Without a restart file, only the holds and the ranks tell this node's IPs from the proxy's. */
+  private void inferOwnIps(AbsentNode peer, Set<ServiceIp> held) {
+    for (IpRanking ranking : table.rankings().values()) {
+      if (!held.contains(ranking.ip())
+          && (holdsFromPeers.contains(ranking.ip())
+              || ranking.precedes(node, peer.departure.node()))) {
+        peer.moved.add(ranking.ip());
+      }
+    }
+    if (placement.awaitsFirstResults()) {
+      // An untested node ranks last, so further IPs may be its own.
+      peer.isKnownToServe = held::contains;
+    }
+  }
+
+  private boolean hasJustLeft(AbsentNode peer) {
+    return step.viewChange().leavers().containsKey(peer.departure.node());
   }
 
   /** During a grace that this speaker has missed, its election takes the proxy for the owner. */
   private void doubtOwnership(AbsentNode peer) {
     if (awaitEndNanos != Instants.NEVER
         && !peers.of(peer.departure.node()).absent().isEmpty()
-        && step.viewChange().leavers().containsKey(peer.departure.node())) {
+        && hasJustLeft(peer)) {
       peer.isKnownToServe = Set.copyOf(peer.departure.held())::contains;
     }
   }
