@@ -141,7 +141,9 @@ class MixedSimTest {
         584_362_198,
         742_916_964,
         721_146_425,
-        723_003_965
+        723_003_965,
+        707_353_276,
+        707_353_616
       })
   void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
     assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);

@@ -61,11 +61,13 @@ public final class IsolationDetector {
 
   /**
    * Records that a peer is suspected. A witness's reply from before the peer fell silent does not
-   * show which of the two is cut off, so it is discarded.
+   * show which of the two is cut off, so it is discarded. A late loop dates such a reply too late,
+   * so no reply counts that only this lateness has kept valid.
    */
   public void suspected(long silentNanos, long nowNanos) {
     if (silentNanos > 0) {
-      witness.forgetBefore(nowNanos - silentNanos * 2 / 3, nowNanos);
+      long ageNanos = Math.min(silentNanos * 2 / 3, WitnessMonitor.FRESH_NANOS);
+      witness.forgetBefore(nowNanos - ageNanos, nowNanos);
     }
     suspicionUntilNanos = nowNanos + EARLY_PROBE_NANOS;
   }
