@@ -184,9 +184,10 @@ public final class RestartGrace implements Part, FieldSource {
   /** Without a restart file, only the holds and the ranks tell this node's IPs from the proxy's. */
   private void inferOwnIps(AbsentNode peer, Set<ServiceIp> held) {
     for (IpRanking ranking : table.rankings().values()) {
-      if (!held.contains(ranking.ip())
-          && (holdsFromPeers.contains(ranking.ip())
-              || ranking.precedes(node, peer.departure.node()))) {
+      boolean ranksFirst =
+          ranking.demand().eligibility().of(node) != null
+              && ranking.precedes(node, peer.departure.node());
+      if (!held.contains(ranking.ip()) && (holdsFromPeers.contains(ranking.ip()) || ranksFirst)) {
         peer.moved.add(ranking.ip());
       }
     }
