@@ -5,7 +5,7 @@ set -euo pipefail
 . "$(dirname "$0")/../starling.sh"
 keep_ips_in_restarts
 
-commit=feb4e099
+commit=d42ecceb
 
 # This build has a start-up cache, so the baseline gets one too.
 needs() {

@@ -84,7 +84,7 @@ class HostLifeIT {
     Shell.in(home)
         .run(
             """
-        cp "$(bin/lib/baseline feb4e099 --packages)"/*.deb "$1/baseline.deb"
+        cp "$(bin/lib/baseline d42ecceb --packages)"/*.deb "$1/baseline.deb"
         bin/package --no-build --no-aot --output "$1"
         """,
             folder);

@@ -71,7 +71,7 @@ final class HelmReleaseIT extends PackageCase {
 
   /** The first baseline has no chart. */
   @ParameterizedTest
-  @EnumSource(names = {"SECOND", "THIRD", "FOURTH"})
+  @EnumSource(names = {"SECOND", "THIRD", "FOURTH", "FIFTH"})
   @Tag("long")
   void helm4UpgradesAnOlderBaselineInPlace(Baseline baseline) throws IOException {
     upgrade(baseline, 4);

@@ -10,10 +10,11 @@ public enum Baseline {
   SECOND("31c7adf5"),
   THIRD("e5bce61e"),
   FOURTH("89306565"),
-  FIFTH("feb4e099");
+  FIFTH("feb4e099"),
+  SIXTH("d42ecceb");
 
   /** The baseline from which every CI run upgrades; tests of the others are tagged long. */
-  public static final Baseline NEWEST = FIFTH;
+  public static final Baseline NEWEST = SIXTH;
 
   private final String commit;
 
@@ -46,7 +47,7 @@ public enum Baseline {
               "quorum-lease");
       case THIRD -> with(SECOND, "stale-plans", "stall-grace", "check-weights", "even-spread");
       case FOURTH -> with(THIRD, "firewall-grace", "health-challenges", "balance");
-      case FIFTH -> with(FOURTH, "balance-sessions", "service-probes");
+      case FIFTH, SIXTH -> with(FOURTH, "balance-sessions", "service-probes");
     };
   }
 

@@ -76,7 +76,8 @@ class SettingsSurfaceTest {
             "host-89306565",
             "kubernetes-89306565",
             "host-feb4e099",
-            "kubernetes-feb4e099")) {
+            "kubernetes-feb4e099",
+            "host-d42ecceb")) {
       lines.addAll(read(name, Baseline.text("files/" + name + ".yaml")));
     }
     Baseline.assertKept("settings-files.txt", lines);
