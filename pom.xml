@@ -437,8 +437,8 @@
           <argLine>${tests.jvm} -XX:+UseParallelGC</argLine>
           <skipTests>${skipUnitTests}</skipTests>
           <excludedGroups>${tests.excluded}</excludedGroups>
-          <!-- Tests must not lean on each other; the seed is printed with a failure. -->
-          <runOrder>random</runOrder>
+          <!-- The default follows the file system, so two machines would differ. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <seed>${seed}</seed>
           </systemPropertyVariables>
@@ -470,6 +470,7 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>--enable-native-access=ALL-UNNAMED</argLine>
+          <runOrder>alphabetical</runOrder>
           <excludedGroups>${tests.excluded}</excludedGroups>
         </configuration>
         <executions>

@@ -43,7 +43,7 @@ run_steps() {
   [[ ! $part =~ ^(all|adapters)$ ]] ||
     step 'Training the start-up cache' env TRAIN_AOT_IF_STALE=1 bin/lib/train-aot
   case $part in
-    basic | quick) test_step "$title" run_kinds "${steady[@]}" ;;
+    basic | quick) test_step "$title" run_kinds ${simulate:+core-simulations} unit ;;
     module) test_step "Running the tests of $module" run_kinds "${steady[@]}" slow-unit ;;
     unit) test_step "$title" run_kinds "${steady[@]}" "${more[@]}" ;;
     simulations) test_step 'Running simulations' run_kinds simulations ;;

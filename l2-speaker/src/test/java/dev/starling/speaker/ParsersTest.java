@@ -21,6 +21,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * fuzz test or with the reason why it needs none; one that is not listed, or does so no more,
  * fails. What reads its input by other means than these, character by character say, is not seen.
  */
+@Tag("exhaustive")
 class ParsersTest {
   /** The calls that make a parser: owner, method and the types of its parameters. */
   private static final Pattern DECODING =

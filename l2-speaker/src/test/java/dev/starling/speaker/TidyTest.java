@@ -23,9 +23,11 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sizes and words that the house keeps, over the sources of every module. */
+@Tag("exhaustive")
 class TidyTest {
   private static final int METHOD_LINES_MAX = 60;
   private static final int FILE_LINES_MAX = 600;

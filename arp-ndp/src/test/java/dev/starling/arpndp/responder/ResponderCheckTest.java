@@ -8,6 +8,7 @@ import dev.starling.arpndp.wire.HexFrame;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,7 @@ class ResponderCheckTest {
 
   @ParameterizedTest
   @MethodSource("rows")
+  @Tag("exhaustive")
   void everyRowAndEveryPrefixAndEveryFlippedBitIsJudgedAsExpected(Row row) {
     check.check(row.frame());
     for (int length = 0; length < row.frame().length; length++) {

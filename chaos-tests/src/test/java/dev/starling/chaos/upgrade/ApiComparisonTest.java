@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The comparison itself, on small jars that the test compiles. */
+@Tag("exhaustive")
 class ApiComparisonTest {
   private static final String INTERNAL = "@org.jetbrains.annotations.ApiStatus.Internal ";
 

@@ -355,6 +355,7 @@ class ConversionTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void anyMixOfDirectivesGivesGoodSettings() {
     List<String> lines =
         List.of(

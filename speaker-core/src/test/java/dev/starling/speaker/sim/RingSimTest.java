@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ring keeps every connection while any or all speakers are away, and while nodes join. */
@@ -70,6 +71,7 @@ class RingSimTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void speakersMayStopCrashAndRestartInAnyOrder() {
     Consumer<Run> history = RingSimTest::replaceSpeakers;
     simulate(DRAIN, history);

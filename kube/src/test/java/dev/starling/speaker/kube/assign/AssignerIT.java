@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -520,8 +519,9 @@ class AssignerIT {
   }
 
   private static Function<Request, Reply> withJitter(Function<Request, Reply> sender) {
+    var random = new Random(1);
     return request -> {
-      LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(30_000_000));
+      LockSupport.parkNanos(random.nextLong(30_000_000));
       return sender.apply(request);
     };
   }
