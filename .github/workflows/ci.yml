@@ -8,7 +8,7 @@ on:
 permissions:
   contents: read
 env:
-  # The weekly run has the long parts instead.
+  # The weekly run has the long parts instead, and the search.
   LONG: ${{ github.event_name == 'schedule' && '--long' || '' }}
   # Optional: other servers than Debian's own for FRR 10 and the guest kernels.
   DEBIAN_MIRROR: ${{ vars.DEBIAN_MIRROR }}
@@ -66,13 +66,6 @@ jobs:
         with:
           path: ~/.cache/starling
           key: starling-${{ runner.arch }}-${{ matrix.part }}${{ env.LONG }}-${{ hashFiles('bin/lib/baseline', 'bin/lib/debian.sh', 'bin/lib/frr-*', 'chaos-tests/**', '!chaos-tests/src/**', '!chaos-tests/target/**') }}
-      # What the fuzz tests have learnt, so that each run goes on where the last one ended.
-      - uses: actions/cache@v4
-        if: matrix.part == 'fuzz'
-        with:
-          path: target/fuzz/*/corpus
-          key: fuzz-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: fuzz-
       - if: env.SYSTEM_TESTS == 'true'
         run: chaos-tests/kube/build all metallb
       # Namespaces and raw frames need root. sudo would take Go from the PATH, and Maven would use
@@ -94,6 +87,38 @@ jobs:
             */target/junit-reports
             target/ci
             target/logs
+          if-no-files-found: ignore
+  # Fresh seeds gate no change: only a serious finding or a high rate of findings fails this job.
+  search:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # What the fuzz tests have learnt, so that each run goes on where the last one ended.
+      - uses: actions/cache@v4
+        with:
+          path: target/fuzz/*/corpus
+          key: fuzz-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: fuzz-
+      - run: >-
+          sudo -E env "HOME=$HOME" "PATH=$PATH" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository"
+          bin/search --minutes 120
+      - if: always()
+        run: sudo chown -R "$USER" ~/.m2 .
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: search
+          path: |
+            target/search
+            target/fuzz/*/findings
+            target/fuzz/*/log
           if-no-files-found: ignore
   reproducible:
     runs-on: ubuntu-24.04

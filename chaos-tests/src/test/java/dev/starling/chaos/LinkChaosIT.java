@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @SharedLab("five-hosts")
 @Tag("hosts")
 @Tag("links")
+@Tag("long")
 class LinkChaosIT extends ChaosCase {
   private static final String OTHER_MAC = "02:77:00:00:01:01";
 
@@ -76,7 +77,6 @@ class LinkChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void theKeyMayChangeWhileACardIsGone() {
     String key = SpeakerFiles.newKey();
     Watch watch = Watch.start(lab);
@@ -143,13 +143,11 @@ class LinkChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void aHardwareAddressMayChangeDuringARotation() {
     keys.rotateAround(this::changeHardwareAddress);
   }
 
   @Test
-  @Tag("long")
   void aSwitchMaySnoopDuringARotation() {
     keys.rotateAround(
         () -> {

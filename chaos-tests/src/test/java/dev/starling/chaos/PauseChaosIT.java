@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What happens to the time of a speaker: it is paused, or the machine is busy. */
 @SharedLab("five-hosts")
 @Tag("hosts")
+@Tag("long")
 class PauseChaosIT extends ChaosCase {
   /** The observer remembers five minutes. */
   private static final int PART_SECONDS = 120;
@@ -29,26 +30,22 @@ class PauseChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void anOwnerThatWasPausedForSecondsNeverAnswersBesideAnother() {
     aPausedOwnerNeverAnswersBesideAnother(5_000);
   }
 
   @Test
-  @Tag("long")
   void anOwnerThatWasPausedForAMinuteNeverAnswersBesideAnother() {
     pauseOwnerFor(60_000);
   }
 
   @Test
   @Tag("alone")
-  @Tag("long")
   void aBusyMachineMovesNothing() {
     keepBusyFor(10, false, 0);
   }
 
   @Test
-  @Tag("long")
   @Tag("alone")
   void aMachineThatIsBusyForTenMinutesMovesNothing() {
     keepBusyFor(600, true, 0);
@@ -59,7 +56,6 @@ class PauseChaosIT extends ChaosCase {
    * With less than it takes, the group falls apart.
    */
   @Test
-  @Tag("long")
   @Tag("alone")
   void whereOthersTakeNearlyAllOfTheProcessorsNothingMoves() {
     // A strain comes and goes. Without any the loops had no larger share, and this was no test.

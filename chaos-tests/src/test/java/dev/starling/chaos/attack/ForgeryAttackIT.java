@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 @SharedLab("attacked")
 @Tag("security")
 @Tag("alone")
+@Tag("long")
 class ForgeryAttackIT extends AttackCase {
   private String sender;
   private String receiver;

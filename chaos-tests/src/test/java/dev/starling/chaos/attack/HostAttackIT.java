@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 @SharedLab("attacked")
 @Tag("security")
 @Tag("alone")
+@Tag("long")
 class HostAttackIT extends AttackCase {
   private static final int CONNECTIONS = 300;
   private static final long HINTS_MILLIS = 4_000;
@@ -84,7 +85,6 @@ class HostAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void aForgedWordThatNobodyListensEvictsNobodyWhoLives() {
     // The ports of the knocking sockets can be overheard; here the stranger is told them.
     List<byte[]> forged =

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 @SharedLab("attacked")
 @Tag("security")
 @Tag("alone")
+@Tag("long")
 class ReplayAttackIT extends AttackCase {
   private static final long RECORD_MILLIS = 1_500;
 
@@ -95,7 +96,6 @@ class ReplayAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void twoEarlierLivesTellNothingToTheNext() {
     long start = System.nanoTime();
     Patience.pause(RECORD_MILLIS);
@@ -127,7 +127,6 @@ class ReplayAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void afterAMinuteAnEarlierLifeIsNotEvenTried() {
     List<Datagram> said = from(talker, to(third, overheardFor(RECORD_MILLIS)));
     replace(talker);

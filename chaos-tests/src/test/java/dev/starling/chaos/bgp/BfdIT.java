@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** BIRD has the IPv4 service IP by BGP with BFD, and the IPv6 one as a static route with BFD. */
 @Tag("bgp")
+@Tag("long")
 class BfdIT extends BgpCase {
   @BeforeAll
   void startLab() {
@@ -70,7 +71,6 @@ class BfdIT extends BgpCase {
     assertThat(lab.router().table().changes(BgpLab.IPV4, start)).isEmpty();
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource(names = {"DRAIN", "STOP", "KILL", "FREEZE"})
   void bothKindsOfRouteEndWithTheSpeaker(BgpFault fault) {

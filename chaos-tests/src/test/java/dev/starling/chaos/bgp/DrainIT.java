@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** One maintenance of n1 with {@code starling drain} and {@code undrain}, in order. */
 @Steps
 @Tag("bgp")
+@Tag("long")
 class DrainIT extends BgpCase {
   private static final String NEAR = "10.77.0.128";
   private static final List<String> ROUTED = List.of(BgpLab.IPV4);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the commands of the worked guides against Debian's servers, and watches as a client. */
 @Tag("packages")
 @Tag("alone")
+@Tag("long")
 class WorkedGuidesIT {
   private static final Executor THREADS = task -> Thread.ofPlatform().daemon().start(task);
   private static final String DIG = "dig +short +tries=1 @192.0.2.53 ";

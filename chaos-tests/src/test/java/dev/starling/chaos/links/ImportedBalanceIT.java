@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A keepalived pair with a virtual server, served from the file that the importer writes. */
 @Tag("connections")
+@Tag("long")
 class ImportedBalanceIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A database on a pair, whose primary is not the host that the election would choose afresh. */
 @Tag("hosts")
+@Tag("long")
 class OnePrimaryIT extends ServedCase {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Stalls in a pair, where the speaker that still runs has no majority. */
 @Tag("hosts")
+@Tag("long")
 class StalledPairIT extends StallCase {
   @Override
   protected LabSetup setup() {

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 @Steps
 @Tag("kubernetes")
 @Tag("alone")
+@Tag("long")
 class DeadNodesIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String ACCOUNT =
@@ -180,7 +181,6 @@ class DeadNodesIT {
 
   @Test
   @Order(4)
-  @Tag("long")
   void aReplacedKilledOrFrozenSpeakerOnALivingHostLeadsToNoMark() {
     awaitSteady();
     Instant replaced = Instant.now();
@@ -213,7 +213,6 @@ class DeadNodesIT {
   /** The node keeps the API server, so it could mark the others, and its kubelet objects. */
   @Test
   @Order(5)
-  @Tag("long")
   void onlyTheMajorityMarksAndAMarkThatIsTakenBackPausesTheNode() {
     String pod = podOn(bystander);
     List<String> majority = marking.others(bystander);
@@ -243,7 +242,6 @@ class DeadNodesIT {
 
   @Test
   @Order(6)
-  @Tag("long")
   void aFalseMarkEndsNoDrain() {
     String pod = podOn(lab.plan().firstOwner());
     String ip = lab.plan().ipv4();

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("kubernetes")
 @Tag("connections")
 @Tag("alone")
+@Tag("long")
 class KubeLabIT {
 
   /** The speakers watch the Secret. The kubelet would need about a minute to update the file. */
@@ -132,7 +133,6 @@ class KubeLabIT {
   }
 
   @Test
-  @Tag("long")
   void aTerminatingPodKeepsItsConnections() {
     new KeptConnections(lab).annotated(KeptConnections::stayWithATerminatingPod);
   }
@@ -155,7 +155,6 @@ class KubeLabIT {
   }
 
   @Test
-  @Tag("long")
   @Order(Integer.MAX_VALUE - 1)
   void aRolloutMovesNoIpAndBreaksNoConnectionThoughTheKeyChanges() {
     List<String> before = keys();
@@ -180,7 +179,6 @@ class KubeLabIT {
   }
 
   @Test
-  @Tag("long")
   void aNodeThatTheDaemonSetStopsSelectingHandsOverAtOnce() {
     lab.awaitWarmUp();
     String owner = lab.plan().firstOwner();

@@ -47,6 +47,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * its values. The other load balancer is only its objects: none of its programs runs.
  */
 @Tag("migration")
+@Tag("long")
 class MigrateIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -90,7 +91,6 @@ class MigrateIT {
   }
 
   @Test
-  @Tag("long")
   void fromKubeVipWithBgp() throws IOException {
     startRouter();
     create(example("kube-vip-bgp"));
@@ -134,7 +134,6 @@ class MigrateIT {
   }
 
   @Test
-  @Tag("long")
   void fromMetalLbWithTwoLosses() throws IOException {
     KubeNeeds.assumeMetalLb();
     startRouter();
