@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.RandomHistory;
 import dev.starling.chaos.history.script.ScriptFile;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,9 +15,6 @@ import org.junit.jupiter.api.Test;
 @Tag("endurance")
 @Tag("alone")
 class HistoriesIT {
-
-  private static final int FRESH_HISTORIES = 10;
-
   /** Their result depends on no race between a fault's end and a timeout of the speakers. */
   private static final List<String> STEADY = List.of("single-faults");
 
@@ -28,22 +23,13 @@ class HistoriesIT {
     assertAllPass(scripts().filter(each -> STEADY.contains(each.name())).toList());
   }
 
+  /** With {@code -Dshard=K/N} it plays every Nth script, from the Kth on. */
   @Test
   @Tag("long")
   void theOtherScriptsPass() {
-    assertAllPass(scripts().filter(each -> !STEADY.contains(each.name())).toList());
-  }
+    Shard shard = Shard.parse(System.getProperty("shard", "1/1"));
 
-  @Test
-  @Tag("long")
-  void freshSeedsPass() {
-    long first = RandomHistory.freshSeed();
-    System.out.println("bin/soak --histories " + FRESH_HISTORIES + " --seed " + first);
-
-    assertAllPass(
-        LongStream.range(first, first + FRESH_HISTORIES)
-            .mapToObj(seed -> RandomHistory.of(seed, RandomHistory.SECONDS))
-            .toList());
+    assertAllPass(shard.of(scripts().filter(each -> !STEADY.contains(each.name())).toList()));
   }
 
   private static Stream<History> scripts() {

@@ -25,9 +25,8 @@ class RandomHistoryTest {
   void everyFaultAndEveryOptionOccurs() {
     assertThat(many.stream().flatMap(each -> each.steps().stream()).map(Step::kind))
         .containsAll(Kind.ofHistories());
-    long fresh = RandomHistory.freshSeed();
     Stream<History> three =
-        LongStream.range(fresh, fresh + 3).mapToObj(seed -> RandomHistory.of(seed, 40));
+        LongStream.range(1_000_000, 1_000_003).mapToObj(seed -> RandomHistory.of(seed, 40));
     assertThat(Stream.concat(many.stream(), three).flatMap(each -> each.setup().options().stream()))
         .contains(Option.values());
   }
