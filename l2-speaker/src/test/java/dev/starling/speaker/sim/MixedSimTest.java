@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class MixedSimTest {
   private static final MixedExcuses EXCUSES = new MixedExcuses();
+  private static final Path HOME = Path.of("..");
+
+  /** {@code -Dscript=NAME} or {@code -Dscript=FILE} selects one script. */
+  private static final String CHOICE = System.getProperty("script", ScriptFile.ALL);
 
   @AfterAll
   static void printExcuses() {
@@ -55,101 +60,7 @@ class MixedSimTest {
   }
 
   @Test
-  void theSpreadStaysEvenWhenTwoNodesTakeOneIpAtOnce() {
-    assertThatNoException().isThrownBy(new MixedHistory(623_175_922, EXCUSES)::runDisturbances);
-  }
-
-  /** Hosts return, stop or restart beside a vacant IP, a stall, or files that differ. */
-  @ParameterizedTest
-  @ValueSource(
-      longs = {
-        623_176_463,
-        623_176_653,
-        623_177_225,
-        623_177_302,
-        623_177_724,
-        700_001_162,
-        700_000_056,
-        700_000_088,
-        700_000_386,
-        700_000_607,
-        700_000_823,
-        700_000_893,
-        700_001_643,
-        810_000_476,
-        810_001_630,
-        920_001_754,
-        920_001_971,
-        950_000_627,
-        777_487_181,
-        477_669_967,
-        477_670_382,
-        477_670_580,
-        839_366_442,
-        603_518_292,
-        204_243_335,
-        311_005_958,
-        311_005_964,
-        311_006_362,
-        222_012_746
-      })
-  void rareOperationsKeepThePromises(long seed) {
-    assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::run);
-  }
-
-  /** A second fault meets a join, a merge, a restart or a claim. */
-  @ParameterizedTest
-  @ValueSource(
-      longs = {
-        700_000_175,
-        700_000_294,
-        810_000_434,
-        810_000_642,
-        810_000_656,
-        810_000_859,
-        700_000_508,
-        700_000_489
-      })
-  void rareOverlapsKeepThePromises(long seed) {
-    assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runDisturbances);
-  }
-
-  /** A slow speaker merges, joins a ring, or is left alone. */
-  @ParameterizedTest
-  @ValueSource(
-      longs = {
-        623_176_046,
-        623_176_494,
-        623_176_694,
-        700_000_961,
-        810_000_623,
-        810_000_845,
-        920_000_157,
-        920_000_709,
-        920_000_714,
-        920_000_803,
-        920_000_889,
-        930_000_438,
-        930_000_798,
-        940_000_172,
-        940_001_102,
-        777_485_864,
-        777_486_078,
-        777_486_501,
-        584_361_891,
-        584_361_979,
-        584_362_198,
-        742_916_964,
-        721_146_425,
-        723_003_965,
-        707_353_276,
-        707_353_616
-      })
-  void rareOverlapsKeepThePromisesOnABusyHost(long seed) {
-    assertThatNoException().isThrownBy(new MixedHistory(seed, EXCUSES)::runOnABusyHost);
-  }
-
-  @Test
+  @Tag("exhaustive")
   void aFirewallReloadDuringASlowMergePromotesNoStandby() {
     String script =
         """
@@ -178,6 +89,7 @@ class MixedSimTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+  @Tag("exhaustive")
   void aMergeThatOmitsALatePrimaryPromotesNoStandby(int timing) {
     String script = "hosts 3\npace exact\nsimulate one-service\ntiming " + timing;
     MixedPlayer player = MixedScripts.players(Script.parse("late", script), EXCUSES).getFirst();
@@ -196,6 +108,7 @@ class MixedSimTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void aFormerPrimaryThatMergesWithoutItsStalledSuccessorStaysDemoted() {
     String script =
         """
@@ -211,6 +124,7 @@ class MixedSimTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void aPartitionedPrimaryIsDemotedSoonAfterItsSuccessorHasAnnounced() {
     String script =
         "hosts 3\npace exact\nsimulate one-service\npartition primary for 6s\nwait 6s\n";
@@ -230,9 +144,23 @@ class MixedSimTest {
     }
   }
 
-  /** {@code -Dscript=NAME} or {@code -Dscript=FILE} selects one. */
   static List<ScriptFile> scripts() {
-    return ScriptFile.select(Path.of(".."), System.getProperty("script", ScriptFile.ALL));
+    return CHOICE.equals(ScriptFile.ALL)
+        ? ScriptFile.select(HOME, CHOICE)
+        : ScriptFile.select(HOME, CHOICE, ScriptFile.SHARED, ScriptFile.SIMULATED);
+  }
+
+  static List<ScriptFile> simulatedScripts() {
+    return CHOICE.equals(ScriptFile.ALL)
+        ? ScriptFile.select(HOME, CHOICE, ScriptFile.SIMULATED)
+        : List.of();
+  }
+
+  @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+  @MethodSource("simulatedScripts")
+  @Tag("exhaustive")
+  void eachScriptForTheSimulationAloneHasItsExpectedResult(ScriptFile file) {
+    eachScriptHasItsExpectedResult(file);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -246,6 +174,7 @@ class MixedSimTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void thePrintedScriptRepeatsARandomHistoryExactly() {
     var history = new MixedHistory(1, new MixedExcuses());
     history.run();

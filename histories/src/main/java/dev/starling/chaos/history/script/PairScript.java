@@ -26,7 +26,7 @@ public record PairScript(String name, int hostCount, List<Option> options, List<
 
   /** Like {@link ScriptFile#select}, for the scripts in histories/pairs. */
   public static List<PairScript> select(Path home, String choice) {
-    return ScriptFile.paths(home.resolve("histories/pairs"), choice).stream()
+    return ScriptFile.paths(List.of(home.resolve("histories/pairs")), choice).stream()
         .map(file -> parse(file, ScriptFile.text(file)))
         .toList();
   }

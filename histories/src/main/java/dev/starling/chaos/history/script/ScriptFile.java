@@ -13,7 +13,12 @@ public record ScriptFile(Path path, Script script) {
   /** Selects every stored script. */
   public static final String ALL = "all";
 
-  private static final String FOLDER = "histories/scripts";
+  /** The folder of the scripts that both the lab and the simulation play. */
+  public static final String SHARED = "histories/scripts";
+
+  /** The folder of the scripts that only the simulation plays. */
+  public static final String SIMULATED = "histories/simulated";
+
   private static final String SUFFIX = ".txt";
   private static final int BYTES_MAX = 1 << 20;
 
@@ -25,22 +30,29 @@ public record ScriptFile(Path path, Script script) {
    * @throws ScriptException if there is no such script, or it has a mistake
    */
   public static List<ScriptFile> select(Path home, String choice) {
-    return paths(home.resolve(FOLDER), choice).stream()
+    return select(home, choice, SHARED);
+  }
+
+  /** The same for the scripts that are stored in {@code folders}. */
+  public static List<ScriptFile> select(Path home, String choice, String... folders) {
+    return paths(Stream.of(folders).map(home::resolve).toList(), choice).stream()
         .map(file -> new ScriptFile(file, Script.parse(file.toString(), text(file))))
         .toList();
   }
 
-  static List<Path> paths(Path store, String choice) {
-    Path folder = store.normalize();
+  static List<Path> paths(List<Path> stores, String choice) {
+    List<Path> folders = stores.stream().map(Path::normalize).toList();
     List<Path> stored =
-        list(folder).stream()
+        folders.stream()
+            .flatMap(folder -> list(folder).stream())
             .filter(file -> choice.equals(ALL) || nameOf(file).equals(choice))
             .toList();
     if (!stored.isEmpty()) {
       return stored;
     }
     if (!Files.exists(Path.of(choice))) {
-      throw new ScriptException(choice + " is neither a file nor a script in " + folder);
+      String places = String.join(" or ", folders.stream().map(Path::toString).toList());
+      throw new ScriptException(choice + " is neither a file nor a script in " + places);
     }
     return List.of(Path.of(choice));
   }
