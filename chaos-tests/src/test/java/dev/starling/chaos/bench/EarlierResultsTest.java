@@ -117,8 +117,13 @@ class EarlierResultsTest {
     Path json = Path.of("../docs/explanation/bench", name + ".json");
     ObjectNode merged = EarlierResults.read(json, 5).with(ResultsJson.tree(SampleResults.none()));
     assertThat(json).hasContent(TextFile.json(merged));
-    assertThat(Path.of("../docs/explanation/bench", name + ".svg"))
-        .hasContent(ResultsSvg.of(merged));
+  }
+
+  @Test
+  void thePublishedChartIsThatOfThePublishedRun() throws IOException {
+    Path bench = Path.of("../docs/explanation/bench");
+    JsonNode run = new ObjectMapper().readTree(bench.resolve("bench.json").toFile());
+    assertThat(bench.resolve("bench.svg")).hasContent(ResultsSvg.of(run));
   }
 
   private static Sample sample(BenchFault fault, double millis) {
