@@ -152,7 +152,10 @@ public enum ProblemCode {
   /** Upgrade the named speakers. */
   UNIQUE_NEEDS_OBSERVERS(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
   PLACEMENT_WAITING(Topic.SPEAKER, Severity.WARNING, Blame.PEER),
-  /** Upgrade the named speakers, and give them [`spread: even`](../guides/spread.md). */
+  /**
+   * Upgrade the named speakers, and give them [`spread:
+   * even`](../guides/placement.md#spread-the-ips-evenly).
+   */
   SPREAD_WAITING(Topic.SETTINGS, Severity.WARNING, Blame.PEER),
   /** Add nodes, or remove `spread: even`. */
   SPREAD_TOO_LARGE(Topic.SPEAKER, Severity.WARNING),
@@ -281,7 +284,7 @@ public enum ProblemCode {
   BGP_ROUTE_UNSENT(Topic.BGP, Severity.WARNING),
   /** Give a service `announce: [bgp]`, or remove the peers. */
   BGP_NO_SERVICE(Topic.BGP, Severity.WARNING),
-  /** Set [`bgp.fastWithdrawal`](../guides/fast-withdrawal.md) on every node. */
+  /** Set [`bgp.fastWithdrawal`](../guides/bgp.md#fast-withdrawal) on every node. */
   FAST_WITHDRAWAL_WAITING(Topic.BGP, Severity.WARNING, Blame.NO_NODE),
   /** Correct the named field of [the object](../guides/bgp-kubernetes.md#rejected-objects). */
   BGP_REJECTED(Topic.BGP, Severity.FAILURE, Blame.NO_NODE),

@@ -11,7 +11,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 /**
  * Refuses DNS rebinding: a web page that points its own name at the speaker, to read it through the
  * visitor's browser. Such a request carries the page's name as {@code Host}. Scrapers and scripts
- * may use any name, so only browsers are refused. See docs/explanation/design-status.md.
+ * may use any name, so only browsers are refused.
  *
  * @param node this node's name
  * @param hosts the setting {@code http.hosts}, in lower case and without a final dot

@@ -177,7 +177,8 @@ public final class Settings {
   static final Setting SPREAD =
       ROWS.row("spread", Kind.SPREAD)
           .byDefault("hash")
-          .doc("`even` gives the nodes [equal numbers of IPs](../guides/spread.md).");
+          .doc(
+              "`even` gives the nodes [equal numbers of IPs](../guides/placement.md#spread-the-ips-evenly).");
   static final Setting CONNECTIONS_DRAIN =
       ROWS.row("connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
           .fromVariable(Variables.CONNECTIONS_DRAIN, "0s")
