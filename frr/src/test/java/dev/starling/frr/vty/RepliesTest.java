@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +61,7 @@ class RepliesTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void everyPrefixAndFlippedBitIsReadOrRefused() throws IOException {
     String reply = seed("bfd-10");
     for (int i = 0; i < reply.length(); i++) {

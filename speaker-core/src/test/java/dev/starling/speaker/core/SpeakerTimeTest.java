@@ -12,6 +12,7 @@ import static dev.starling.speaker.core.Cast.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,6 +99,7 @@ class SpeakerTimeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, -500_000_000L, Long.MAX_VALUE - 700_000_001L})
+  @Tag("exhaustive")
   void manyIpsAreAnnouncedAtAPace(long start) {
     ServiceIp[] ips = ipsOf(2000, "a").toArray(ServiceIp[]::new);
     Hand hand = begin(start, plan(setOf("a"), service(false, ips)), false);

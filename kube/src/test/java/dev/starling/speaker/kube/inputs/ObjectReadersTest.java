@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ObjectReadersTest {
@@ -252,6 +253,7 @@ class ObjectReadersTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void everyFlippedBitOfAnObjectGivesAnObjectOrAnErrorOfTheStream() {
     WHOLE.forEach((text, reader) -> ReadingFaults.flipEachBit(reader, text));
   }

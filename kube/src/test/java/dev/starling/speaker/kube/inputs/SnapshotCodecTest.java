@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SnapshotCodecTest {
@@ -60,6 +61,7 @@ class SnapshotCodecTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void noFlippedBitIsTaken() {
     byte[] bytes = CacheBytes.encode(whole());
     for (int bit = 0; bit < bytes.length * Byte.SIZE; bit++) {

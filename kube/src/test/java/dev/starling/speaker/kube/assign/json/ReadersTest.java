@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -207,6 +208,7 @@ class ReadersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"service", "pool", "claim", "pod"})
+  @Tag("exhaustive")
   void everyPrefixAndEveryFlippedBitIsReadOrRefused(String name) throws IOException {
     String text = seed(name).replace('\'', '"');
     for (int at = 0; at < text.length(); at++) {
