@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the status page in Chromium. The assertions are in {@code status-page/test}. */
 @Tag("status")
-@Tag("long")
 class StatusPageChaosIT {
   private static final String RUN = Needs.home().resolve("status-page/run").toString();
   private static final String MARKUP = "'<img src=x onerror=alert(1)>'";
