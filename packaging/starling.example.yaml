@@ -2,6 +2,7 @@
 #   (umask 077; starling keygen > /etc/starling/key)    # on one host; copy the key to the others
 #   starling check && systemctl enable --now starling   # on each host, after you edited this file
 # The speaker applies later changes by itself. docs/reference/settings.md lists every setting.
+# yaml-language-server: $schema=/usr/share/starling/starling.schema.json
 keyFile: key
 
 # A restart, an upgrade or a crash of the speaker moves no IP for this long (docs/guides/restarts.md).

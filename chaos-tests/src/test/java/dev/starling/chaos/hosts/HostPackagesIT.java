@@ -142,6 +142,9 @@ class HostPackagesIT {
         """;
     assertThat(deb.run(complete, "ke")).isEqualTo("keygen");
     assertThat(deb.run(complete, "speaker", "--log-f")).isEqualTo("--log-format");
+    String schema = "$1 schema | cmp - $(sed -n 's/.*$schema=//p' $2/starling.example.yaml)";
+    deb.run(schema, "starling", "/usr/share/starling");
+    archive.run(schema, "/opt/starling/bin/starling", "/opt/starling/share/starling");
     assertThat(deb.run("cat /usr/share/doc/starling/copyright")).contains("org.jgroups:jgroups");
     deb.run("test -s /etc/apparmor.d/abstractions/frr.d/starling");
     deb.run("test -s /usr/lib/starling/runtime/legal/java.base/LICENSE");

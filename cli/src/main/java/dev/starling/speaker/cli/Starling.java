@@ -47,6 +47,7 @@ public final class Starling {
         List.of(
             new SpeakerCommand(process, defaultFile),
             new CheckCommand(keyCheck, defaultFile),
+            new SchemaCommand(),
             new ImportCommand(),
             new KeygenCommand(),
             new ManifestCommand(),

@@ -30,7 +30,7 @@ final class ConfigReader {
   private static final int MAX_LISTED = 8;
   private static final int HOST_NAME_BYTES = 254;
   private static final Pattern HOST_NAME = Pattern.compile("[\\w-]+(\\.[\\w-]+)*\\.?");
-  private static final Set<String> OFF = Set.of("0", "off", "false", "no");
+  static final Set<String> OFF = Set.of("0", "off", "false", "no");
 
   /** No speaker returns sooner, so a shorter grace would only delay the failover. */
   private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);

@@ -329,7 +329,13 @@ public final class Section {
         : "did you mean " + keys.getFirst() + "?";
   }
 
-  private static List<String> known(String prefix) {
+  /** The row with this key; null if the key only holds others. */
+  static @Nullable Setting setting(String key) {
+    return Settings.ALL.stream().filter(it -> it.key().equals(key)).findFirst().orElse(null);
+  }
+
+  /** The names in a section, in the order of the table. */
+  static List<String> known(String prefix) {
     List<String> names = new ArrayList<>();
     for (Setting setting : Settings.ALL) {
       if (!setting.key().startsWith(prefix)) {

@@ -47,7 +47,7 @@ final class ManPage {
       The usual place of the secret key, identical on all hosts.
       .TP
       .I /usr/share/starling/starling.example.yaml
-      An example of the settings.
+      An example of the settings. \\fIstarling.schema.json\\fR beside it is their JSON Schema.
       .TP
       .I /usr/share/doc/starling/docs/getting-started/hosts.md
       The manual for hosts. The archive has these two files in its folder \\fIshare\\fR.

@@ -104,7 +104,7 @@ class SettingsExamplesTest {
   }
 
   /** Appends the keys that a fragment lacks, so the command reads the example's own text. */
-  private static String completed(String fragment) {
+  static String completed(String fragment) {
     Map<?, ?> given = YamlExample.documents(fragment).getFirst();
     Map<String, String> added = new TreeMap<>(Map.of("node", "n1", "keyFile", "key"));
     if (given.containsKey("kubernetes") || fragment.contains("autodiscovery:")) {

@@ -74,7 +74,7 @@ record YamlExample(String place, String text) {
   }
 
   /** Finds the settings of ConfigMaps, also inside a kustomization's patches. */
-  private static Stream<String> embedded(Object node) {
+  static Stream<String> embedded(Object node) {
     if (node instanceof List<?> list) {
       return list.stream().flatMap(YamlExample::embedded);
     }

@@ -136,6 +136,17 @@ public final class Json {
     return new String(bytes(value), StandardCharsets.UTF_8);
   }
 
+  /** Returns {@code value} on indented lines, for people. */
+  public static String indented(@Nullable Object value) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (JsonGenerator json = generator(out).useDefaultPrettyPrinter()) {
+      write(json, value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return out.toString(StandardCharsets.UTF_8);
+  }
+
   /**
    * Reads one object. Any other JSON value gives the {@link #empty} record.
    *
