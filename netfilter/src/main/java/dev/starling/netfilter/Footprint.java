@@ -4,6 +4,7 @@ import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -74,6 +75,25 @@ public enum Footprint {
   /** Returns the changes that have none of these needs. */
   public static List<Footprint> without(Set<Need> needs) {
     return Stream.of(values()).filter(it -> Collections.disjoint(it.needs, needs)).toList();
+  }
+
+  /** Names the changes of all clusters that {@link #remove} would begin with. Changes nothing. */
+  public static List<String> inForce() throws IOException {
+    List<String> lines = new ArrayList<>();
+    try (var tables = NetlinkChannel.netfilter()) {
+      var scope = new HostChange.Scope(new Netlink(), tables, null, Set.of());
+      for (Footprint kind : values()) {
+        try {
+          // A report starts with the verb of the removal.
+          kind.change
+              .list(scope)
+              .forEach(it -> lines.add(it.report().replaceAll("^\\w+ | to another program$", "")));
+        } catch (IOException e) {
+          lines.add("cannot list " + kind + ": " + e.getMessage());
+        }
+      }
+    }
+    return lines.stream().distinct().toList();
   }
 
   /**

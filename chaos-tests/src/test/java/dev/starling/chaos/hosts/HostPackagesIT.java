@@ -200,6 +200,8 @@ class HostPackagesIT {
     awaitServedBy(plan.firstOwner());
     deb.await("systemctl show -P StatusText starling | grep 'members: 2 of 2, IPs answered: 1 of'");
 
+    assertThat(deb.run("starling bundle -o -"))
+        .contains("===== status", "===== doctor", "===== cluster", "the nftables table starling-");
     assertThat(deb.run("starling drain")).contains("1 IP moved");
     awaitServedBy(plan.nextOwner());
     assertThat(deb.run("starling undrain")).contains("1 IP returned");
@@ -226,6 +228,10 @@ class HostPackagesIT {
     assertThat(deb.attempt("systemctl is-active app").output()).isEqualTo("inactive");
     awaitServedBy(plan.nextOwner());
     assertThat(deb.journal()).doesNotContain("Got notification message from PID");
+    assertThat(deb.run("starling bundle -o -"))
+        .as("the bundle of a stopped speaker")
+        .contains("- status: no speaker at", "Stopped starling.service", "onRelease of service web")
+        .doesNotContain(deb.run("head -n 1 /etc/starling/key"), "- app\n");
   }
 
   @Test

@@ -175,6 +175,10 @@ final class HelmInstallIT {
     assertThat(ask("doctor --via " + owner, 0, "UDP passes both ways: " + other).lines())
         .filteredOn(line -> line.startsWith("WARNING"))
         .allMatch(line -> line.startsWith("WARNING  cpu"));
+    assertThat(run(PLUGIN + "bundle -o -"))
+        .contains("===== ConfigMap", "===== log of speaker on n1", "===== speaker on n2")
+        .contains("===== status", "===== doctor", "===== links")
+        .doesNotContain(run(KEY + " | base64 -d"));
     ask("status --as guest 2>&1", 1, "permission to list pods");
     await().atMost(LIMIT).untilAsserted(this::checkPage);
   }

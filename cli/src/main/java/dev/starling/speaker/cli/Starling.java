@@ -1,5 +1,6 @@
 package dev.starling.speaker.cli;
 
+import dev.starling.speaker.cli.bundle.BundleCommand;
 import dev.starling.speaker.cli.check.CheckCommand;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
@@ -58,6 +59,7 @@ public final class Starling {
             new DrainCommand(/* drain= */ true),
             new DrainCommand(/* drain= */ false),
             new DoctorCommand(defaultFile),
+            new BundleCommand(defaultFile, this::run),
             new CleanupCommand(),
             new VersionCommand(),
             new HelpCommand());

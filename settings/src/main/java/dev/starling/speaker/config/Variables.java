@@ -1,6 +1,7 @@
 package dev.starling.speaker.config;
 
 import java.util.Map;
+import java.util.Set;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
@@ -23,6 +24,23 @@ public record Variables(Map<String, String> environment) {
   public static final String CONNECTIONS_RESET = "STARLING_CONNECTIONS_RESET";
   public static final String BALANCE = "STARLING_BALANCE";
   public static final String PING = "STARLING_PING";
+
+  /** All variables above, which a support bundle may show. */
+  public static final Set<String> DEFAULTS =
+      Set.of(
+          ASSIGN,
+          GENERATE_KEY,
+          AUTO_ROTATE,
+          HTTP_ADDRESS,
+          RESTART_GRACE,
+          FAILBACK_DAMPING,
+          DEAD_NODES,
+          DEAD_NODES_ALL,
+          DEAD_NODES_BACKENDS,
+          CONNECTIONS_DRAIN,
+          CONNECTIONS_RESET,
+          BALANCE,
+          PING);
 
   public static final Variables NONE = new Variables(Map.of());
 

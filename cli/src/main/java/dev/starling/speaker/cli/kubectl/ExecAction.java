@@ -3,6 +3,7 @@ package dev.starling.speaker.cli.kubectl;
 import dev.starling.speaker.cli.Command;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.child.Child;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ record ExecAction(Command command) implements ClusterCommand.Action {
     return child.exitCode();
   }
 
-  private static Child exec(Kubectl kubectl, SpeakerPod pod, String name, List<String> arguments) {
+  static Child exec(Kubectl kubectl, SpeakerPod pod, String name, List<String> arguments) {
     List<String> words = new ArrayList<>(List.of("exec", "--namespace=" + pod.namespace()));
     words.addAll(
         List.of("--container=" + SpeakerPod.CONTAINER, pod.name(), "--", "starling", name));

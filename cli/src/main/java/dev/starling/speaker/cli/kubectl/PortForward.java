@@ -1,6 +1,7 @@
 package dev.starling.speaker.cli.kubectl;
 
 import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.child.Child;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -1,6 +1,7 @@
 package dev.starling.speaker.cli.kubectl;
 
 import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.child.Child;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -25,21 +25,27 @@ record SpeakerSearch(Kubectl kubectl, String namespace, String node) {
       List.of(
           List.of("--namespace=starling-system"), List.of("--namespace=metallb-system"), List.of());
 
-  /** Returns the Pods to try, Ready ones first. A speaker that is not Ready can still say why. */
-  List<SpeakerPod> candidates() {
-    List<SpeakerPod> all = installed();
-    List<SpeakerPod> wanted =
-        all.stream().filter(pod -> node.isEmpty() || pod.node().equals(node)).toList();
+  /** Returns the Pods of the wanted node and namespace, in any state: at least one. */
+  List<PodList.Pod> pods() {
+    List<PodList.Pod> all = installed();
+    List<PodList.Pod> wanted =
+        all.stream().filter(pod -> node.isEmpty() || pod.spec().nodeName().equals(node)).toList();
     if (wanted.isEmpty()) {
       throw new Failure(
           "no speaker on the node " + node + "; there are some on " + names(all, SpeakerPod::node));
     }
-    if (wanted.stream().map(SpeakerPod::namespace).distinct().count() > 1) {
+    if (wanted.stream().map(pod -> pod.metadata().namespace()).distinct().count() > 1) {
       throw new Failure(
           "there are speakers in the namespaces "
               + names(wanted, SpeakerPod::namespace)
               + "; choose one with --namespace");
     }
+    return wanted;
+  }
+
+  /** Returns the Pods to try, Ready ones first. A speaker that is not Ready can still say why. */
+  List<SpeakerPod> candidates() {
+    List<SpeakerPod> wanted = pods().stream().map(SpeakerPod::of).toList();
     if (wanted.stream().noneMatch(SpeakerPod::running)) {
       SpeakerPod pod = wanted.getFirst();
       throw new Failure(
@@ -54,8 +60,8 @@ record SpeakerSearch(Kubectl kubectl, String namespace, String node) {
         .toList();
   }
 
-  private List<SpeakerPod> installed() {
-    List<SpeakerPod> pods =
+  private List<PodList.Pod> installed() {
+    List<PodList.Pod> pods =
         namespace.isEmpty()
             ? anywhere()
             : list(List.of("--namespace=" + namespace), "list pods in the namespace " + namespace);
@@ -70,14 +76,14 @@ record SpeakerSearch(Kubectl kubectl, String namespace, String node) {
     return pods;
   }
 
-  private List<SpeakerPod> anywhere() {
+  private List<PodList.Pod> anywhere() {
     String right = "list pods in all namespaces, or in the one that you give with --namespace";
     try {
       return list(List.of("--all-namespaces"), right);
     } catch (Kubectl.Forbidden everywhere) {
       for (List<String> scope : USUAL_SCOPES) {
         try {
-          List<SpeakerPod> pods = list(scope, right);
+          List<PodList.Pod> pods = list(scope, right);
           if (!pods.isEmpty()) {
             return pods;
           }
@@ -89,21 +95,27 @@ record SpeakerSearch(Kubectl kubectl, String namespace, String node) {
     }
   }
 
-  private List<SpeakerPod> list(List<String> scope, String right) {
+  private List<PodList.Pod> list(List<String> scope, String right) {
     List<String> words =
         new ArrayList<>(List.of("get", "pods", "--selector=" + LABELS, "--output=json"));
     words.addAll(scope);
     byte[] json = kubectl.run(words, right).getBytes(StandardCharsets.UTF_8);
     try {
-      return Json.read(json, PodList.class).items().stream().map(SpeakerPod::of).toList();
+      return Json.read(json, PodList.class).items();
     } catch (IOException _) {
       throw new Failure("'kubectl get pods --output=json' printed no valid JSON");
     }
   }
 
-  private static String names(List<SpeakerPod> pods, Function<SpeakerPod, String> name) {
+  private static String names(List<PodList.Pod> pods, Function<SpeakerPod, String> name) {
     List<String> names =
-        pods.stream().map(name).filter(each -> !each.isEmpty()).distinct().sorted().toList();
+        pods.stream()
+            .map(SpeakerPod::of)
+            .map(name)
+            .filter(each -> !each.isEmpty())
+            .distinct()
+            .sorted()
+            .toList();
     return String.join(", ", names.subList(0, Math.min(names.size(), NAMES_SHOWN)))
         + (names.size() > NAMES_SHOWN ? ", ..." : "");
   }

@@ -29,7 +29,7 @@ final class ManPage {
       .SH KUBECTL PLUGIN
       Under the name \\fBkubectl\\-starling\\fR the program is a kubectl plugin
       that finds a speaker in a Kubernetes cluster.
-      It has the commands status, why, simulate, doctor, drain, undrain, migrate and page.
+      It has the commands status, why, simulate, doctor, drain, undrain, page, bundle and migrate.
       See \\fBkubectl starling \\-\\-help\\fR and \\fI/usr/share/doc/starling/docs/reference/kubectl.md\\fR.
       .SH ENVIRONMENT
       .TP

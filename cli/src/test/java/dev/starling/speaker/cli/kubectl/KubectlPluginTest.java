@@ -79,6 +79,37 @@ final class KubectlPluginTest {
   }
 
   @Test
+  void aBundleHasWhatADeadSpeakerLeftAndNoSecret() throws IOException {
+    cluster.pod("lb", "n1", "Running", false);
+    cluster.ready("n2", "n3", "n4", "n5");
+    cluster.when("exec.*speaker-n1", "echo 'error: container not found' >&2; false");
+    cluster.when("exec.*speaker-n2", "echo \"starling: unknown command 'bundle'\" >&2; false");
+    cluster.when("exec.*bundle --output=-", "echo its own bundle");
+    cluster.when("logs.*previous=true speaker-n1", "echo 'f.yaml:2:1: unknown key s3cr'");
+    cluster.when("get configmap", "echo '{port: 81, bgp: {password: s3cr}} # s3cr'");
+    cluster.forbid("get events");
+
+    assertThat(run("bundle -o -")).isZero();
+
+    assertThat(out.toString())
+        .doesNotContain("s3cr")
+        .contains("OOMKilled", "port: 81", "speaker on n3 =====\nits own bundle")
+        .contains("previous log of speaker on n1 =====\nf.yaml:2:1: unknown key <hidden>")
+        .contains("- speaker on n1: kubectl: error: container not found")
+        .contains("- speaker on n2: it is too old", "- Events: you need", "- 1 more speakers");
+    assertThat(cluster.calls()).noneMatch(call -> call.contains("secret"));
+  }
+
+  @Test
+  void aBundleWithoutPodsHasTheEvents() throws IOException {
+    cluster.when("get events --namespace=starling-system", "echo violates PodSecurity");
+
+    assertThat(run("bundle -o -")).isZero();
+
+    assertThat(out.toString()).contains("- Pods: no Pod has the labels", "violates PodSecurity");
+  }
+
+  @Test
   void skipsANodeThatHangsAndOneThatFails() throws IOException {
     cluster.ready("n1", "n2", "n3");
     cluster.when("speaker-n1", "exec sleep 60");

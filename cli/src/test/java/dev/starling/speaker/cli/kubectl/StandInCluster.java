@@ -33,10 +33,14 @@ final class StandInCluster implements AutoCloseable {
   private static final String POD =
       """
       {"metadata": {"namespace": "NAMESPACE", "name": "speaker-NODE"},
-       "spec": {"nodeName": "NODE", "containers": [
+       "spec": {"nodeName": "NODE", "volumes": [{"name": "config", "configMap": {"name": "c"}}],
+        "containers": [
          {"name": "frr", "ports": [{"name": "pages", "containerPort": 1}]},
-         {"name": "speaker", "ports": [{"name": "pages", "containerPort": 7474}]}]},
-       "status": {"phase": "PHASE", "conditions": [{"type": "Ready", "status": "READY"}]}}
+         {"name": "speaker", "ports": [{"name": "pages", "containerPort": 7474}],
+          "env": [{"name": "PROXY", "value": "s3cr"}]}]},
+       "status": {"phase": "PHASE", "conditions": [{"type": "Ready", "status": "READY"}],
+        "containerStatuses": [{"name": "speaker", "restartCount": 1, "lastState":
+          {"terminated": {"reason": "OOMKilled", "exitCode": 137, "message": "s3cr"}}}]}}
       """;
 
   final Map<String, String> routes = new ConcurrentHashMap<>(Map.of("/healthz", "ok"));

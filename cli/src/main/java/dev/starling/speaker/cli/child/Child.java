@@ -1,4 +1,4 @@
-package dev.starling.speaker.cli.kubectl;
+package dev.starling.speaker.cli.child;
 
 import dev.starling.speaker.cli.Failure;
 import java.io.IOException;
@@ -12,16 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A child process whose output is collected. It ends when it is closed or the JVM shuts down. */
-final class Child implements AutoCloseable {
+public final class Child implements AutoCloseable {
   /** The Pods of a thousand speakers fit. Further output is dropped. */
-  static final int MAX_CHARS = 12 * 1024 * 1024;
+  public static final int MAX_CHARS = 12 * 1024 * 1024;
 
   private static final Duration END_LIMIT = Duration.ofSeconds(2);
   private static final Set<Child> RUNNING = new HashSet<>();
   private static volatile boolean shuttingDown;
 
   static {
-    Runtime.getRuntime().addShutdownHook(new Thread(Child::closeAll, "end-kubectl"));
+    Runtime.getRuntime().addShutdownHook(new Thread(Child::closeAll, "end-children"));
   }
 
   private final Process process;
@@ -35,7 +35,7 @@ final class Child implements AutoCloseable {
   }
 
   /** Standard input is inherited: a credential plugin may prompt for a password. */
-  static Child start(List<String> words, int maxChars) throws IOException {
+  public static Child start(List<String> words, int maxChars) throws IOException {
     synchronized (RUNNING) {
       if (shuttingDown) {
         throw interrupted();
@@ -49,18 +49,18 @@ final class Child implements AutoCloseable {
     }
   }
 
-  static boolean isShuttingDown() {
+  public static boolean isShuttingDown() {
     return shuttingDown;
   }
 
   /** Restores the thread's interrupt, and returns the failure that ends the command. */
-  static Failure interrupted() {
+  public static Failure interrupted() {
     Thread.currentThread().interrupt();
     return new Failure("interrupted");
   }
 
   /** Returns whether the process has ended within the limit; its output is then complete. */
-  boolean awaitEnd(Duration limit) {
+  public boolean awaitEnd(Duration limit) {
     try {
       if (!process.waitFor(limit)) {
         return false;
@@ -73,15 +73,15 @@ final class Child implements AutoCloseable {
     }
   }
 
-  int exitCode() {
+  public int exitCode() {
     return process.exitValue();
   }
 
-  String output() {
+  public String output() {
     return output.text();
   }
 
-  String error() {
+  public String error() {
     return error.text();
   }
 
@@ -113,7 +113,7 @@ final class Child implements AutoCloseable {
 
     Output(Reader pipe, int maxChars) {
       this.maxChars = maxChars;
-      reader = Thread.ofPlatform().daemon().name("kubectl-output").start(() -> drain(pipe));
+      reader = Thread.ofPlatform().daemon().name("child-output").start(() -> drain(pipe));
     }
 
     synchronized String text() {

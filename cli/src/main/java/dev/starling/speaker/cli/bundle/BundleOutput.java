@@ -1,0 +1,63 @@
+package dev.starling.speaker.cli.bundle;
+
+import dev.starling.speaker.cli.Console;
+import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.host.SettingsFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.function.Supplier;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** The option {@code --output} of both bundle commands. */
+public final class BundleOutput {
+  private BundleOutput() {}
+
+  /** Adds the option and the exit codes to the help. */
+  public static void describe(CommandSpec spec) {
+    spec.usageMessage()
+        .footer("", "Exit codes: 0 written, even with gaps, 1 not written, 2 bad arguments.");
+    spec.addOption(
+        OptionSpec.builder("-o", "--output")
+            .paramLabel("FILE")
+            .type(String.class)
+            .description("A new file (starling-bundle-NAME-TIME.txt), or - for standard output.")
+            .build());
+  }
+
+  /** Collects and writes a bundle. {@code name} becomes a part of the default file's name. */
+  public static int write(
+      String name, Supplier<Bundle> collector, ParseResult arguments, Console console) {
+    String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
+    String usual = "starling-bundle-" + name.replaceAll("[^\\w.-]", "_") + "-" + time + ".txt";
+    String output = arguments.matchedOptionValue("--output", usual);
+    if (output.equals("-")) {
+      console.out().print(collector.get().text());
+      return ExitCode.OK;
+    }
+
+    Bundle bundle = collector.get();
+    try {
+      // Root may write into a shared folder, so follow no link and replace no file.
+      var ownerOnly = PosixFilePermissions.fromString("rw-------");
+      Path file =
+          Files.createFile(Path.of(output), PosixFilePermissions.asFileAttribute(ownerOnly));
+      Files.write(file, bundle.text().getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      String cause =
+          e instanceof FileAlreadyExistsException ? "it exists" : SettingsFiles.reason(e);
+      throw new Failure("cannot write " + output + ": " + cause + "; give another --output");
+    }
+    bundle.gaps().forEach(gap -> console.err().println("not collected: " + gap));
+    console.out().println(output);
+    return ExitCode.OK;
+  }
+}
