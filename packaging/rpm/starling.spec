@@ -75,6 +75,7 @@ set -- purge
 %ghost %attr(644,root,root) %{dropins}/00-systemd-244.conf
 /usr/share/bash-completion/completions/starling
 /usr/share/starling
+/usr/share/zsh/site-functions/_starling
 %doc /usr/share/doc/starling
 %doc /usr/share/man/man1/*
 %license /usr/share/licenses/starling

@@ -142,6 +142,9 @@ class HostPackagesIT {
         """;
     assertThat(deb.run(complete, "ke")).isEqualTo("keygen");
     assertThat(deb.run(complete, "speaker", "--log-f")).isEqualTo("--log-format");
+    assertThat(deb.run("kubectl_complete-starling und")).startsWith("undrain\t");
+    deb.run("grep -x '#compdef starling' /usr/share/zsh/vendor-completions/_starling");
+    archive.run("test -s /opt/starling/share/zsh/site-functions/_starling");
     String schema = "$1 schema | cmp - $(sed -n 's/.*$schema=//p' $2/starling.example.yaml)";
     deb.run(schema, "starling", "/usr/share/starling");
     archive.run(schema, "/opt/starling/bin/starling", "/opt/starling/share/starling");

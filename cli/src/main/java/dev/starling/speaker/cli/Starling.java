@@ -9,6 +9,7 @@ import dev.starling.speaker.cli.drain.DrainCommand;
 import dev.starling.speaker.cli.explain.SimulateCommand;
 import dev.starling.speaker.cli.explain.WhyCommand;
 import dev.starling.speaker.cli.kubectl.KubectlPlugin;
+import dev.starling.speaker.cli.manual.CompletionCommand;
 import dev.starling.speaker.host.SettingsFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,6 +62,7 @@ public final class Starling {
             new DoctorCommand(defaultFile),
             new BundleCommand(defaultFile, this::run),
             new CleanupCommand(),
+            new CompletionCommand(() -> asPlugin("kubectl").model()),
             new VersionCommand(),
             new HelpCommand());
   }

@@ -84,7 +84,7 @@ class StarlingTest {
           status --output xml                      | starling status: --output: xml is neither table nor json
           status --address localhost               | starling status: --address: 'localhost' is not HOST:PORT ([HOST]:PORT for IPv6)
           keygen extra                             | starling keygen: unexpected argument 'extra'; did you mean '> extra'?
-          bogus                                    | starling: unknown command 'bogus'; the commands are speaker, check, schema, import, keygen, manifest, owners, status, why, simulate, drain, undrain, doctor, bundle, cleanup, version, help
+          bogus                                    | starling: unknown command 'bogus'; the commands are speaker, check, schema, import, keygen, manifest, owners, status, why, simulate, drain, undrain, doctor, bundle, cleanup, completion, version, help
           stauts                                   | starling: unknown command 'stauts'; did you mean 'status'?
           own --nodes n1                           | starling: unknown command 'own'; did you mean 'owners'?
           help chek                                | starling: unknown command 'chek'; did you mean 'check'?

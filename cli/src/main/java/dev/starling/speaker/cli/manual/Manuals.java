@@ -4,27 +4,20 @@ import dev.starling.speaker.cli.Starling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 
-/** Writes the manual page and the shell completion for {@code bin/package}. */
+/** Writes the manual page for {@code bin/package}. */
 public final class Manuals {
   private Manuals() {}
 
-  /** Takes the version, the date, the file for the manual page and the file for the completion. */
+  /** Takes the version, the date and the file. */
   public static void main(String[] arguments) throws IOException {
     CommandLine model = model(arguments[0]);
     Files.writeString(
         Path.of(arguments[2]), ManPage.of(model.getCommandSpec(), arguments[0], arguments[1]));
-    Files.writeString(Path.of(arguments[3]), completion(model));
   }
 
   static CommandLine model(String version) {
     return new Starling(_ -> 0, _ -> null, version).model();
-  }
-
-  /** bash-completion sources the file, so it has no interpreter line. */
-  static String completion(CommandLine model) {
-    return AutoComplete.bash("starling", model).replaceFirst("^#!.*\n", "");
   }
 }

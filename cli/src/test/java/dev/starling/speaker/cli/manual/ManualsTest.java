@@ -12,7 +12,7 @@ class ManualsTest {
     CommandLine model = Manuals.model("1.2.3");
     String page = ManPage.of(model.getCommandSpec(), "1.2.3", "2030-01-01").replace("\\-", "-");
     assertThat(model.getSubcommands()).containsKeys("speaker", "check");
-    assertCovered(model, page, Manuals.completion(model));
+    assertCovered(model, page, CompletionTest.script("bash"));
   }
 
   private static void assertCovered(CommandLine parent, String page, String completion) {
@@ -35,7 +35,7 @@ class ManualsTest {
 
   @Test
   void theCompletionOffersFixedValues() {
-    assertThat(Manuals.completion(Manuals.model("1")))
+    assertThat(CompletionTest.script("bash"))
         .contains("\"keepalived\"", "\"static-pod\"", "\"table\" \"json\"", "\"debug\"");
   }
 
