@@ -116,6 +116,8 @@ monitoring:
   labels: {}
   # Keep it at 2m or less: the alerts need two samples in five minutes.
   interval: 15s
+  # The URL of docs/guides/alerts.md, for each alert's runbook_url. Empty leaves that path.
+  runbookUrl: ""
   # As in a ServiceMonitor. The alerts need the labels `job`, `namespace` and `node` unchanged.
   relabelings: []
   metricRelabelings: []

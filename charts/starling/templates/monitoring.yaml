@@ -44,7 +44,11 @@ kind: PrometheusRule
 {{ include "starling.metadata" (dict "root" . "name" (include "starling.speaker" .) "labels" $labels) }}
 spec:
   {{- /* The operator names the job after the Service. */}}
-  {{- (.Files.Get "files/prometheusrule.yaml" | replace "starling-metrics" $service | fromYaml).spec | toYaml | nindent 2 }}
+  {{- $rules := .Files.Get "files/prometheusrule.yaml" | replace "starling-metrics" $service }}
+  {{- with .Values.monitoring.runbookUrl }}
+  {{- $rules = replace "runbook_url: docs/guides/alerts.md" (printf "runbook_url: %s" .) $rules }}
+  {{- end }}
+  {{- (fromYaml $rules).spec | toYaml | nindent 2 }}
 {{- /* The defaults stand here, because `helm upgrade --reuse-values` ignores new ones in values.yaml. */}}
 {{- $dashboard := .Values.monitoring.dashboard | default dict }}
 {{- if dig "enabled" true $dashboard }}

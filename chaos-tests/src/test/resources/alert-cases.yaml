@@ -1,5 +1,5 @@
 # Cases for `promtool test rules`, run by AlertRulesIT. It writes rules.yaml from the PrometheusRule,
-# without the descriptions. Each rule needs a case in which it fires and later clears.
+# without descriptions and links. Each rule needs a case in which it fires and later clears.
 rule_files: [rules.yaml]
 evaluation_interval: 1m
 tests:

@@ -47,7 +47,8 @@ class ReleaseIT {
 
   @Test
   void theManifestsNameTheImageThatWasPushedForBothArchitectures() {
-    shell.run(RELEASE, IMAGE, "publish", "v1.2.0-rc1");
+    String actions = "GITHUB_SERVER_URL=https://git.example GITHUB_REPOSITORY=team/starling ";
+    shell.run(actions + RELEASE, IMAGE, "publish", "v1.2.0-rc1");
     String speaker = IMAGE + ":1.2.0-rc1@" + digestOfPushed("pushed-speaker");
     String frr = IMAGE + "-frr:1.2.0-rc1@" + digestOfPushed("pushed-frr");
     assertThat(shell.run("grep -h ' image: ' target/release/*.yaml").lines())
@@ -60,6 +61,8 @@ class ReleaseIT {
     assertThat(shell.run("$1 template $2 --set bgp.enabled=true", helm, chart))
         .contains(speaker, frr)
         .doesNotContain("localhost/");
+    assertThat(shell.run("$1 template $2 --set monitoring.enabled=true", helm, chart))
+        .contains("https://git.example/team/starling/blob/v1.2.0-rc1/docs/guides/alerts.md#");
     assertThat(shell.run("cd target/release; sha256sum --check SHA256SUMS"))
         .contains("arm64.deb", "amd64.tar.gz", "starling.yaml", "rc1.tgz", "starling-frr-sources")
         .contains("x86_64.rpm", "aarch64.rpm");

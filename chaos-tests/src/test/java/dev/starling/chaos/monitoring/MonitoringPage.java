@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The parts of docs/guides/monitoring.md that the tests run. */
 final class MonitoringPage {
   private static final Pattern QUERY = Pattern.compile("`([^`]*starling_[^`]*)`");
+  private static final Pattern VALUE = Pattern.compile("`(\"\\w+\")`");
 
   private MonitoringPage() {}
 
@@ -32,8 +34,19 @@ final class MonitoringPage {
     return text()
         .lines()
         .filter(line -> line.startsWith("| `metallb_"))
-        .flatMap(line -> QUERY.matcher(line).results())
-        .map(query -> query.group(1).replace("\\|", "|"))
+        .flatMap(MonitoringPage::queries)
+        .map(query -> query.replace("\\|", "|"))
         .toList();
+  }
+
+  /** A row of BGP or BFD lists further values for the first label of its query. */
+  private static Stream<String> queries(String row) {
+    List<String> queries = QUERY.matcher(row).results().map(it -> it.group(1)).toList();
+    Stream<String> variants =
+        VALUE
+            .matcher(row.startsWith("| `metallb_b") ? row : "")
+            .results()
+            .map(value -> queries.getFirst().replaceFirst("\"\\w+\"", value.group(1)));
+    return Stream.concat(queries.stream(), variants);
   }
 }

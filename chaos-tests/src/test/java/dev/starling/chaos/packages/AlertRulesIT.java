@@ -30,8 +30,8 @@ final class AlertRulesIT {
     write(rules);
     run(promtool, "check", "rules", "rules.yaml");
 
-    // A case would have to repeat the description, which is constant text.
-    rules.forEach(rule -> ((ObjectNode) rule.path("annotations")).remove("description"));
+    // A case would have to repeat the other annotations, which are constant text.
+    rules.forEach(rule -> ((ObjectNode) rule.path("annotations")).retain("summary"));
     write(rules);
     Files.copy(AlertRulesTest.CASES, folder.resolve("cases.yaml"));
     run(promtool, "test", "rules", "cases.yaml");

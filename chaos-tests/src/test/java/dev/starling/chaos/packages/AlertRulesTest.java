@@ -11,6 +11,7 @@ import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.metrics.Metric;
 import dev.starling.speaker.metrics.Metrics;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -69,6 +70,24 @@ final class AlertRulesTest {
       assertThat(rule.at("/labels/severity").asText()).isIn("critical", "warning");
       assertThat(rule.at("/annotations/summary").asText()).isNotBlank();
       assertThat(rule.at("/annotations/description").asText()).isNotBlank();
+    }
+  }
+
+  @Test
+  void eachRunbookUrlLeadsToTheAlertsOwnSection() throws IOException {
+    String page = "docs/guides/alerts.md";
+    List<String> sections =
+        Pattern.compile("(?m)^### (\\w+)\n+[^#\n]")
+            .matcher(Files.readString(PackageFiles.HOME.resolve(page)))
+            .results()
+            .map(heading -> heading.group(1))
+            .toList();
+
+    assertThat(rules().stream().map(rule -> rule.path("alert").asText()))
+        .containsExactlyInAnyOrderElementsOf(sections);
+    for (JsonNode rule : rules()) {
+      assertThat(rule.at("/annotations/runbook_url").asText())
+          .isEqualTo(page + "#" + rule.path("alert").asText().toLowerCase(Locale.ROOT));
     }
   }
 

@@ -268,6 +268,18 @@ final class ChartIT {
   }
 
   @Test
+  void theRunbookUrlReplacesThePathInEachAlert() throws IOException {
+    String url = "https://wiki.example/alerts/?v=1";
+    var objects =
+        comparable(render(helm4, "{monitoring: {enabled: true, runbookUrl: '" + url + "'}}"));
+
+    JsonNode rules = Objects.requireNonNull(objects.get("PrometheusRule starling-speaker"));
+    assertThat(rules.findValuesAsText("runbook_url"))
+        .hasSameSizeAs(AlertRulesTest.rules())
+        .allMatch(it -> it.startsWith(url + "#starling"));
+  }
+
+  @Test
   void entriesThatOnlyTouchAreAccepted() throws IOException {
     // The IPv6 prefix starts with the same hex digits as 192.0.2.64.
     String values =

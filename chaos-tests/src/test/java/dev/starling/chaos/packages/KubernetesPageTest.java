@@ -2,7 +2,6 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.speaker.kube.model.FaultReason;
 import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.model.ObjectName;
@@ -64,19 +63,6 @@ final class KubernetesPageTest {
     words.addAll(Rules.DEFAULTS.annotations());
 
     assertThat(rowsOfWords()).containsAll(words);
-  }
-
-  @Test
-  void itHasEveryAlert() throws IOException {
-    List<String> alerts = new ArrayList<>();
-    JsonNode rules =
-        PackageFiles.documents(
-                PackageFiles.HOME.resolve("kustomize/components/monitoring/prometheusrule.yaml"))
-            .getFirst()
-            .at("/spec/groups/0/rules");
-    rules.forEach(rule -> alerts.add(rule.path("alert").asText()));
-
-    assertThat(rowsOfWords()).containsAll(alerts);
   }
 
   @Test
