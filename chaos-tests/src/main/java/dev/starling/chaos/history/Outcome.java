@@ -20,9 +20,10 @@ public record Outcome(
     findings = List.copyOf(findings);
   }
 
-  /** Whether it ran to its end with no finding that its script does not expect. */
+  /** Whether it ran to its end with no finding but mild ones that its script expects. */
   public boolean passed() {
-    return error.isEmpty() && findings.stream().allMatch(each -> cause(each.rule()).isPresent());
+    return error.isEmpty()
+        && findings.stream().allMatch(it -> !it.harm().isSerious() && cause(it.rule()).isPresent());
   }
 
   private Optional<String> cause(Finding.Rule rule) {

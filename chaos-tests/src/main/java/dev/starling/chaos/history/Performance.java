@@ -43,7 +43,11 @@ final class Performance {
     } catch (LabException e) {
       Observations seen = cluster.observe(clock, director.episodes());
       Optional<String> error = Optional.of(String.valueOf(e.getMessage()));
-      return new Result(outcome(clock, seen, List.of(), error), seen, new ExcuseTable());
+      List<Finding> crashes =
+          seen.crashes().stream()
+              .map(it -> new Finding(Finding.Rule.CRASH, seen.end(), it))
+              .toList();
+      return new Result(outcome(clock, seen, crashes, error), seen, new ExcuseTable());
     }
   }
 

@@ -79,6 +79,15 @@ class HistoryCommandTest {
     assertThat(outcome(Finding.Rule.CRASH).passed()).isFalse();
   }
 
+  @Test
+  void noScriptCanExpectASeriousFinding(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("mine.txt");
+    Files.writeString(file, "hosts 2\nexpect lab two primaries: a cause");
+    line.parseArgs("--script", file.toString());
+
+    assertThat(outcome(Finding.Rule.TWO_PRIMARIES).passed()).isFalse();
+  }
+
   private Outcome outcome(Finding.Rule rule) {
     return new Outcome(
         command.histories().getFirst(), List.of(new Finding(rule, 1, "")), Optional.empty(), "");

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.search.Harm;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Silence;
@@ -31,8 +32,10 @@ final class MixedInvariants {
   private static final long ROUTE_MILLIS = 700;
 
   private static final String UNIQUE = "two answer for the unique IP";
+  private static final String PRIMARIES = "two primaries";
 
   private final MixedExcuses excuses;
+  private final Findings findings;
   private final Cluster cluster;
   private final MixedSettings settings;
   private final List<MixedHost> hosts;
@@ -56,7 +59,12 @@ final class MixedInvariants {
   private @Nullable Release release;
 
   MixedInvariants(
-      Cluster cluster, MixedSettings settings, List<MixedHost> hosts, MixedExcuses excuses) {
+      Cluster cluster,
+      MixedSettings settings,
+      List<MixedHost> hosts,
+      MixedExcuses excuses,
+      Findings findings) {
+    this.findings = findings;
     this.excuses = excuses;
     this.cluster = cluster;
     this.settings = settings;
@@ -74,7 +82,7 @@ final class MixedInvariants {
     }
     boolean twice = most > 1;
     boolean drains = twice && hosts.stream().anyMatch(it -> it.drained || it.node().draining);
-    tolerate(UNIQUE, twice, drains ? HANDOVER_MILLIS : -1);
+    tolerate(Harm.TWO_OWNERS, UNIQUE, twice, drains ? HANDOVER_MILLIS : -1);
   }
 
   /** Sets the host that must stay the primary, and restarts all deadlines. */
@@ -93,7 +101,7 @@ final class MixedInvariants {
 
   /** Checks what no overlap of faults excuses: speakers that are in touch agree on one primary. */
   void checkExclusion() {
-    tolerate("two primaries", areTwoInTouch(where(this::isPrimary)), MOVE_MILLIS);
+    tolerate(Harm.TWO_PRIMARIES, PRIMARIES, areTwoInTouch(where(this::isPrimary)), MOVE_MILLIS);
     tolerate("two answer", areTwoInTouch(serving()), MOVE_MILLIS);
   }
 
@@ -137,7 +145,9 @@ final class MixedInvariants {
         where(host -> isPrimary(host) && host.promotions != stale.getOrDefault(host, -1));
     MixedHost fixed = primary;
     if (fixed != null && !(promoted.equals(List.of(fixed)) && promoted.containsAll(serving))) {
-      throw new AssertionError(
+      findings.add(
+          Harm.MILD,
+          "moved without a cause",
           "moved without a cause from %s: %s promoted, %s serving"
               .formatted(fixed, promoted, serving));
     }
@@ -157,7 +167,7 @@ final class MixedInvariants {
         COMMAND_MILLIS);
     // A speaker that does not run cannot demote its host.
     List<MixedHost> able = where(host -> isPrimary(host) && host.isAwake() && host.isConnected());
-    tolerate("two primaries", able.size() > 1, COMMAND_MILLIS);
+    tolerate(Harm.TWO_PRIMARIES, PRIMARIES, able.size() > 1, COMMAND_MILLIS);
     tolerate(
         "no onRelease after a loss",
         !serving.isEmpty() && !serving.containsAll(able),
@@ -186,7 +196,7 @@ final class MixedInvariants {
   /** The primary has its route through restarts and stalls, and a standby has none. */
   private void checkRoutes(List<MixedHost> serving) {
     if (primary != null && !primary.hasRoute()) {
-      throw new AssertionError("the primary " + primary + " lacks its route");
+      findings.add(Harm.MILD, "no route", "the primary " + primary + " lacks its route");
     }
     List<MixedHost> routing =
         where(
@@ -270,7 +280,24 @@ final class MixedInvariants {
 
   /** Checks a cluster that has had time to settle, and holds it to its primary from now on. */
   void checkAtRest() {
+    findings.check("at rest", this::checkService);
+    findings.check("a false alarm", this::checkAlarms);
+    findings.check("addresses and routes", this::checkKernels);
+    findings.check("a silence without its cause", this::checkSilences);
+    stale.clear();
+    where(host -> !host.isAwake()).forEach(host -> stale.put(host, host.promotions));
+    primary = serving().stream().findFirst().orElse(null);
+    if (release != null && release.host != primary) {
+      excuses.count("move", release.excuse);
+    }
+    release = null;
+  }
+
+  void checkService() {
     assertThat(fault()).as("at rest").isEmpty();
+  }
+
+  private void checkAlarms() {
     List<ServiceIp> ips = hosts.getFirst().ips;
     if (hosts.stream()
         .allMatch(
@@ -282,6 +309,9 @@ final class MixedInvariants {
                     && cluster.network.serves(host.index))) {
       assertThat(verdicts()).as("a false alarm").containsOnly("healthy");
     }
+  }
+
+  private void checkKernels() {
     List<MixedHost> addressed =
         where(host -> host.isAwake() && cluster.addresses.hasAny(host.node(), cluster.ips));
     List<MixedHost> serving = serving();
@@ -292,31 +322,37 @@ final class MixedInvariants {
     assertThat(where(it -> it.isAwake() && it.keepsRoute && it.hasRoute() && !it.isDraining()))
         .as("hosts with the route")
         .isEqualTo(serving);
+  }
+
+  private void checkSilences() {
     for (MixedHost host : where(MixedHost::isInService)) {
       assertThat(host.report().election().status().ips())
           .as("a silence without its cause on " + host)
           .noneMatch(ip -> ip.silence() == Silence.SETTLING);
     }
-    stale.clear();
-    where(host -> !host.isAwake()).forEach(host -> stale.put(host, host.promotions));
-    primary = serving.stream().findFirst().orElse(null);
-    if (release != null && release.host != primary) {
-      excuses.count("move", release.excuse);
-    }
-    release = null;
   }
 
-  /** Checks that each spread IP has one owner, and that equal hosts have equal shares. */
-  void checkSpread() {
+  private boolean spreads() {
     List<MixedHost> able = where(MixedHost::isInService);
-    if (!settings.even() || able.isEmpty() || able.stream().anyMatch(MixedHost::hasClosedPorts)) {
+    return settings.even() && !able.isEmpty() && able.stream().noneMatch(MixedHost::hasClosedPorts);
+  }
+
+  /** Checks that each spread IP has one owner. */
+  void checkSpreadOwners() {
+    if (spreads()) {
+      MixedSettings.OTHERS.forEach(
+          ip -> assertThat(serving(List.of(ip))).as("owners of " + ip).hasSize(1));
+    }
+  }
+
+  /** Checks that equal hosts have equal shares. */
+  void checkLoads() {
+    if (!spreads()) {
       return;
     }
+    List<MixedHost> able = where(MixedHost::isInService);
     List<MixedHost> owners = new ArrayList<>(serving());
-    for (ServiceIp ip : MixedSettings.OTHERS) {
-      assertThat(serving(List.of(ip))).as("owners of " + ip).hasSize(1);
-      owners.addAll(serving(List.of(ip)));
-    }
+    MixedSettings.OTHERS.forEach(ip -> owners.addAll(serving(List.of(ip))));
     owners.addAll(serving(List.of(MixedSettings.SHOP)));
     owners.addAll(serving(List.of(MixedSettings.EXTRA)));
     if (hosts.stream().allMatch(host -> host.ips.equals(able.getFirst().ips))) {
@@ -381,6 +417,10 @@ final class MixedInvariants {
   }
 
   private void tolerate(String fault, boolean broken, long millis) {
+    tolerate(Harm.MILD, fault, broken, millis);
+  }
+
+  private void tolerate(Harm harm, String fault, boolean broken, long millis) {
     long now = cluster.nowNanos();
     if (!broken) {
       Long since = brokenSinceNanos.remove(fault);
@@ -388,7 +428,7 @@ final class MixedInvariants {
         excuses.count("brief", fault, (now - since) / 1_000_000);
       }
     } else if (now - brokenSinceNanos.computeIfAbsent(fault, _ -> now) > millis * 1_000_000) {
-      throw new AssertionError(fault + " for more than " + millis + " ms");
+      findings.add(harm, fault, fault + " for more than " + millis + " ms");
     }
   }
 }

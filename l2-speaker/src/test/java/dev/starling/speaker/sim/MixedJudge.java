@@ -23,6 +23,7 @@ final class MixedJudge {
   /** A lost lease causes {@code onRelease} after 1 s, which a slow loop can use up. */
   private static final long FENCED_MILLIS = 600;
 
+  final Findings findings;
   final MixedInvariants invariants;
   final MixedClients clients;
 
@@ -53,7 +54,8 @@ final class MixedJudge {
     this.hosts = hosts;
     this.faults = faults;
     this.excuses = excuses;
-    invariants = new MixedInvariants(cluster, settings, hosts, excuses);
+    findings = new Findings(cluster);
+    invariants = new MixedInvariants(cluster, settings, hosts, excuses, findings);
     outages = new MixedOutages(cluster, settings, hosts, faults, excuses);
     clients = new MixedClients(cluster, settings, hosts, excuses);
   }
@@ -141,8 +143,9 @@ final class MixedJudge {
 
   /** Checks one moment. */
   void check() {
-    if (moves != null) {
-      moves.check(invariants.serving());
+    MixedMoves judged = moves;
+    if (judged != null) {
+      findings.check("needless move", () -> judged.check(invariants.serving()));
     }
     if (strict) {
       invariants.check();
@@ -150,9 +153,9 @@ final class MixedJudge {
       invariants.checkExclusion();
     }
     invariants.checkRecovery();
-    outages.check();
+    findings.check("outage", outages::check);
     hosts.forEach(this::excuseFencing);
-    clients.check();
+    findings.check("broken connection", clients::check);
     if (strict && ++ticks % VERDICT_TICKS == 0) {
       invariants.checkVerdicts();
     }
@@ -195,11 +198,22 @@ final class MixedJudge {
   void endRest() {
     checkState();
     if (!faults.any(MixedFault::isolates)) {
-      invariants.checkSpread();
-      clients.checkAtRest();
+      findings.check("owners", invariants::checkSpreadOwners);
+      findings.check("loads", invariants::checkLoads);
+      findings.check("shares", clients::checkAtRest);
     }
     if (moves != null) {
       expectOverlaps();
+    }
+  }
+
+  /** Throws if some clients of a cluster at rest are not served. */
+  void checkService() {
+    invariants.checkService();
+    outages.check();
+    if (!faults.any(MixedFault::isolates)) {
+      invariants.checkSpreadOwners();
+      clients.checkAtRest();
     }
   }
 
@@ -209,7 +223,9 @@ final class MixedJudge {
       boolean unfit =
           host.crashed || faults.any(it -> it.strikes(host) && it.kind == SimulatedKind.ROUTE);
       if (unfit && hosts.stream().noneMatch(each -> each.sick || each.drained)) {
-        assertThat(invariants.primary).as("the primary").isNotNull().isNotEqualTo(host);
+        findings.check(
+            "the primary",
+            () -> assertThat(invariants.primary).as("the primary").isNotNull().isNotEqualTo(host));
       }
     }
   }

@@ -66,16 +66,16 @@ final class MixedMoves {
   }
 
   private void replaceBy(MixedHost host) {
-    if (primary != null) {
-      String excuse = excuse(primary);
-      if (excuse == null) {
-        throw new AssertionError(
-            "needless move: %s has replaced the fit primary %s".formatted(host, primary));
-      }
-      excuses.count("move", excuse);
-    }
+    MixedHost old = primary;
+    String excuse = old == null ? null : excuse(old);
     primary = host;
     moved = true;
+    if (excuse != null) {
+      excuses.count("move", excuse);
+    } else if (old != null) {
+      throw new AssertionError(
+          "needless move: %s has replaced the fit primary %s".formatted(host, old));
+    }
   }
 
   private @Nullable String excuse(MixedHost old) {

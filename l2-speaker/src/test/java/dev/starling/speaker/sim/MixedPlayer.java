@@ -12,14 +12,18 @@ import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup.Option;
 import dev.starling.chaos.history.script.Simulation;
 import dev.starling.chaos.history.script.Step;
+import dev.starling.chaos.search.Harm;
+import dev.starling.chaos.search.Violation;
 import dev.starling.election.Rendezvous;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Plays the lines of a script on a simulated cluster. A random history acts only through {@link
@@ -38,6 +42,30 @@ final class MixedPlayer {
 
   /** In the lab a fault ends with the start of a JVM, which joins this much later. */
   private static final long LAUNCH_MILLIS = 1_000;
+
+  /** An outage has not healed if it lasts this long beyond a rest. */
+  private static final long HEALING_MILLIS = 60_000;
+
+  /** An outage has healed once the clients have been served for this long. */
+  private static final long STEADY_MILLIS = 5_000;
+
+  /** A history had findings. The message has them, the script and the story. */
+  static final class Failure extends AssertionError {
+    private static final long serialVersionUID = 1;
+
+    private Failure(String message) {
+      super(message);
+    }
+  }
+
+  /** Ends a history that does not heal. */
+  private static final class NotHealed extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    NotHealed(String cause) {
+      super("not healed: " + cause);
+    }
+  }
 
   final MixedSettings settings;
   final Cluster cluster;
@@ -86,8 +114,22 @@ final class MixedPlayer {
     run(() -> script.lines().forEach(this::play));
   }
 
-  /** Runs {@code steps} between two rests, and adds the script and the story to a failure. */
+  /** Runs {@code steps} between two rests, and throws a {@link Failure} after a finding. */
   void run(Runnable steps) {
+    judge.findings.collect(() -> playBetweenRests(steps));
+    List<Violation> found = judge.findings.all();
+    if (!found.isEmpty()) {
+      throw new Failure(
+          "%s\n\n# To keep this history, store it in histories/simulated.\n%s\n# The story:\n%s\n%s"
+              .formatted(
+                  found.stream().map(Violation::text).collect(Collectors.joining("\n")),
+                  played().text(),
+                  settings,
+                  cluster.story()));
+    }
+  }
+
+  private void playBetweenRests(Runnable steps) {
     try {
       hosts.forEach(MixedHost::start);
       rest();
@@ -96,18 +138,10 @@ final class MixedPlayer {
       if (!played.isEmpty() && !List.of(Mark.REST, Mark.DISCONNECT).contains(played.getLast())) {
         rest();
       }
-    } catch (AssertionError | RuntimeException e) {
-      throw new AssertionError(
-          "%s\n\n# To keep this history, store it in histories/scripts.\n%s\n# The story:\n%s\n%s"
-              .formatted(describe(e), played().text(), settings, cluster.story()),
-          e);
+      awaitHealing();
+    } catch (NotHealed e) {
+      judge.findings.add(Harm.NOT_HEALED, "not healed", String.valueOf(e.getMessage()));
     }
-  }
-
-  private static String describe(Throwable failure) {
-    return failure instanceof AssertionError
-        ? String.valueOf(failure.getMessage()).strip()
-        : failure + " at " + List.of(failure.getStackTrace());
   }
 
   /** Returns the script that repeats this run so far. */
@@ -197,7 +231,7 @@ final class MixedPlayer {
   private void disconnect() {
     judge.clients.close();
     pass(7_000);
-    judge.clients.checkReleased();
+    judge.findings.check("old primaries", judge.clients::checkReleased);
   }
 
   /** Returns the faults with a duration that are not over. */
@@ -241,9 +275,35 @@ final class MixedPlayer {
     }
     if (settings.provided()) {
       await(provider::isAtRest);
-      provider.checkAtRest();
+      judge.findings.check("the provider's route", provider::checkAtRest);
     }
     judge.endRest();
+    awaitHealing();
+  }
+
+  /** After a finding the service must return before the next step, which could repair it. */
+  private void awaitHealing() {
+    long steadyMillis = judge.findings.all().isEmpty() ? STEADY_MILLIS : 0;
+    for (long millis = 0; steadyMillis < STEADY_MILLIS; millis += 100) {
+      pass(100);
+      Optional<String> outage = outage();
+      steadyMillis = outage.isEmpty() ? steadyMillis + 100 : 0;
+      if (outage.isPresent() && millis > HEALING_MILLIS) {
+        throw new NotHealed(outage.get());
+      }
+    }
+  }
+
+  private Optional<String> outage() {
+    try {
+      judge.checkService();
+      if (settings.provided()) {
+        provider.checkAtRest();
+      }
+      return Optional.empty();
+    } catch (AssertionError e) {
+      return Optional.of(String.valueOf(e.getMessage()).strip());
+    }
   }
 
   private void await(BooleanSupplier condition) {
@@ -253,7 +313,7 @@ final class MixedPlayer {
       faults.endDue(judge::ends);
       calmMillis += faults.any(MixedFault::hasDuration) ? 0 : 100;
       if (calmMillis > PATIENCE_MILLIS) {
-        throw new AssertionError("not healed: the speakers do not come to rest");
+        throw new NotHealed("the speakers do not come to rest");
       }
     }
   }

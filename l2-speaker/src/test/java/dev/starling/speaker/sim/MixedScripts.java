@@ -6,6 +6,7 @@ import dev.starling.chaos.history.script.Expected;
 import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Simulation.Feature;
+import dev.starling.chaos.search.Violation;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -29,20 +30,23 @@ final class MixedScripts {
     for (MixedPlayer player : players(script, excuses)) {
       try {
         player.run();
-      } catch (AssertionError e) {
-        String message = String.valueOf(e.getMessage()).replaceFirst("^\\[", "");
-        Expected known =
-            expected.stream()
-                .filter(each -> message.startsWith(each.finding()))
-                .findFirst()
-                .orElseThrow(() -> e);
-        missing.remove(known);
-        excuses.count("expected failure", known.finding() + ": " + known.cause());
+      } catch (MixedPlayer.Failure e) {
+        for (Violation found : player.judge.findings.all()) {
+          Expected known =
+              expected.stream().filter(it -> covers(it, found)).findFirst().orElseThrow(() -> e);
+          missing.remove(known);
+          excuses.count("expected failure", known.finding() + ": " + known.cause());
+        }
       }
     }
     assertThat(missing)
         .as("expected failures that did not occur; if one is fixed, remove its line")
         .isEmpty();
+  }
+
+  private static boolean covers(Expected expected, Violation found) {
+    return !found.harm().isSerious()
+        && found.text().replaceFirst("^\\[", "").startsWith(expected.finding());
   }
 
   static List<MixedPlayer> players(Script script, MixedExcuses excuses) {

@@ -9,6 +9,8 @@ import dev.starling.chaos.history.script.Line;
 import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.history.script.ScriptFile;
 import dev.starling.chaos.history.script.Step;
+import dev.starling.chaos.search.Harm;
+import dev.starling.chaos.search.Violation;
 import dev.starling.chaos.seeds.Seeds;
 import java.nio.file.Path;
 import java.util.List;
@@ -201,9 +203,37 @@ class MixedSimTest {
         .hasMessageContaining("at rest");
   }
 
+  @Test
+  @Tag("exhaustive")
+  void anExpectedFailurePassesIfItHeals() {
+    String expect = "expect simulation at rest: a cause\n";
+
+    assertThatNoException().isThrownBy(() -> check(expect + "power primary for 1s\ncheck"));
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void aMildFindingHidesNoLaterSeriousOne() {
+    MixedPlayer player = MixedScripts.players(script(""), new MixedExcuses()).getFirst();
+    Runnable steps =
+        () -> {
+          player.play(new Line.Fault(Kind.POWER, Step.PRIMARY, 1_000));
+          player.play(Line.Mark.CHECK);
+          player.play(Line.Mark.REST);
+          player.hosts.forEach(host -> host.promoted = true);
+        };
+
+    assertThatThrownBy(() -> player.run(steps)).hasMessageContaining("not healed: [at rest]");
+    assertThat(player.judge.findings.all())
+        .map(Violation::harm)
+        .containsExactly(Harm.MILD, Harm.TWO_PRIMARIES, Harm.NOT_HEALED);
+  }
+
+  private static Script script(String lines) {
+    return Script.parse("test", "hosts 2\nsimulate one-service\ntiming 0\n" + lines);
+  }
+
   private static void check(String lines) {
-    MixedScripts.check(
-        Script.parse("test", "hosts 2\nsimulate one-service\ntiming 0\n" + lines),
-        new MixedExcuses());
+    MixedScripts.check(script(lines), new MixedExcuses());
   }
 }

@@ -1,11 +1,13 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.chaos.search.Harm;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The guarantees, as they can be checked at any moment, and those of a cluster left in peace.
@@ -32,6 +34,11 @@ final class Invariants {
 
   private static final long SETTLE_NANOS = SimNode.Timing.standard().settleNanos();
 
+  /** An outage has not healed if it lasts this long beyond its check. */
+  private static final long HEALING_MILLIS = 60_000;
+
+  final Findings findings;
+
   private final Cluster cluster;
   private final long[][] connectedSinceNanos;
   private boolean strict;
@@ -50,6 +57,7 @@ final class Invariants {
 
   Invariants(Cluster cluster) {
     this.cluster = cluster;
+    findings = new Findings(cluster);
     int size = cluster.nodes.size();
     connectedSinceNanos = new long[size][size];
     for (long[] row : connectedSinceNanos) {
@@ -122,6 +130,8 @@ final class Invariants {
       List<String> first = Rendezvous.order(ip, names).subList(0, 1);
       if (!answering.equals(first)) {
         fail("in peace " + answering + " answer for " + ip + ", not " + first);
+        checkHealing(_ -> true);
+        return;
       }
     }
   }
@@ -133,13 +143,26 @@ final class Invariants {
       List<String> names = entry.nodes().stream().map(n -> n.name).toList();
       if (names.size() != 1 && !ip.equals(cluster.uniqueIp)) {
         fail("in a whole segment " + names + " answer for " + ip);
+        checkHealing(it -> !it.equals(cluster.uniqueIp));
+        return;
+      }
+    }
+  }
+
+  /** The IPs must get their owners before the next step, which could repair them. */
+  private void checkHealing(Predicate<ServiceIp> served) {
+    cluster.runMillis(HEALING_MILLIS);
+    for (Answering.Entry entry : cluster.answering.now()) {
+      if (served.test(entry.ip()) && entry.nodes().size() != 1) {
+        fail(Harm.NOT_HEALED, "not healed: " + entry.nodes().size() + " answer for " + entry.ip());
       }
     }
   }
 
   private void checkPair(ServiceIp ip, SimNode one, SimNode other, long now) {
     if (ip.equals(cluster.uniqueIp) && cluster.configuration.unique) {
-      fail("two answer for the unique " + ip + ": " + one.name + ", " + other.name);
+      fail(
+          Harm.TWO_OWNERS, "two answer for the unique " + ip + ": " + one.name + ", " + other.name);
     }
     // The price of the host probe: an owner that was only out of reach answers until its lease
     // ends.
@@ -200,6 +223,10 @@ final class Invariants {
   }
 
   private void fail(String what) {
-    throw new AssertionError(what);
+    fail(Harm.MILD, what);
+  }
+
+  private void fail(Harm harm, String what) {
+    findings.add(harm, harm.name(), what);
   }
 }

@@ -1,6 +1,8 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.chaos.search.Subject.Played;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -64,14 +66,26 @@ final class Scenarios {
   static void run(long seed, Consumer<Cluster> setUp) {
     var scenario = new Scenarios(seed, setUp);
     try {
-      switch ((int) (seed % 4)) {
-        case 0 -> scenario.oneFault();
-        case 1 -> scenario.plannedMove();
-        case 2 -> scenario.talkIsCut();
-        default -> scenario.manyFaults();
-      }
+      scenario.play(seed);
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(e.getMessage() + "\n" + scenario.cluster.story(), e);
+    }
+  }
+
+  /** Runs the history of {@code seed} to its end, and returns all of its findings. */
+  static Played explore(long seed, Consumer<Cluster> setUp) {
+    var scenario = new Scenarios(seed, setUp);
+    Findings findings = scenario.invariants.findings;
+    findings.collect(() -> scenario.play(seed));
+    return new Played(Optional.empty(), findings.all(), scenario.cluster.story());
+  }
+
+  private void play(long seed) {
+    switch ((int) (seed % 4)) {
+      case 0 -> oneFault();
+      case 1 -> plannedMove();
+      case 2 -> talkIsCut();
+      default -> manyFaults();
     }
   }
 

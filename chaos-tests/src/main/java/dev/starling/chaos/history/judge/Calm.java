@@ -3,6 +3,7 @@ package dev.starling.chaos.history.judge;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup;
 import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.chaos.search.Harm;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,8 +24,16 @@ public final class Calm {
   static Optional<String> flaw(Observations seen, Excuses excuses) {
     var verdicts =
         seen.verdicts().entrySet().stream().map(it -> it.getKey() + " says " + it.getValue());
-    return (seen.round().isPresent() ? silence(seen) : misplacement(seen, excuses))
-        .or(() -> verdicts.sorted().findFirst());
+    Optional<String> misplaced =
+        seen.round().isPresent()
+            ? silence(seen)
+            : outage(seen).or(() -> missedFailback(seen, excuses));
+    return misplaced.or(() -> verdicts.sorted().findFirst());
+  }
+
+  /** The harm of a flaw that stays. A missing failback or a warning is no outage. */
+  static Harm harm(Observations seen) {
+    return seen.round().isPresent() || outage(seen).isPresent() ? Harm.NOT_HEALED : Harm.MILD;
   }
 
   /** A round of a soak has waited for the expected owner. A deaf observer would miss a second. */
@@ -35,7 +44,7 @@ public final class Calm {
         .findFirst();
   }
 
-  private static Optional<String> misplacement(Observations seen, Excuses excuses) {
+  private static Optional<String> outage(Observations seen) {
     for (String ip : Service.allIps()) {
       Set<String> named = newest(seen.repliesFor(ip));
       boolean balanced = seen.setup().isBalanced(Service.of(ip));
@@ -55,6 +64,11 @@ public final class Calm {
     if (!promoted.equals(owner)) {
       return Optional.of("%s are promoted, and %s serves the database".formatted(promoted, owner));
     }
+    return Optional.empty();
+  }
+
+  private static Optional<String> missedFailback(Observations seen, Excuses excuses) {
+    Set<String> web = newest(seen.ownersOf(Service.WEB.ips().getFirst()));
     if (lacksFailback(seen.setup(), web, excuses)) {
       return Optional.of(
           "web is on %s, and not on the preferred %s"

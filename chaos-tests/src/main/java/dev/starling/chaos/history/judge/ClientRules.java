@@ -3,6 +3,7 @@ package dev.starling.chaos.history.judge;
 import dev.starling.chaos.history.judge.Finding.Rule;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.chaos.search.Harm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +62,7 @@ final class ClientRules {
               two.hosts() + " answered for " + ip,
               two,
               OverlapCauses.ofAnswers(seen, ip, two))
+          .map(it -> seen.setup().isUnique(seen.serviceOf(ip)) ? it.with(Harm.TWO_OWNERS) : it)
           .ifPresent(found::add);
     }
     return found;

@@ -19,7 +19,8 @@ public final class Judge {
     found.addAll(MoveRules.check(seen, excuses));
     found.addAll(ClientRules.check(seen, excuses));
     Calm.flaw(seen, excuses)
-        .ifPresent(flaw -> found.add(new Finding(Rule.NOT_HEALED, seen.end(), flaw)));
+        .map(flaw -> new Finding(Rule.NOT_HEALED, seen.end(), flaw, Calm.harm(seen)))
+        .ifPresent(found::add);
     seen.crashes().forEach(crash -> found.add(new Finding(Rule.CRASH, seen.end(), crash)));
     found.sort(Comparator.comparingDouble(Finding::at));
     return new Ruling(found, excuses.table());

@@ -7,6 +7,7 @@ import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup;
 import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.chaos.search.Harm;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,13 @@ class CalmTest {
     assertThat(awayFromPreferred(2, Set.of()).broken()).isEmpty();
     assertThat(awayFromPreferred(2, Set.of(Option.NO_DAMPING)).broken())
         .containsExactly(Rule.NOT_HEALED);
+  }
+
+  @Test
+  void onlyAnOutageThatStaysIsSerious() {
+    assertThat(awayFromPreferred(1, Set.of()).harms()).containsExactly(Harm.MILD);
+    assertThat(pair.verdict("n2", "degraded").harms()).containsExactly(Harm.MILD);
+    assertThat(pair.dead(Service.DNS, 50, 61).harms()).contains(Harm.NOT_HEALED);
   }
 
   private static MadeUp awayFromPreferred(int failures, Set<Option> options) {

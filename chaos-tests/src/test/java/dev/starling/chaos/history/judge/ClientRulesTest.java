@@ -8,6 +8,7 @@ import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup;
 import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.chaos.search.Harm;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,6 +145,12 @@ class ClientRulesTest {
 
     assertThat(three.twoAnswer(Service.WEB, 14, 14.05).broken()).isEmpty();
     assertThat(three.twoAnswer(Service.DB, 14, 14.05).broken()).containsExactly(Rule.TWO_ANSWER);
+  }
+
+  @Test
+  void twoAnswersAreSeriousOnlyForAUniqueIp() {
+    assertThat(three.twoAnswer(Service.WEB, 14, 15).harms()).containsExactly(Harm.MILD);
+    assertThat(three.twoAnswer(Service.DB, 14, 15).harms()).contains(Harm.TWO_OWNERS);
   }
 
   @Test

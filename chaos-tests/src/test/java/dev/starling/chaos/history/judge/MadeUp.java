@@ -4,6 +4,7 @@ import dev.starling.chaos.history.judge.Finding.Rule;
 import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup;
+import dev.starling.chaos.search.Harm;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -153,6 +154,10 @@ final class MadeUp {
   /** The rules that the judge finds broken, each once. */
   List<Rule> broken() {
     return Judge.rule(seen()).findings().stream().map(Finding::rule).distinct().sorted().toList();
+  }
+
+  List<Harm> harms() {
+    return Judge.rule(seen()).findings().stream().map(Finding::harm).distinct().sorted().toList();
   }
 
   private static void change(
