@@ -98,7 +98,7 @@ public final class BundleCommand implements Command {
         Part.text(
             "doctor",
             () ->
-                Files.isReadable(file)
+                arguments.hasMatchedOption("--config")
                     ? output("doctor", at, "--config=" + file)
                     : output("doctor", at)));
     String log = arguments.matchedOptionValue("--log", "");
