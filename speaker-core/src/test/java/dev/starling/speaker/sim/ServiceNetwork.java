@@ -176,6 +176,9 @@ final class ServiceNetwork {
 
   /** The router, or the kernel of a peer, replies whether or not a speaker runs there. */
   void probe(SimNode from, Effect.ProbeLink probe) {
+    if (probe.mac() != null && !probe.mac().isUnicast()) {
+      throw new AssertionError(from.name + " probes the multicast address " + probe.mac());
+    }
     probes++;
     broadcasts += probe.mac() == null ? 1 : 0;
     boolean answered = probe.target().equals(ROUTER) && reachesRouter(from.index);

@@ -113,6 +113,8 @@ final class RestartFile {
     Set<MacAddress> macs =
         peer.macs().stream()
             .flatMap(text -> MacAddress.parse(text).stream())
+            // Older speakers store a peer's capabilities too, as a multicast address.
+            .filter(MacAddress::isUnicast)
             .collect(Collectors.toSet());
     return new RestartState.Peer(
         peer.node(),

@@ -52,6 +52,15 @@ class RestartFileTest {
   }
 
   @Test
+  void theCapabilitiesThatAnOlderSpeakerHasStoredAreNoMacAddress() throws IOException {
+    RestartFile file = inBoot("first");
+    String text = STORED.replace("\"macs\":[", "\"macs\":[\"53:00:00:f1:65:bf\",");
+    assertThat(text).isNotEqualTo(STORED);
+    Files.writeString(file.path(), text);
+    assertThat(file.take()).isEqualTo(STATE);
+  }
+
+  @Test
   void aRebootEndsIt() throws IOException {
     inBoot("first").save(STATE);
     assertThat(inBoot("second").take()).isNull();

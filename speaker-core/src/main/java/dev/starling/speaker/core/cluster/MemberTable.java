@@ -345,7 +345,7 @@ public final class MemberTable {
     for (MemberId member : others()) {
       PeerMessage.Described last = descriptions.get(member);
       if (last != null) {
-        macs.put(nameOf(member), last.macs());
+        macs.put(nameOf(member), Capability.linksIn(last));
       }
     }
     return macs;
@@ -353,7 +353,7 @@ public final class MemberTable {
 
   /** Returns the other member that has a link with this MAC address, or null. */
   public @Nullable MemberId memberWithMac(String mac) {
-    Optional<MacAddress> address = MacAddress.parse(mac);
+    Optional<MacAddress> address = MacAddress.parse(mac).filter(MacAddress::isUnicast);
     for (MemberId member : others()) {
       PeerMessage.Described last = descriptions.get(member);
       if (address.isPresent() && last != null && last.macs().contains(address.get())) {

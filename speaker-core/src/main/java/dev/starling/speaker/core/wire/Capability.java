@@ -111,6 +111,13 @@ public enum Capability {
     return all;
   }
 
+  /** Returns the links' addresses in a description, without the capabilities. */
+  public static SortedSet<MacAddress> linksIn(PeerMessage.Described description) {
+    SortedSet<MacAddress> links = new TreeSet<>(description.macs());
+    links.removeIf(mac -> !mac.isUnicast());
+    return links;
+  }
+
   /** Whether the sender of a description supports this capability. */
   public boolean isIn(PeerMessage.Described description) {
     return description.macs().stream()
