@@ -8,6 +8,9 @@ import dev.starling.arpndp.link.LinkListener;
 import dev.starling.arpndp.link.LinkStats;
 import dev.starling.arpndp.link.SendResult;
 import dev.starling.arpndp.wire.Ethernet;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -226,6 +229,15 @@ public final class PcapLink implements Link {
   @Override
   public long busySinceNanos() {
     return busySinceNanos;
+  }
+
+  /* The kernel uses the wall clock, so a step of it misdates the frames that are waiting. */
+  @Override
+  public long frameAgeNanos() {
+    Timestamp stamp = handle.getTimestamp();
+    return stamp == null
+        ? 0
+        : Math.max(0, Duration.between(stamp.toInstant(), Instant.now()).toNanos());
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.starling.arpndp.pcap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.arpndp.link.FrameHandler;
 import dev.starling.arpndp.link.LinkEnd;
 import dev.starling.arpndp.link.SendResult;
 import dev.starling.arpndp.netns.Requirements;
@@ -15,7 +16,11 @@ import dev.starling.arpndp.responder.Responder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,6 +117,33 @@ class PcapLinkIT {
       assertThat(near.stats().sendFailures()).isEqualTo(2);
       // What it sends itself, it does not hear.
       assertThat(responder.counters().dropped(DropReason.OWN_FRAME)).isZero();
+    }
+  }
+
+  @Test
+  void aFrameAgesWhileTheCaptureThreadIsHeldUp() throws InterruptedException {
+    var link = new AtomicReference<PcapLink>();
+    var gate = new Semaphore(0);
+    BlockingQueue<Long> ages = new LinkedBlockingQueue<>();
+    FrameHandler handler =
+        (frame, _, _) -> {
+          if (frame[31] == 99) {
+            gate.acquireUninterruptibly();
+            ages.add(link.get().frameAgeNanos());
+          }
+          return 0;
+        };
+    try (PcapLink near = pair.openNear(CaptureFilter.ALL, handler)) {
+      link.set(near);
+      long beganNanos = System.nanoTime();
+      pair.send(ReferenceTable.request(f -> f[31] = 99));
+      pair.send(ReferenceTable.request(f -> f[31] = 99));
+      assertThat(ages.poll(300, TimeUnit.MILLISECONDS)).isNull();
+      gate.release(2);
+
+      ages.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      assertThat(ages.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+          .isBetween(200_000_000L, System.nanoTime() - beganNanos);
     }
   }
 

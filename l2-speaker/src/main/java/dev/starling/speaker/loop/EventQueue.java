@@ -39,8 +39,12 @@ public final class EventQueue {
     long sinceNanos();
   }
 
-  /** An event. */
-  public record Happened(Event event, long sinceNanos) implements Waiting {}
+  /** An event. A frame has arrived earlier than it was put in. */
+  public record Happened(Event event, long sinceNanos, long arrivedNanos) implements Waiting {
+    Happened(Event event, long sinceNanos) {
+      this(event, sinceNanos, sinceNanos);
+    }
+  }
 
   /** A question; answered on the loop's thread. */
   record Asked(Runnable answer, long sinceNanos) implements Waiting {}
@@ -85,7 +89,7 @@ public final class EventQueue {
     Stall.Phase previous = null;
     Waiting repeated = null;
     for (Waiting item : queue) {
-      if (item instanceof Happened(Event.StallChanged(Stall each), _)
+      if (item instanceof Happened(Event.StallChanged(Stall each), _, _)
           && each.member().equals(stall.member())) {
         repeated =
             previous == Stall.Phase.RESUMED && each.phase() == Stall.Phase.LATE ? item : null;
@@ -100,10 +104,10 @@ public final class EventQueue {
   private boolean isWaiting(Event.OutsiderHeard heard) {
     boolean found = false;
     for (Waiting item : queue) {
-      if (item instanceof Happened(Event.OutsiderHeard(var each), _)
+      if (item instanceof Happened(Event.OutsiderHeard(var each), _, _)
           && each.member().equals(heard.outsider().member())) {
         found = each.equals(heard.outsider());
-      } else if (item instanceof Happened(Event.ViewInstalled _, _)) {
+      } else if (item instanceof Happened(Event.ViewInstalled _, _, _)) {
         found = false;
       }
     }
@@ -134,6 +138,12 @@ public final class EventQueue {
         || offer(new Happened(event, clock.getAsLong()), kind(event));
   }
 
+  /** The same for a frame that the kernel received {@code ageNanos} ago. */
+  public boolean offer(Event frame, long ageNanos) {
+    long nowNanos = clock.getAsLong();
+    return offer(new Happened(frame, nowNanos, nowNanos - ageNanos), kind(frame));
+  }
+
   /** Adds a question; says whether it was taken. */
   public boolean ask(Runnable answer) {
     return offer(new Asked(answer, clock.getAsLong()), "Question");
@@ -150,7 +160,7 @@ public final class EventQueue {
   /** Takes the next item; null if none has come within {@code waitNanos}. */
   public @Nullable Waiting poll(long waitNanos) throws InterruptedException {
     Waiting next = queue.poll(waitNanos, TimeUnit.NANOSECONDS);
-    if (next instanceof Happened(Event.PlanChanged first, long sinceNanos)) {
+    if (next instanceof Happened(Event.PlanChanged first, long sinceNanos, _)) {
       Event.PlanChanged latest = configured.getAndSet(null);
       return new Happened(latest == null ? first : latest, sinceNanos);
     }

@@ -279,7 +279,7 @@ public final class Loop {
   private void act(EventQueue.@Nullable Waiting item, long now) {
     switch (item) {
       case EventQueue.Happened happened -> {
-        step(happened.event(), now);
+        step(happened.event(), happened.arrivedNanos(), now);
         if (happened.event() instanceof Event.ViewInstalled(View view)) {
           executor.viewTaken(view);
           lookAtPermit(now);
@@ -321,7 +321,11 @@ public final class Loop {
   }
 
   private void step(Event event, long now) {
-    executor.execute(core.step(event, now), now);
+    step(event, now, now);
+  }
+
+  private void step(Event event, long arrivedNanos, long now) {
+    executor.execute(core.step(event, arrivedNanos, now), now);
     actedOnPermit = permitHeld;
     // Before the owners, whose listeners read it.
     settled = core.isSettled();

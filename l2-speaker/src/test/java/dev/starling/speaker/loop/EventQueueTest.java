@@ -153,4 +153,11 @@ class EventQueueTest {
         .singleElement()
         .satisfies(e -> assertThat(e).hasMessageContaining("DrainRequested"));
   }
+
+  @Test
+  void aFrameKeepsTheTimeOfItsArrival() throws InterruptedException {
+    queue.offer(new Event.WitnessHeard(), 40);
+
+    assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(new Event.WitnessHeard(), 42, 2));
+  }
 }

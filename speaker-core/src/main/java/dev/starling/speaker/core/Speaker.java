@@ -57,7 +57,13 @@ public final class Speaker {
 
   /** Takes an event, and returns the effects in the order in which they must be executed. */
   public List<Effect> step(Event event, long nowNanos) {
-    return pipeline.step(event, nowNanos);
+    return step(event, nowNanos, nowNanos);
+  }
+
+  /** The same for an event that has waited since {@code arrivedNanos}, in a capture or a queue. */
+  @Internal
+  public List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
+    return pipeline.step(event, arrivedNanos, nowNanos);
   }
 
   /** Reports how long the last steps and their effects took. No reply was read in that time. */

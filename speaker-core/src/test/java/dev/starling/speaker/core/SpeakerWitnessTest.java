@@ -40,6 +40,24 @@ class SpeakerWitnessTest {
   }
 
   @Test
+  void aReplyAgesDuringAPause() {
+    long arrivedNanos = hand.nowNanos;
+    hand.nowNanos += 400 * Cast.MILLI_NANOS;
+    assertThat(hand.speaker.step(new Event.WitnessHeard(), arrivedNanos, hand.nowNanos))
+        .doesNotContain(new Effect.Ask(ETH0, List.of(IP)));
+  }
+
+  @Test
+  void aReplyHardlyAgesWhileItWaitsBehindOtherSteps() {
+    long arrivedNanos = hand.nowNanos;
+    for (int i = 0; i < 3; i++) {
+      work(300);
+    }
+    assertThat(hand.speaker.step(new Event.WitnessHeard(), arrivedNanos, hand.nowNanos))
+        .contains(new Effect.Ask(ETH0, List.of(IP)));
+  }
+
+  @Test
   void theLossOfTheFirstTakesNothingFromTheSecond() {
     hand.step(new Event.LinkSeen(Cast.link(ETH0, false, true)));
     assertThat(hand.answers).containsOnlyKeys("eth1");

@@ -455,7 +455,7 @@ final class Cluster {
     if (answers && random.nextDouble() >= loss) {
       timeline.in(
           MS + random.nextLong(delayMaxNanos + 1),
-          () -> whenAwake(node, () -> step(node, new Event.WitnessHeard())));
+          () -> loops.capture(node, new Event.WitnessHeard()));
     }
   }
 

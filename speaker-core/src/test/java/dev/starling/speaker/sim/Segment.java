@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The layer 2 segment: frames that ask, answer and announce, whatever becomes of datagrams. */
@@ -58,15 +59,15 @@ final class Segment {
       for (ServiceIp ip : ips) {
         if (cluster.addresses.isOnCard(other.index, ip)
             && cluster.faults.reaches(asker.index, other.index)) {
-          frame(other, asker, () -> radar(asker, ip, other));
+          frame(other, asker, at -> radar(asker, ip, other, at));
         }
         frame(
             asker,
             other,
-            () -> {
+            _ -> {
               SimNode named = namedBy(other, ip);
               if (named != null && named != asker && !cluster.network.defers(other, asker, ip)) {
-                frame(other, asker, () -> radar(asker, ip, named));
+                frame(other, asker, at -> radar(asker, ip, named, at));
               }
             });
       }
@@ -103,7 +104,7 @@ final class Segment {
   }
 
   private void reply(SimNode asker, Event reply) {
-    cluster.timeline.in(100_000, () -> cluster.whenAwake(asker, () -> cluster.step(asker, reply)));
+    cluster.timeline.in(100_000, () -> cluster.loops.capture(asker, reply));
   }
 
   /** Everybody hears that {@code node} has {@code ips}. */
@@ -116,7 +117,7 @@ final class Segment {
     }
     for (SimNode other : cluster.nodes) {
       for (ServiceIp ip : ips) {
-        boolean arrives = frame(node, other, () -> radar(other, ip, node));
+        boolean arrives = frame(node, other, at -> radar(other, ip, node, at));
         if (other != node) {
           cluster.handovers.announced(other, ip, arrives && other.linkUp);
         }
@@ -124,8 +125,8 @@ final class Segment {
     }
   }
 
-  /** Returns whether the frame is on its way. */
-  private boolean frame(SimNode from, SimNode to, Runnable action) {
+  /** Returns whether the frame is on its way. The action gets the time of its arrival. */
+  private boolean frame(SimNode from, SimNode to, LongConsumer action) {
     boolean passes =
         from != to
             && from.linkUp
@@ -137,7 +138,8 @@ final class Segment {
           cluster.wires.delayNanos(),
           () -> {
             if (to.linkUp) {
-              cluster.whenAwake(to, action);
+              long arrivedNanos = cluster.nowNanos();
+              cluster.whenAwake(to, () -> action.accept(arrivedNanos));
             }
           });
     }
@@ -145,7 +147,7 @@ final class Segment {
   }
 
   /** What the capture thread tells its speaker, no more often than the product does. */
-  private void radar(SimNode node, ServiceIp ip, SimNode claimant) {
+  private void radar(SimNode node, ServiceIp ip, SimNode claimant, long arrivedNanos) {
     long now = cluster.nowNanos();
     SimNode.Told last = node.told.get(ip);
     boolean quiet =
@@ -154,6 +156,7 @@ final class Segment {
       return;
     }
     node.told.put(ip, new SimNode.Told(claimant.index, now + Radar.QUIET_NANOS));
-    cluster.step(node, new Event.ForeignClaim(ip, SimNode.LINK, macOf(claimant.index), true));
+    var claim = new Event.ForeignClaim(ip, SimNode.LINK, macOf(claimant.index), true);
+    cluster.loops.post(node, claim, arrivedNanos);
   }
 }

@@ -193,8 +193,7 @@ final class ServiceNetwork {
     if (answered && from.linkUp && !lost) {
       var reply = new Event.ProbeAnswered(probe.link(), probe.target(), mac);
       cluster.timeline.in(
-          1 + random.nextLong(2 * cluster.delayMaxNanos),
-          () -> cluster.whenAwake(from, () -> cluster.step(from, reply)));
+          1 + random.nextLong(2 * cluster.delayMaxNanos), () -> cluster.loops.capture(from, reply));
     }
   }
 

@@ -19,7 +19,7 @@ final class SimLoops {
 
   private static final long BEHIND_NANOS = 500 * MS;
 
-  private record Waiting(Event event, long sinceNanos) {}
+  private record Waiting(Event event, long sinceNanos, long arrivedNanos) {}
 
   private record Starvation(long stepNanos, long untilNanos) {}
 
@@ -55,16 +55,27 @@ final class SimLoops {
   }
 
   void post(SimNode node, Event event) {
+    post(node, event, cluster.nowNanos());
+  }
+
+  /** A frame arrives now. It waits in the capture while the process is paused. */
+  void capture(SimNode node, Event frame) {
+    long arrivedNanos = cluster.nowNanos();
+    cluster.whenAwake(node, () -> post(node, frame, arrivedNanos));
+  }
+
+  void post(SimNode node, Event event, long arrivedNanos) {
+    var waiting = new Waiting(event, cluster.nowNanos(), arrivedNanos);
     Queue<Waiting> queue = busy.get(node);
     if (queue != null) {
-      queue.add(new Waiting(event, cluster.nowNanos()));
+      queue.add(waiting);
     } else if (slowHosts.getOrDefault(node.index, 0L) > 0) {
-      busy.put(node, new ArrayDeque<>(List.of(new Waiting(event, cluster.nowNanos()))));
+      busy.put(node, new ArrayDeque<>(List.of(waiting)));
       cluster.timeline.in(waitNanos(node), () -> cluster.whenAwake(node, () -> turn(node, 1)));
     } else if (stepNanos(node) == 0) {
-      step(node, event);
+      step(node, event, arrivedNanos);
     } else {
-      busy.put(node, new ArrayDeque<>(List.of(new Waiting(event, cluster.nowNanos()))));
+      busy.put(node, new ArrayDeque<>(List.of(waiting)));
       turn(node, 1);
     }
   }
@@ -89,7 +100,7 @@ final class SimLoops {
     if (cluster.nowNanos() - next.sinceNanos > BEHIND_NANOS) {
       node.speaker.fellBehind();
     }
-    step(node, next.event);
+    step(node, next.event, next.arrivedNanos);
     long nanos = stepNanos(node) + (steps % STEPS_PER_SLICE == 0 ? waitNanos(node) : 0);
     Runnable end =
         () -> {
@@ -106,17 +117,17 @@ final class SimLoops {
     }
   }
 
-  private void step(SimNode node, Event event) {
+  private void step(SimNode node, Event event, long arrivedNanos) {
     boolean held = node.hasPermit(cluster.nowNanos());
     if (held != node.permitHeld) {
       node.permitHeld = held;
       cluster.act(node, node.step(new Event.PermitChanged(held), cluster.nowNanos()));
     }
-    cluster.act(node, node.step(event, cluster.nowNanos()));
+    cluster.act(node, node.step(event, arrivedNanos, cluster.nowNanos()));
     wakeSpeaker(node);
     if (event instanceof Event.ViewInstalled(var view)) {
       node.detector.viewTaken(view.members(), cluster.nowNanos());
-      step(node, new Event.TimePassed());
+      step(node, new Event.TimePassed(), cluster.nowNanos());
     }
   }
 

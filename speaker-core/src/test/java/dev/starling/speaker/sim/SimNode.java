@@ -150,7 +150,11 @@ final class SimNode {
   }
 
   List<Effect> step(Event event, long nowNanos) {
-    List<Effect> effects = speaker.step(event, nowNanos);
+    return step(event, nowNanos, nowNanos);
+  }
+
+  List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
+    List<Effect> effects = speaker.step(event, arrivedNanos, nowNanos);
     log.add(speaker, event, nowNanos, effects);
     return effects;
   }

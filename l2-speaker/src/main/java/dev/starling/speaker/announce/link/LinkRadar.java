@@ -7,25 +7,33 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.loop.EventQueue;
 import java.net.InetAddress;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Passes two kinds of captured frames to the core: another host's claims of a service IP, and
  * replies to this node's probes. A busy queue drops these events.
+ *
+ * @param ageNanos returns how long the current frame has waited in the capture
  */
-record LinkRadar(String link, EventQueue queue, Consumer<ServiceIp> replies) implements Radar {
+record LinkRadar(String link, EventQueue queue, LongSupplier ageNanos, Consumer<ServiceIp> replies)
+    implements Radar {
   @Override
   public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {
-    queue.offer(new Event.ForeignClaim(new ServiceIp(ip), link, claimant.toString(), states));
+    offer(new Event.ForeignClaim(new ServiceIp(ip), link, claimant.toString(), states));
   }
 
   @Override
   public void witnessHeard(InetAddress witness) {
-    queue.offer(new Event.WitnessHeard());
+    offer(new Event.WitnessHeard());
   }
 
   @Override
   public void probeAnswered(InetAddress neighbour, MacAddress mac) {
-    queue.offer(new Event.ProbeAnswered(link, new ServiceIp(neighbour), mac));
+    offer(new Event.ProbeAnswered(link, new ServiceIp(neighbour), mac));
     replies.accept(new ServiceIp(neighbour));
+  }
+
+  private void offer(Event event) {
+    queue.offer(event, ageNanos.getAsLong());
   }
 }

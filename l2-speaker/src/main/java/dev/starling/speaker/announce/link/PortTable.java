@@ -1,5 +1,6 @@
 package dev.starling.speaker.announce.link;
 
+import dev.starling.arpndp.link.Link;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Deferral;
 import dev.starling.arpndp.wire.MacAddress;
@@ -59,6 +60,13 @@ public final class PortTable implements LinkOutput {
 
   @Nullable Port find(String name) {
     return ports.get(name);
+  }
+
+  /** See {@link Link#frameAgeNanos}. */
+  long frameAgeNanos(String name) {
+    Port port = ports.get(name);
+    Link open = port == null ? null : port.link();
+    return open == null ? 0 : open.frameAgeNanos();
   }
 
   public synchronized void add(Port port) {

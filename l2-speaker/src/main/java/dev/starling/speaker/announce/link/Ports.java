@@ -280,7 +280,7 @@ public final class Ports {
         new Responder(
             host.clock,
             leaseUntilNanos,
-            new LinkRadar(name, queue, table::neighbourAnswered),
+            new LinkRadar(name, queue, () -> table.frameAgeNanos(name), table::neighbourAnswered),
             Responder.answerLimit());
     return new Port(name, host.opener, responder, this::linkEnded);
   }

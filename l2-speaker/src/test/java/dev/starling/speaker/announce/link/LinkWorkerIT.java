@@ -30,7 +30,7 @@ class LinkWorkerIT {
       await()
           .until(
               () -> {
-                if (queue.poll(0) instanceof EventQueue.Happened(Event event, _)) {
+                if (queue.poll(0) instanceof EventQueue.Happened(Event event, _, _)) {
                   events.add(event);
                 }
                 return events.size() == 3 && worker.lastTickNanos() != started;

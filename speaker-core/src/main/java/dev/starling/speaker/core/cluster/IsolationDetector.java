@@ -59,17 +59,17 @@ public final class IsolationDetector {
    */
   public record GroupState(boolean alone, boolean pair, boolean peerLeaving, boolean leased) {}
 
-  /**
-   * Records that a peer is suspected. A witness's reply from before the peer fell silent does not
-   * show which of the two is cut off, so it is discarded. A late loop dates such a reply too late,
-   * so no reply counts that only this lateness has kept valid.
-   */
-  public void suspected(long silentNanos, long nowNanos) {
-    if (silentNanos > 0) {
-      long ageNanos = Math.min(silentNanos * 2 / 3, WitnessMonitor.FRESH_NANOS);
-      witness.forgetBefore(nowNanos - ageNanos, nowNanos);
-    }
+  /** Records that a peer is suspected. */
+  public void suspected(long nowNanos) {
     suspicionUntilNanos = nowNanos + EARLY_PROBE_NANOS;
+  }
+
+  /**
+   * Discards the witness's replies from before a peer fell silent, also those that are still
+   * unread. They do not show which of the two is cut off.
+   */
+  public void discardRepliesUntil(long nanos, long nowNanos) {
+    witness.discardUntil(nanos, nowNanos);
   }
 
   /**
@@ -93,8 +93,8 @@ public final class IsolationDetector {
     leaveHeard = suspicionUntilNanos == NEVER || Instants.hasCome(suspicionUntilNanos, nowNanos);
   }
 
-  public void witnessHeard(long nowNanos) {
-    witness.heard(nowNanos);
+  public void witnessHeard(long arrivedNanos) {
+    witness.heard(arrivedNanos);
   }
 
   /** Records that the loop is so far behind that a witness's reply may be dropped or unread. */

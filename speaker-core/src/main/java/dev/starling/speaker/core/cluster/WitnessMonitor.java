@@ -35,6 +35,7 @@ final class WitnessMonitor {
   private long probingSinceNanos;
   private long nextProbeNanos;
   private long heardNanos;
+  private long discardedNanos = Instants.NEVER;
   private boolean heard;
   private boolean behind;
   private boolean wasFresh;
@@ -58,15 +59,23 @@ final class WitnessMonitor {
     return probing && nowNanos - probingSinceNanos > FRESH_NANOS && !isFresh(nowNanos);
   }
 
-  void heard(long nowNanos) {
+  void heard(long arrivedNanos) {
+    if (isDiscarded(arrivedNanos) || (heard && arrivedNanos - heardNanos < 0)) {
+      return;
+    }
     heard = true;
-    heardNanos = nowNanos;
+    heardNanos = arrivedNanos;
     extensionNanos = 0;
   }
 
-  /** Discards a reply that is older than {@code nanos}, and probes again at once. */
-  void forgetBefore(long nanos, long nowNanos) {
-    if (heard && heardNanos - nanos < 0) {
+  private boolean isDiscarded(long arrivedNanos) {
+    return discardedNanos != Instants.NEVER && arrivedNanos - discardedNanos <= 0;
+  }
+
+  /** Discards the replies that arrived until {@code nanos}, and replaces one by a new probe. */
+  void discardUntil(long nanos, long nowNanos) {
+    discardedNanos = nanos;
+    if (heard && isDiscarded(heardNanos)) {
       heard = false;
       wasFresh = false;
       nextProbeNanos = nowNanos;

@@ -1,6 +1,5 @@
 package dev.starling.speaker.core.linkcheck;
 
-import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
@@ -80,8 +79,7 @@ public final class LinkChecks {
     offSegment = new OffSegment(node);
   }
 
-  /** Handles an event, and returns whether it is the reply of a witness. */
-  public boolean handle(Event event, long nowNanos) {
+  public void handle(Event event, long nowNanos) {
     switch (event) {
       case Event.PlanChanged changed -> {
         policy = changed.linkPolicy();
@@ -102,13 +100,16 @@ public final class LinkChecks {
         stale = true;
       }
       case Event.LinkSeen(LinkState state) -> seen(state);
-      case Event.ProbeAnswered(String name, ServiceIp target, MacAddress mac) -> {
-        ServiceLink link = links.get(name);
-        return link != null && link.path.answered(target, mac) && !link.witnessIsFallback();
-      }
       default -> {}
     }
-    return false;
+  }
+
+  /** Takes a reply with its arrival on the listening clock; returns whether it is a witness's. */
+  public boolean answered(Event.ProbeAnswered reply, long arrivedNanos) {
+    ServiceLink link = links.get(reply.link());
+    return link != null
+        && link.path.answered(reply.target(), reply.mac(), arrivedNanos)
+        && !link.witnessIsFallback();
   }
 
   private void seen(LinkState state) {
@@ -139,7 +140,7 @@ public final class LinkChecks {
   public void update(Group group, long nowNanos, StepEffects out) {
     boolean changed = refresh();
     if (group.alone() && !alone) {
-      checked.forEach(link -> link.path.verify());
+      checked.forEach(link -> link.path.verify(nowNanos));
     }
     alone = group.alone();
     // No peer hears of a demotion without the bind address. A release would run onRelease, and the

@@ -55,6 +55,7 @@ final class PathCheck {
   private boolean peersFaltered;
   private boolean peerAnsweredLately;
   private boolean witnessAnsweredLately;
+  private long verifiedNanos = NEVER;
   private Reach challengedAt = Reach.NONE;
   private long challengeNanos;
   private long challenge;
@@ -131,7 +132,8 @@ final class PathCheck {
   }
 
   /** Probes at once. Earlier replies do not count for a speaker that has just lost its peers. */
-  void verify() {
+  void verify(long nowNanos) {
+    verifiedNanos = nowNanos;
     witnessAnsweredLately = false;
     witnesses.hurry();
     peerAnsweredLately = false;
@@ -144,17 +146,18 @@ final class PathCheck {
   }
 
   /** Handles a reply, and returns whether it came from a witness. */
-  boolean answered(ServiceIp from, MacAddress mac) {
+  boolean answered(ServiceIp from, MacAddress mac, long arrivedNanos) {
+    boolean lately = verifiedNanos == NEVER || arrivedNanos - verifiedNanos >= 0;
     if (peers.answered(from, mac)) {
       everAnswered = true;
-      peerAnsweredLately = true;
+      peerAnsweredLately |= lately;
       peerProof.given = peerProof.asked;
     }
     if (!witnesses.answered(from, mac)) {
       return false;
     }
     everAnswered = true;
-    witnessAnsweredLately = true;
+    witnessAnsweredLately |= lately;
     witnessProof.given = witnessProof.asked;
     return true;
   }

@@ -53,10 +53,13 @@ final class Connectivity implements Part, FieldSource {
 
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
+    linkChecks.handle(event, nowNanos);
     // A witness's reply to a link check counts for the isolation detector too. The capture reports
     // only one reply of a witness in 100 ms, so the detector's own may be dropped.
-    if (linkChecks.handle(event, nowNanos) || event instanceof Event.WitnessHeard) {
-      isolation.witnessHeard(step.listening().at(nowNanos));
+    if (event instanceof Event.WitnessHeard
+        || (event instanceof Event.ProbeAnswered reply
+            && linkChecks.answered(reply, step.listeningAtArrival(nowNanos)))) {
+      isolation.witnessHeard(step.listeningAtArrival(nowNanos));
     } else if (event instanceof Event.ViewInstalled) {
       ViewChange change = step.viewChange();
       isolation.viewInstalled(change.orderly());
@@ -64,9 +67,22 @@ final class Connectivity implements Part, FieldSource {
         isolation.peersDrained(step.listening().at(nowNanos));
       }
     } else if (event instanceof Event.Suspected(_, long heardNanos, boolean silent)) {
-      long silentNanos = silent && heardNanos != 0 ? nowNanos - heardNanos : 0;
-      isolation.suspected(silentNanos, step.listening().at(nowNanos));
+      isolation.suspected(step.listening().at(nowNanos));
+      if (silent && heardNanos != 0) {
+        discardEarlyReplies(heardNanos, nowNanos);
+      }
     }
+  }
+
+  /*
+   * The link may have worked for one more heartbeat, a third of the timeout at most. After a longer
+   * silence, the peer's host may have answered until one timeout before the suspicion.
+   */
+  private void discardEarlyReplies(long heardNanos, long nowNanos) {
+    long silentNanos = Math.clamp(step.arrivedNanos() - heardNanos, 0, step.leaseNanos());
+    long failedNanos = step.arrivedNanos() - silentNanos * 2 / 3;
+    isolation.discardRepliesUntil(
+        step.listening().atEarlier(failedNanos, nowNanos), step.listening().at(nowNanos));
   }
 
   @Override

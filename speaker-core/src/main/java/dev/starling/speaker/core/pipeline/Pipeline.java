@@ -48,8 +48,9 @@ public final class Pipeline {
   }
 
   /** Takes an event, and returns the effects in the order in which they must be executed. */
-  public List<Effect> step(Event event, long nowNanos) {
+  public List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
     var out = new StepEffects();
+    step.arrived(arrivedNanos);
     record(event, nowNanos, out);
     if (isRunning()) {
       derive(nowNanos, out);

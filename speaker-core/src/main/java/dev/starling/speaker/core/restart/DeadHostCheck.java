@@ -23,13 +23,14 @@ final class DeadHostCheck {
 
   private long witnessedUntilNanos = Instants.NEVER;
   private List<ServiceIp> probed = List.of();
+  private long probedNanos;
   private boolean answered;
 
   /** The probes that were sent before the witness answered. An outage may have ended just then. */
   private int doubtful;
 
-  void answered(Event.ProbeAnswered reply) {
-    answered |= probed.contains(reply.target());
+  void answered(Event.ProbeAnswered reply, long arrivedNanos) {
+    answered |= probed.contains(reply.target()) && arrivedNanos - probedNanos >= 0;
   }
 
   /**
@@ -55,6 +56,7 @@ final class DeadHostCheck {
       answered = false;
     } else if (probed.isEmpty() && evidence != null && witnessed) {
       probed = evidence.witnesses();
+      probedNanos = nowNanos;
       probed.forEach(ip -> out.frame(new Effect.ProbeLink(link, ip, null)));
     }
     doubtful = answered ? doubtful : monitor.unanswered();

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   private final String node;
+  private final StepContext step;
   private final RestartGrace grace;
   private final LinkTable links;
   private final ListeningClock listening;
@@ -74,6 +75,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     this.stalledNodes = stalledNodes;
     this.stalled = stalled;
     this.guard = guard;
+    this.step = step;
     node = step.node();
     this.grace = grace;
     this.links = links;
@@ -95,18 +97,18 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       if (event instanceof Event.ProbeAnswered reply) {
         DeadHostCheck check = each.checks.get(reply.link());
         if (check != null) {
-          check.answered(reply);
+          check.answered(reply, step.listeningAtArrival(nowNanos));
         }
         HostMonitor monitor = each.monitors.get(reply.link());
         boolean first = monitor != null && monitor.mac() == null;
         if (monitor != null && monitor.answered(reply, listening.at(nowNanos))) {
-          each.lastHeardNanos = nowNanos;
+          each.lastHeardNanos = step.arrivedNanos();
           stale |= first;
         }
       } else if (event instanceof Event.HostAnswered(String peer)
           && peer.equals(each.departure.node())) {
         each.echo.resetMisses();
-        each.lastHeardNanos = nowNanos;
+        each.lastHeardNanos = step.arrivedNanos();
       } else if (event instanceof Event.ForeignClaim claim
           && claim.states()
           && each.proxies.containsKey(claim.ip())

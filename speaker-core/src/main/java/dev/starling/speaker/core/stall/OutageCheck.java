@@ -20,6 +20,7 @@ final class OutageCheck {
   private final long gapNanos;
   private final Map<String, LinkEvidence> links;
   private int rounds;
+  private long firstProbeNanos;
   private long dueNanos;
   private long answeredNanos = Instants.NEVER;
 
@@ -38,10 +39,11 @@ final class OutageCheck {
   }
 
   /** The first reply of a witness ends the check. Returns whether this reply did. */
-  boolean answered(Event.ProbeAnswered reply, long nowNanos) {
+  boolean answered(Event.ProbeAnswered reply, long arrivedNanos) {
     LinkEvidence link = links.get(reply.link());
-    boolean ends = rounds > 0 && link != null && link.witnesses().contains(reply.target()) && end();
-    answeredNanos = ends ? nowNanos : answeredNanos;
+    boolean asked = rounds > 0 && arrivedNanos - firstProbeNanos >= 0;
+    boolean ends = asked && link != null && link.witnesses().contains(reply.target()) && end();
+    answeredNanos = ends ? arrivedNanos : answeredNanos;
     return ends;
   }
 
@@ -69,6 +71,7 @@ final class OutageCheck {
     links.forEach(
         (name, link) ->
             link.witnesses().forEach(ip -> out.frame(new Effect.ProbeLink(name, ip, null))));
+    firstProbeNanos = rounds == 0 ? nowNanos : firstProbeNanos;
     rounds++;
     dueNanos = rounds < ROUNDS_MAX ? nowNanos + gapNanos : Instants.NEVER;
     return true;

@@ -295,7 +295,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
   }
 
   private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
-    if (outage != null && outage.answered(reply, listening.at(nowNanos)) && !silent.isEmpty()) {
+    long arrivedNanos = step.listeningAtArrival(nowNanos);
+    if (outage != null && outage.answered(reply, arrivedNanos) && !silent.isEmpty()) {
       out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
     }
     for (SilentPeer peer : silent.values()) {

@@ -23,6 +23,7 @@ public final class StepContext {
   private @Nullable Plan plan;
   private @Nullable ViewChange viewChange;
   private long descriptionsDueNanos;
+  private long arrivedNanos;
   private boolean viewIsNew;
   private boolean hasLease = true;
   private boolean hasRegainedLease;
@@ -32,6 +33,24 @@ public final class StepContext {
   public StepContext(String node, long leaseNanos) {
     this.node = node;
     this.leaseNanos = leaseNanos;
+  }
+
+  /** Sets when the event of the next step arrived. */
+  public void arrived(long nanos) {
+    arrivedNanos = nanos;
+  }
+
+  /**
+   * Returns when the event of this step arrived. A frame proves a link only at that time. A wait
+   * that a frame begins runs from the step instead, so that a late loop shortens none.
+   */
+  public long arrivedNanos() {
+    return arrivedNanos;
+  }
+
+  /** Returns {@link #arrivedNanos} on the listening clock. */
+  public long listeningAtArrival(long nowNanos) {
+    return listening.atEarlier(arrivedNanos, nowNanos);
   }
 
   /** Begins a step. If the event is a new view, the caller then calls {@link #viewChanged}. */

@@ -1,5 +1,8 @@
 package dev.starling.speaker.core.time;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+
 /**
  * A clock that almost stops while the loop is busy. A probe may not have left during that time, and
  * its reply may wait in the queue, so that time is no evidence of silence. With thousands of IPs
@@ -14,12 +17,27 @@ public final class ListeningClock {
   /** How many times slower the clock runs in a busy loop. A flood of events must not stop it. */
   private static final int SLOWDOWN = 32;
 
+  /** An event that has waited for more busy periods than these seems older than it is. */
+  private static final int READINGS_MAX = 1_024;
+
+  private record Reading(long realNanos, long listeningNanos) {}
+
+  /** The starts of the last busy periods, newest first. */
+  private final Deque<Reading> readings = new ArrayDeque<>();
+
+  private long lastRealNanos;
   private long behindNanos;
   private long lastNanos = Instants.NEVER;
   private long gaps;
 
   /** Records that the loop was busy for {@code nanos}. */
   public void worked(long nanos) {
+    if (lastNanos != Instants.NEVER) {
+      readings.addFirst(new Reading(lastRealNanos, lastNanos));
+    }
+    if (readings.size() > READINGS_MAX) {
+      readings.removeLast();
+    }
     behindNanos += Math.min(nanos - nanos / SLOWDOWN, WORK_MAX_NANOS);
   }
 
@@ -37,8 +55,21 @@ public final class ListeningClock {
   public long at(long nowNanos) {
     if (lastNanos == Instants.NEVER || nowNanos - behindNanos - lastNanos > 0) {
       lastNanos = nowNanos - behindNanos;
+      lastRealNanos = nowNanos;
     }
     return lastNanos;
+  }
+
+  /** Returns the time that this clock had at {@code realNanos}, which is not in the future. */
+  public long atEarlier(long realNanos, long nowNanos) {
+    long nanos = at(nowNanos) - (nowNanos - realNanos);
+    for (Reading each : readings) {
+      if (realNanos - each.realNanos >= 0) {
+        return Instants.later(nanos, each.listeningNanos);
+      }
+      nanos = each.listeningNanos - (each.realNanos - realNanos);
+    }
+    return nanos;
   }
 
   /** Returns the real time at which this clock reaches {@code dueNanos}, if the loop stays idle. */

@@ -36,7 +36,7 @@ class IsolationDetectorTest {
   void witnessIsAskedWhenItsWordMayBeNeeded(
       boolean alone, boolean pair, boolean suspected, boolean drains, boolean held, boolean asks) {
     if (suspected) {
-      isolation.suspected(0, 0);
+      isolation.suspected(0);
     }
     var group = new IsolationDetector.GroupState(alone, pair, drains, held);
     List<Effect> effects = isolation.update(group, WITNESSED, _ -> false, 0);
@@ -72,7 +72,7 @@ class IsolationDetectorTest {
   @Test
   void foresightEndsASecondAfterTheSuspicion() {
     var pair = new IsolationDetector.GroupState(false, true, false, true);
-    isolation.suspected(0, 0);
+    isolation.suspected(0);
     assertThat(isolation.update(pair, WITNESSED, _ -> false, 999 * MILLI_NANOS))
         .containsExactly(ASK);
     assertThat(isolation.update(pair, WITNESSED, _ -> false, 1100 * MILLI_NANOS)).isEmpty();

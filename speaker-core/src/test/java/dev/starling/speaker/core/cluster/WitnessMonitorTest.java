@@ -111,4 +111,16 @@ class WitnessMonitorTest {
     witness.update(true, WITNESSED, _ -> false, 10_001 * MILLI_NANOS);
     assertThat(witness.answers()).isTrue();
   }
+
+  @Test
+  void aDiscardedReplyDoesNotCountWhenItIsReadLater() {
+    witness.update(true, WITNESSED, _ -> false, 0);
+    witness.discardUntil(10 * MILLI_NANOS, 50 * MILLI_NANOS);
+    witness.heard(5 * MILLI_NANOS);
+    witness.update(true, WITNESSED, _ -> false, 60 * MILLI_NANOS);
+    assertThat(witness.answers()).isFalse();
+    witness.heard(11 * MILLI_NANOS);
+    witness.update(true, WITNESSED, _ -> false, 70 * MILLI_NANOS);
+    assertThat(witness.answers()).isTrue();
+  }
 }

@@ -23,21 +23,26 @@ class DeadHostCheckTest {
 
   @Test
   void aSilentHostIsDeadIfTheWitnessAnswers() {
-    assertThat(probesUntilDead(WITNESSED, true)).isEqualTo(HostMonitor.MISSES_MIN);
+    assertThat(probesUntilDead(WITNESSED, true, 0)).isEqualTo(HostMonitor.MISSES_MIN);
   }
 
   @Test
   void silenceOfBothIsAnOutageOfThisNode() {
-    assertThat(probesUntilDead(WITNESSED, false)).isNull();
+    assertThat(probesUntilDead(WITNESSED, false, 0)).isNull();
+  }
+
+  @Test
+  void aReplyThatArrivedBeforeTheProbeProvesNoDeath() {
+    assertThat(probesUntilDead(WITNESSED, true, 1)).isNull();
   }
 
   @Test
   void withoutAWitnessTheMissedProbesDecide() {
-    assertThat(probesUntilDead(null, false)).isEqualTo(HostMonitor.MISSES_MIN);
+    assertThat(probesUntilDead(null, false, 0)).isEqualTo(HostMonitor.MISSES_MIN);
   }
 
   private static @Nullable Integer probesUntilDead(
-      @Nullable LinkEvidence evidence, boolean witnessAnswers) {
+      @Nullable LinkEvidence evidence, boolean witnessAnswers, long ageNanos) {
     var check = new DeadHostCheck();
     var monitor = new HostMonitor("eth0", HOST, Set.of(MAC), 0);
     for (int probes = 0; probes < 200; probes++) {
@@ -47,7 +52,7 @@ class DeadHostCheckTest {
         return probes;
       }
       if (witnessAnswers && out.all().contains(new Effect.ProbeLink("eth0", GATEWAY, null))) {
-        check.answered(new Event.ProbeAnswered("eth0", GATEWAY, MAC));
+        check.answered(new Event.ProbeAnswered("eth0", GATEWAY, MAC), now - ageNanos);
       }
       monitor.probe(now, out);
     }
