@@ -3,10 +3,15 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.seeds.Seeds;
+import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -64,16 +69,52 @@ class RestartSimTest {
           run.cluster.runMillis(80);
           run.placed.start(run.victim);
           run.cluster.runMillis(3_000);
-          // Without a hold, a host that awaits its first check cannot tell that the IP is its own.
-          if (!run.cluster.fromFiles || !run.placed.failback.isZero()) {
-            assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
-          }
-          assertThat(run.given(run.ip)).isSubsetOf(run.macOf(run.name));
+          assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
+          assertThat(run.given(run.ip)).containsExactly(run.macOf(run.name));
           run.placed.start(proxy);
           run.cluster.runMillis(3_000);
           assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
         };
     simulate(3, history);
+  }
+
+  @Test
+  void aSpeakerThatRanksFirstLeavesAnIpToItsRestartingOwner() {
+    assertThat(
+            Histories.firstFailure(
+                Seeds.share(125), seed -> PlacedCluster.run(seed, 3, RestartSimTest::outrank)))
+        .isEmpty();
+  }
+
+  /** The hash's first choice is unhealthy, and has recovered when its next speaker starts. */
+  private static void outrank(PlacedCluster placed) {
+    Cluster cluster = placed.cluster;
+    cluster.fromFiles = true;
+    placed.failback = Duration.ZERO;
+    Collections.fill(placed.prefer, List.of());
+    List<String> names = cluster.nodes.stream().map(node -> node.name).toList();
+    List<String> order = Rendezvous.order(cluster.ips.getFirst(), names);
+    int first = Run.indexOf(order.getFirst());
+    placed.health[first] = ServiceHealth.DEMOTED;
+    var run = new Run(placed);
+    run.restart(first);
+    cluster.runMillis(1_000);
+    run.restart(run.victim);
+    cluster.runMillis(50);
+    // The new speaker waits for this late peer, so it has not settled when the owner leaves.
+    SimNode late = cluster.nodes.get(Run.indexOf(order.getLast()));
+    cluster.loops.starve(late, 300, 1);
+    cluster.step(late, new Event.TimePassed());
+    cluster.start(first);
+    placed.setHealth(first, ServiceHealth.HEALTHY);
+    for (int millis = 0; millis < 3_000; millis += 5) {
+      cluster.runMillis(5);
+      assertThat(run.given(run.ip)).isSubsetOf(run.macOf(run.name));
+      assertThat(run.given(cluster.uniqueIp)).hasSizeLessThan(2);
+    }
+    placed.start(run.victim);
+    cluster.runMillis(4_000);
+    assertThat(placed.agreedOwners()).containsEntry(run.ip, order.getFirst());
   }
 
   @Test

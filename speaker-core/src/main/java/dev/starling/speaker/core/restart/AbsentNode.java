@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A node whose speaker is gone for a restart, while its grace runs. */
 final class AbsentNode {
@@ -70,6 +71,9 @@ final class AbsentNode {
   /** The IPs for which this speaker answers as the proxy. Replaced, never modified. */
   Set<ServiceIp> answered = Set.of();
 
+  /** What the node's next speaker may resume: its holds, then the IPs whose proxy this node is. */
+  List<ServiceIp> declared;
+
   /** Whether the previous speaker left this grace, for a peer that may well be running. */
   boolean restored;
 
@@ -82,7 +86,15 @@ final class AbsentNode {
   AbsentNode(Departure departure, Set<MemberId> peersAtDeparture, long nowNanos) {
     this.peersAtDeparture = peersAtDeparture;
     this.departure = departure;
+    declared = departure.held;
     endNanos = Instants.after(nowNanos, departure.graceMillis);
+  }
+
+  /** Takes the proxies of an election, in which this speaker's node is {@code self}. */
+  void elected(SortedMap<ServiceIp, String> next, String self) {
+    proxies = next;
+    Stream<ServiceIp> proxied = next.keySet().stream().filter(ip -> self.equals(next.get(ip)));
+    declared = Stream.concat(departure.held.stream(), proxied).distinct().toList();
   }
 
   /** Probes on exactly these links from now on. */

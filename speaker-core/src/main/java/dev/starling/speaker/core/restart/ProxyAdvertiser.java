@@ -250,7 +250,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     stale |= !elected.isEmpty() || !answered.isEmpty();
     answered = Map.copyOf(elected);
     for (AbsentNode each : grace.absent.all()) {
-      each.proxies = proxies.getOrDefault(each.departure.node(), Collections.emptySortedMap());
+      each.elected(proxies.getOrDefault(each.departure.node(), Collections.emptySortedMap()), node);
       Set<String> used = new HashSet<>();
       each.proxies.keySet().forEach(ip -> used.addAll(answered.getOrDefault(ip, List.of())));
       each.monitor(used, listeningNanos);

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * @param restarting whether the member is about to leave for a restart
  * @param resuming whether its restart file lists IPs, and it has not settled
  * @param absent the nodes whose grace this member honours, each with the IPs that it held until a
- *     failback, so that its next speaker can hold them again
+ *     failback and those whose proxy this member is, so that its next speaker can resume them
  */
 record RestartField(
     int graceMillis,

@@ -82,6 +82,9 @@ public final class RestartGrace implements Part, FieldSource {
   private long awaitEndNanos = Instants.NEVER;
   private Set<ServiceIp> holdsFromPeers = Set.of();
 
+  /** The same, and those that the peers have dropped just because this speaker has settled. */
+  private final Set<ServiceIp> declaredOwn = new HashSet<>();
+
   /** The previous speaker's state, until this one has settled. */
   private @Nullable RestartState restored;
 
@@ -181,20 +184,23 @@ public final class RestartGrace implements Part, FieldSource {
         .forEach(peer.moved::add);
   }
 
-  /** Without a restart file, only the holds and the ranks tell this node's IPs from the proxy's. */
+  /** Without a restart file, only the peers' declarations show which IPs are this node's. */
   private void inferOwnIps(AbsentNode peer, Set<ServiceIp> held) {
-    for (IpRanking ranking : table.rankings().values()) {
-      boolean ranksFirst =
-          ranking.demand().eligibility().of(node) != null
-              && ranking.precedes(node, peer.departure.node());
-      if (!held.contains(ranking.ip()) && (holdsFromPeers.contains(ranking.ip()) || ranksFirst)) {
-        peer.moved.add(ranking.ip());
-      }
+    declaredOwn.stream().filter(ip -> !held.contains(ip)).forEach(peer.moved::add);
+    // An older proxy or a full field omits IPs, and an answer for one would give it two hosts. So
+    // this speaker stays silent where it ranks first, or may do so after its first checks.
+    Set<ServiceIp> served = new HashSet<>(held);
+    if (!placement.awaitsFirstResults()) {
+      table.rankings().values().stream()
+          .filter(it -> !ranksBefore(it, peer))
+          .forEach(it -> served.add(it.ip()));
     }
-    if (placement.awaitsFirstResults()) {
-      // An untested node ranks last, so further IPs may be its own.
-      peer.isKnownToServe = held::contains;
-    }
+    peer.isKnownToServe = served::contains;
+  }
+
+  private boolean ranksBefore(IpRanking ranking, AbsentNode peer) {
+    return ranking.demand().eligibility().of(node) != null
+        && ranking.precedes(node, peer.departure.node());
   }
 
   private boolean hasJustLeft(AbsentNode peer) {
@@ -238,6 +244,10 @@ public final class RestartGrace implements Part, FieldSource {
       peersHonourOwnGrace = !ours.isEmpty();
       sawNoCandidate |= restored != null && haveAllPeersJustStarted();
       holdsFromPeers = ours.stream().flatMap(List::stream).collect(Collectors.toSet());
+      if (!resuming || !local.wanted().settled()) {
+        declaredOwn.clear();
+      }
+      declaredOwn.addAll(holdsFromPeers);
       holdsFromPeers.stream()
           .filter(ip -> !hasSettled && !table.ledger.isCertain(ip))
           .forEach(ip -> table.ledger.servedBy(ip, node));
@@ -262,9 +272,7 @@ public final class RestartGrace implements Part, FieldSource {
         nowNanos,
         out);
     SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
-    absent
-        .all()
-        .forEach(each -> honoured.put(each.departure.member().node(), each.departure.held()));
+    absent.all().forEach(each -> honoured.put(each.departure.member().node(), each.declared));
     missed.update(name -> absent.get(name) != null, nowNanos);
     missed.declared().entrySet().stream()
         .limit(RestartField.ABSENT_MAX - honoured.size())
