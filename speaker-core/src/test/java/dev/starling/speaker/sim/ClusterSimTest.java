@@ -1,10 +1,10 @@
 package dev.starling.speaker.sim;
 
+import static dev.starling.speaker.sim.ClusterSearch.withStallGrace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.starling.chaos.seeds.Seeds;
-import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,16 +52,6 @@ class ClusterSimTest {
   void anEvictedOwnerDoesNotTakeItsPeersForStalled(long seed) {
     assertThatNoException()
         .isThrownBy(() -> Scenarios.run(seed, cluster -> withStallGrace(cluster, seed)));
-  }
-
-  private static void withStallGrace(Cluster cluster, long seed) {
-    var random = new SplittableRandom(~seed);
-    // Most faults of the scenarios outlast the shorter grace only.
-    cluster.stallNanos = random.nextBoolean() ? 1_000_000_000L : 3_000_000_000L;
-    cluster.configuration.unique = random.nextBoolean();
-    if (random.nextInt(4) == 0) {
-      cluster.kernels.filtering.add(random.nextInt(cluster.nodes.size()));
-    }
   }
 
   @ParameterizedTest
