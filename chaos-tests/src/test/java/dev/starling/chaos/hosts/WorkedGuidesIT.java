@@ -34,6 +34,17 @@ class WorkedGuidesIT {
   private static final String PSQL = "psql -qAt postgresql://app:secret-2@192.0.2.100/app -c ";
   private static final String LOCAL_PSQL = "runuser -u postgres -- psql -qAt app -c ";
 
+  /** As on a busy host, the old owner's address is gone before the new owner loads its copy. */
+  private static final String SLOW_COMMIT =
+      """
+      cat >/usr/local/bin/conntrackd <<'END'
+      #!/bin/sh
+      [ "$1" != -c ] || sleep 0.5
+      exec /usr/sbin/conntrackd "$@"
+      END
+      chmod 755 /usr/local/bin/conntrackd
+      """;
+
   @Test
   void theOtherResolverAnswersFromTheServiceIp() throws IOException {
     // n1 stands for Ubuntu, where systemd-resolved listens on this address.
@@ -158,43 +169,68 @@ class WorkedGuidesIT {
   }
 
   @Test
-  void aMasqueradedDownloadSurvivesAPowerCutOfTheGateway() throws IOException {
+  void aMasqueradedDownloadSurvivesADrainAndAPowerCutOfTheGateway() throws IOException {
     try (var lab = new GuideLab(3)) {
       lab.boot();
-      Namespace provider = lab.network().node("n3");
-      provider.ip(
-          "link del eth0\nlink add wan up type bridge\naddress add 198.51.100.1/24 dev wan\n");
-      for (String node : List.of("n1", "n2")) {
-        Namespace host = lab.network().node(node);
-        provider.ip(
-            "link add %s up master wan type veth peer eth1 netns %s\n"
-                .formatted(node, host.name()));
-        host.ip("link set eth1 up\nroute del default\n");
-      }
-      lab.network()
-          .client()
-          .ip(
-              "address flush scope global\naddress add 192.0.2.250/24 dev eth0\nroute add default via 192.0.2.1\n");
+      Namespace provider = connectProvider(lab);
+      Namespace client = lab.network().client();
+      lab.on("n1").run("ip address add 203.0.113.11/32 dev lo");
+      client.ip("route add 203.0.113.11 via 192.0.2.11\n");
       var guide = new Guide("gateways.md", lab);
       guide.follow("Configure the hosts");
       guide.follow("Keep masqueraded connections");
       guide.follow("Start");
       assertThat(guide.notFollowed()).isEmpty();
-      String owner = lab.on("n1").run("ip address").contains("198.51.100.2/") ? "n1" : "n2";
-      var address = new InetSocketAddress("198.51.100.1", 80);
-      try (var listener = provider.call(() -> new ServerSocket(80));
-          var download = lab.network().client().call(() -> new Socket(address.getAddress(), 80));
+      lab.on("n2").run(SLOW_COMMIT);
+      lab.await("n1", "ip address", "198.51.100.2/");
+      try (var _ = lab.network().node("n1").call(() -> new ServerSocket(22));
+          var _ = client.call(() -> new Socket("203.0.113.11", 22));
+          var listener = provider.call(() -> new ServerSocket(80));
+          var download = client.call(() -> new Socket("198.51.100.1", 80));
           var server = listener.accept()) {
         assertThat(server.getInetAddress().getHostAddress()).isEqualTo("198.51.100.2");
-        lab.await(owner.equals("n1") ? "n2" : "n1", "conntrackd -e", "ESTABLISHED");
-        provider.ip("link set " + owner + " down\n");
-        lab.network().onSwitch(Network.cut(owner));
-        download.setSoTimeout((int) GuideLab.LIMIT.toMillis());
-        for (int part = 0; part < 1_000; part++) {
-          server.getOutputStream().write(new byte[8_192]);
-          assertThat(download.getInputStream().readNBytes(8_192)).as(lab::logs).hasSize(8_192);
-        }
+        lab.await("n2", "conntrackd -e", "ESTABLISHED src=192.0.2.250 dst=198.51.100.1 ");
+        assertThat(lab.on("n1").run("conntrackd -i"))
+            .as("the entries that onRelease deletes")
+            .doesNotContain("203.0.113.11");
+
+        lab.on("n1").run("starling drain");
+        assertDownloads(lab, server, download);
+
+        lab.on("n1").run("starling undrain");
+        lab.await("n1", "conntrackd -e", "ESTABLISHED");
+        assertThat(lab.on("n2").run("ip address")).contains("198.51.100.2/");
+        provider.ip("link set n2 down\n");
+        lab.network().onSwitch(Network.cut("n2"));
+        assertDownloads(lab, server, download);
       }
+    }
+  }
+
+  /** Makes n3 the provider's router, and the client a machine of the LAN. */
+  private static Namespace connectProvider(GuideLab lab) {
+    Namespace provider = lab.network().node("n3");
+    provider.ip(
+        "link del eth0\nlink add wan up type bridge\naddress add 198.51.100.1/24 dev wan\n");
+    for (String node : List.of("n1", "n2")) {
+      Namespace host = lab.network().node(node);
+      provider.ip(
+          "link add %s up master wan type veth peer eth1 netns %s\n".formatted(node, host.name()));
+      host.ip("link set eth1 up\nroute del default\n");
+    }
+    lab.network()
+        .client()
+        .ip(
+            "address flush scope global\naddress add 192.0.2.250/24 dev eth0\nroute add default via 192.0.2.1\n");
+    return provider;
+  }
+
+  private static void assertDownloads(GuideLab lab, Socket server, Socket download)
+      throws IOException {
+    download.setSoTimeout((int) GuideLab.LIMIT.toMillis());
+    for (int part = 0; part < 1_000; part++) {
+      server.getOutputStream().write(new byte[8_192]);
+      assertThat(download.getInputStream().readNBytes(8_192)).as(lab::logs).hasSize(8_192);
     }
   }
 
