@@ -25,14 +25,14 @@ final class Guide {
   private static final Pattern PRINTS = Pattern.compile("(?m)^.*# prints \"(.+)\"$");
   private static final String ON = "# on ";
 
-  private final GuideLab lab;
+  private final Machines lab;
   private final Map<String, List<MatchResult>> sections = new LinkedHashMap<>();
   private final Set<String> notFollowed = new TreeSet<>();
 
-  Guide(String page, GuideLab lab) throws IOException {
+  Guide(String page, Machines lab) throws IOException {
     this.lab = lab;
     String text = Files.readString(Needs.home().resolve("docs/guides").resolve(page));
-    for (String section : lab.withOwnPostgresql(text).split("\n## ", -1)) {
+    for (String section : lab.adapt(text).split("\n## ", -1)) {
       List<MatchResult> blocks = BLOCK.matcher(section).results().toList();
       if (!blocks.isEmpty()) {
         sections.put(section.lines().findFirst().orElseThrow(), blocks);
@@ -41,7 +41,7 @@ final class Guide {
     notFollowed.addAll(sections.keySet());
   }
 
-  /** Returns the first block of a section, for machines that are no {@link GuideLab}. */
+  /** Returns the first block of a section, for a test that changes it or runs it elsewhere. */
   static String block(String page, String heading) throws IOException {
     String text = Files.readString(Needs.home().resolve("docs/guides").resolve(page));
     return BLOCK

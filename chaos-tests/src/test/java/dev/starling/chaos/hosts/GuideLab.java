@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * addresses: n1 has 192.0.2.11, n2 192.0.2.12, and so on. The client has 192.0.2.1, and is their
  * gateway.
  */
-final class GuideLab implements AutoCloseable {
+final class GuideLab implements Machines, AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(90);
   static final String CLIENT = "the client";
 
@@ -82,7 +82,8 @@ final class GuideLab implements AutoCloseable {
   /**
    * Puts the distribution's version of PostgreSQL in the place of Debian 12's, as a reader does.
    */
-  String withOwnPostgresql(String text) {
+  @Override
+  public String adapt(String text) {
     String version = Shell.in(Path.of(servers)).run("ls -v usr/lib/postgresql | tail -n 1");
     return text.replaceAll("(?<=postgresql/|cluster )15\\b", version);
   }
@@ -91,23 +92,13 @@ final class GuideLab implements AutoCloseable {
     return network;
   }
 
-  Shell on(String machine) {
+  @Override
+  public Shell on(String machine) {
     return Objects.requireNonNull(machines.get(machine), () -> "no machine " + machine);
   }
 
-  /** Waits until a script succeeds and prints {@code expected}. */
-  void await(String machine, String script, String expected) {
-    Patience.await(
-        script + " on " + machine,
-        LIMIT,
-        () -> {
-          Shell.Result result = on(machine).attempt(script);
-          return result.code() == 0 && result.output().contains(expected);
-        },
-        () -> on(machine).attempt(script).output() + logs());
-  }
-
-  String logs() {
+  @Override
+  public String logs() {
     String tail = "tail -n 40 /var/log/{starling,postgresql}/*.log 2>/dev/null";
     return plan.nodes().stream()
         .map(node -> "\n\n" + node + ":\n" + on(node).attempt(tail).output())

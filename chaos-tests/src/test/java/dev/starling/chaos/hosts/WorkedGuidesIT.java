@@ -130,7 +130,7 @@ class WorkedGuidesIT {
     try (var lab = new GuideLab(3)) {
       lab.boot();
       // The package's installation creates and starts this cluster.
-      String create = lab.withOwnPostgresql("pg_createcluster 15 main --start -- --no-sync");
+      String create = lab.adapt("pg_createcluster 15 main --start -- --no-sync");
       lab.on("n1").run(create);
       lab.on("n2").run(create);
       var guide = new Guide("postgresql.md", lab);
