@@ -171,7 +171,10 @@ public enum ProblemCode {
   ADDRESS_FAILED(Topic.ADDRESSES, Severity.FAILURE),
   /** [Put the IPs into the VRF](../guides/bonds.md#vrfs). */
   ADDRESS_OUTSIDE_VRF(Topic.ADDRESSES, Severity.FAILURE),
-  /** The host or another program has added the IP. Remove it. */
+  /**
+   * The host or another program has added the IP. Remove it, unless [keepalived serves
+   * it](../guides/keepalived.md#switch-over).
+   */
   ADDRESS_PERMANENT(Topic.ADDRESSES, Severity.WARNING),
   ADDRESS_ON_CARD(Topic.ADDRESSES, Severity.FAILURE),
   /** The host lacks an unmanaged IP; at most 256 are tested. */

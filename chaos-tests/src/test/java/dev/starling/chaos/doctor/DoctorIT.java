@@ -171,7 +171,10 @@ final class DoctorIT {
     sick.has("bgp", "failure", "has no bgpd");
     sick.has("bgp", "failure", "no route", "192.0.2.1");
     sh(third, sick.has("addresses", "warning", "No link of this host has " + ipv4()));
-    sh(third, sick.has("kernel-arp", "failure", "eth0 has " + ipv6));
+    assertThat(sick.has("kernel-arp", "failure", "eth0 has " + ipv6))
+        .as("a command that deletes an address which may be in use")
+        .isEmpty();
+    sh(third, "ip address del " + ipv6 + "/64 dev eth0");
     sh(STRANGER, "ip link set eth0 down");
     lab.files().giveKeys(third, List.of(lab.files().firstKey()));
     doctor(third).passes("addresses", "kernel-arp", "announcers", "peer-key");

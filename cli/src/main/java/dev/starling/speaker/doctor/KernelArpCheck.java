@@ -1,13 +1,12 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.arpndp.link.HostNetwork;
-import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.host.AddressFindings;
 import dev.starling.speaker.host.ArpRules;
 import dev.starling.speaker.host.HostFaults;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +49,7 @@ public final class KernelArpCheck {
     String ipvsLeak = ipvs ? check.leak(usualLinks, false) : null;
     targets.stream().filter(target -> !target.links().isEmpty()).forEach(check::examine);
     List<Finding> found = new ArrayList<>();
-    check.onCards.forEach((link, ips) -> found.add(check.onCard(link, ips, config.bind())));
+    check.onCards.forEach((link, ips) -> found.add(onCard(link, ips)));
     if (ipvsLeak != null) {
       found.add(strictArp(ipvsLeak));
     } else {
@@ -111,31 +110,11 @@ public final class KernelArpCheck {
         .orElse(null);
   }
 
-  private Finding onCard(String link, List<ServiceIp> ips, InetAddress bind) {
-    List<LinkInfo.Assigned> assigned =
-        host.links().getOrDefault(link, LinkInfo.absent(link)).assigned();
-    List<String> commands = new ArrayList<>();
-    for (LinkInfo.Assigned each : assigned) {
-      ServiceIp ip = new ServiceIp(each.address());
-      // Removing the host's own address would cut the operator off.
-      boolean spare =
-          !each.address().equals(bind)
-              && assigned.stream()
-                  .map(LinkInfo.Assigned::address)
-                  .filter(other -> !other.isLinkLocalAddress())
-                  .map(ServiceIp::new)
-                  .anyMatch(other -> other.isIpv6() == ip.isIpv6() && !ips.contains(other));
-      if (spare && ips.contains(ip)) {
-        commands.add(
-            "ip address del " + ip + "/" + each.prefixLength() + " dev " + Phrases.quoted(link));
-      }
-    }
-    return Topic.KERNEL_ARP
-        .failure(
-            link + " has " + Phrases.some(ips) + ", so the kernel answers as well as the owner.",
-            "Stop the program that adds the address, such as keepalived, and remove it. If it is"
-                + " this host's own address, give the service another IP.")
-        .fixedBy(String.join(" && ", commands));
+  /** Offers no command, because clients may depend on the address, as on a master of keepalived. */
+  private static Finding onCard(String link, List<ServiceIp> ips) {
+    return Topic.KERNEL_ARP.failure(
+        link + " has " + Phrases.some(ips) + ", so the kernel answers as well as the owner.",
+        AddressFindings.ON_CARD_REMEDY);
   }
 
   private Finding leaking(String setting, List<ServiceIp> ips) {

@@ -16,6 +16,12 @@ public final class AddressFindings {
       "Set net.ipv4.conf.all.arp_ignore=1 and net.ipv4.conf.all.arp_announce=2, and no larger"
           + " value on a link.";
 
+  /** On a running master of keepalived, the address on the card is the one that clients use. */
+  public static final String ON_CARD_REMEDY =
+      "If keepalived or another program serves the IP, leave the address, and stop that program"
+          + " once a speaker owns the IP; see docs/guides/keepalived.md#switch-over. If it is this"
+          + " host's own address, give the service another IP. Remove only a leftover address.";
+
   /** The message has the IPs between {@code before} and {@code after}. */
   public record Kind(ProblemCode cause, String before, String after, String remedy) {
     /** Returns the same finding for an IP with {@code address: link}. */
@@ -93,7 +99,7 @@ public final class AddressFindings {
         ProblemCode.ADDRESS_ON_CARD,
         link + " has ",
         ", so the kernel answers for it even while another node owns it.",
-        "Stop the program that adds it, such as keepalived, or remove it from " + link + ".");
+        ON_CARD_REMEDY);
   }
 
   static Kind onVrf(String vrf) {
