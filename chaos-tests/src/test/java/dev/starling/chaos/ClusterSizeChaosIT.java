@@ -76,17 +76,20 @@ class ClusterSizeChaosIT {
   }
 
   @Test
-  void theSurvivorOfTwoIsSilentWithoutItsWitness() {
+  void theSurvivorOfTwoIsSilentWithoutItsWitnessOrAClient() {
     try (Lab lab = joined(withWitness(2, "10.77.0.77"))) {
       String owner = lab.plan().firstOwner();
       String other = lab.plan().nextOwner();
 
+      // The observer still asks, but from addresses that answer no probe.
+      lab.network().onSwitch(Network.cut("client"));
       Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
       awaitState(lab, other, "ISOLATED");
-      Patience.pause(1_000);
+      Patience.pause(3_000);
       assertThat(watch.claims()).isEmpty();
 
       lab.network().heal();
+      lab.network().onSwitch(Network.join("client"));
       Steadiness.await(lab);
       watch.oneOwner().clientEndsAt(owner);
     }

@@ -131,6 +131,11 @@ public enum ProblemCode {
   ADDRESS_CONFLICT(Topic.ANNOUNCERS, Severity.FAILURE, Blame.NO_NODE),
   /** The witness does not answer. Check that host, or correct `witness`. */
   WITNESS_SILENT(Topic.ADDRESSES, Severity.FAILURE),
+  /**
+   * A lone node serves on [weaker evidence](../explanation/failures.md#only-a-neighbour-answers).
+   * Check the router and the node's uplink.
+   */
+  WITNESS_REPLACED(Topic.ADDRESSES, Severity.FAILURE),
   /** Correct `interfaces`, or leave the host out with `nodes`. */
   INTERFACE_MISSING(Topic.ADDRESSES, Severity.FAILURE),
   /** The kernel drops a link's clients. Set its `rp_filter` to 2. */
@@ -446,12 +451,12 @@ public enum ProblemCode {
   /** Returns the causes that make this one a mere consequence on the same node. */
   public List<ProblemCode> explainedBy() {
     return switch (this) {
-      case NODE_ISOLATED -> List.of(BIND_LINK_DOWN);
+      case NODE_ISOLATED -> List.of(BIND_LINK_DOWN, WITNESS_REPLACED);
       case NODE_STALLED -> List.of(BIND_LINK_DOWN, CPU_STARVED);
       case NODE_SETTLING -> List.of(CANNOT_BIND, SPEAKER_STUCK);
       case NODE_YIELDING -> List.of(SPEAKER_STUCK);
       case LINK_DOWN -> List.of(BIND_LINK_DOWN, INTERFACE_MISSING);
-      case LINK_SILENT, WITNESS_SILENT -> List.of(NODE_ISOLATED);
+      case LINK_SILENT, WITNESS_SILENT -> List.of(NODE_ISOLATED, WITNESS_REPLACED);
       case ADDRESS_OTHER_LINK -> List.of(ADDRESS_LOST, INTERFACE_MISSING);
       case OWNER_OFF_SEGMENT -> List.of(ADDRESS_OTHER_LINK);
       case DEAD_PODS_NOT_AVOIDED -> List.of(CONNECTIONS_NO_NET_ADMIN, CONNECTIONS_NO_NF_TABLES);

@@ -11,6 +11,7 @@ import dev.starling.arpndp.wire.NeighborSolicitation;
 import dev.starling.arpndp.wire.Octets;
 import java.net.InetAddress;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -40,6 +41,7 @@ public final class Responder {
   private final RadarGate radar;
   private final UnansweredRequests unanswered = new UnansweredRequests();
   private final RepeatedSolicitations repeats = new RepeatedSolicitations();
+  private final RecentAskers askers = new RecentAskers();
   private final byte[] captureScratch = new byte[UnansweredRequests.KEPT_BYTES];
 
   private final ProbeReplies replies;
@@ -111,6 +113,15 @@ public final class Responder {
   @Internal
   public void expectReply(InetAddress neighbour) {
     replies.expect(neighbour);
+  }
+
+  /**
+   * Passes on a few of the machines that have sent a request, other ones with each call. None is a
+   * witness or has a service IP. For one thread.
+   */
+  @Internal
+  public void nextAskers(BiConsumer<InetAddress, MacAddress> probe) {
+    askers.nextTurn(probe);
   }
 
   /**
@@ -228,6 +239,9 @@ public final class Responder {
       reason = DropReason.BAD_TARGET_IP;
     }
     if (reason == null) {
+      if (senderIp != 0 && sender == AddressIndex.ABSENT) {
+        askers.add(senderMac, senderIp);
+      }
       if (deferral.ignoresArp(senderMac, senderIp, targetIp)) {
         return DropReason.NOT_OWNED.verdict();
       }
@@ -283,6 +297,9 @@ public final class Responder {
     }
     if (!Solicited.isAsked(frame, ip)) {
       return DropReason.WRONG_DESTINATION.verdict();
+    }
+    if ((high | low) != 0 && sender == AddressIndex.ABSENT) {
+      askers.add(sourceMac, high, low);
     }
     long targetHigh = Octets.i64(frame, ip + Icmpv6.TARGET);
     long targetLow = Octets.i64(frame, ip + Icmpv6.TARGET + 8);

@@ -73,6 +73,22 @@ class UntidyPairIT extends ServedCase {
   }
 
   @Test
+  void theStandbyServesWhenTheRouterLeavesWithTheOwner() {
+    awaitServedBy(owner);
+    try {
+      lab.network().onSwitch(Network.cut(ROUTER));
+      lab.network().onSwitch(Network.cut(owner));
+      // The client's neighbour cache still names the owner.
+      awaitServedBy(heir);
+      assertThat(awaitProblem(heir, "witness_replaced")).contains("weaker evidence");
+    } finally {
+      lab.network().onSwitch(Network.join(ROUTER));
+      lab.network().onSwitch(Network.join(owner));
+    }
+    awaitServedBy(owner);
+  }
+
+  @Test
   void aHostWhoseFileLacksTheIpsIsNoCandidateAndBothSaySo() {
     SpeakerSettings whole = lab.files().settings(owner);
     try {

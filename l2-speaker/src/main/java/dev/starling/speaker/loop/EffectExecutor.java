@@ -127,6 +127,7 @@ public final class EffectExecutor {
         case Effect.Ask ask -> ports.ask(ask.link(), ask.ips());
         case Effect.Survey survey -> ports.survey(survey);
         case Effect.ProbeLink probe -> ports.probe(probe);
+        case Effect.ProbeNeighbours(String link) -> ports.probeNeighbours(link);
         case Effect.Defer defer -> ports.defer(defer);
         case Effect.DemandQuorum request -> membership.demandQuorum(request.demand());
         case Effect.SetStallPolicy request -> membership.stallPolicy(request.policy());

@@ -38,6 +38,9 @@ public interface LinkOutput {
   /** Sends one probe of a link check. */
   void probe(Effect.ProbeLink probe);
 
+  /** Probes a few of the machines that have sent a request on a link. */
+  void probeNeighbours(String link);
+
   /** Leaves the peers' probes for some IPs unanswered, on every link. */
   void defer(Effect.Defer defer);
 }

@@ -19,6 +19,8 @@ final class MixedFault {
   /** Its duration in the script. */
   final long millis;
 
+  final long fromMillis;
+
   /** When it is due to end, or has ended. */
   long untilMillis;
 
@@ -31,6 +33,7 @@ final class MixedFault {
     this.kind = kind;
     this.host = host;
     this.millis = millis;
+    fromMillis = nowMillis;
     untilMillis = hasDuration() ? nowMillis + millis : Long.MAX_VALUE;
   }
 

@@ -154,6 +154,7 @@ final class MixedJudge {
     }
     invariants.checkRecovery();
     findings.check("outage", outages::check);
+    findings.check("outage without a router", outages::checkWithoutRouter);
     hosts.forEach(this::excuseFencing);
     findings.check("broken connection", clients::check);
     if (strict && ++ticks % VERDICT_TICKS == 0) {

@@ -1,10 +1,12 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.chaos.history.script.FaultKind;
 import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.SimulatedKind;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** A client that follows the announcements is served, unless a fault explains the wait. */
 final class MixedOutages {
@@ -16,6 +18,12 @@ final class MixedOutages {
 
   /** A host that returns gives the last owner this head start. */
   private static final long RETURN_MILLIS = 2_000;
+
+  /** The wait for a paused switch, and the head start of an owner behind a silent router. */
+  private static final long NEIGHBOUR_MILLIS = 3_000;
+
+  private static final Set<FaultKind> LEAVING =
+      Set.of(Kind.ROUTER, Kind.POWER, Kind.CABLE, Kind.PORT, Kind.STOP);
 
   private final Cluster cluster;
   private final MixedSettings settings;
@@ -79,6 +87,26 @@ final class MixedOutages {
     }
   }
 
+  /** Checks that the IPs without commands need no router, once the other hosts are simply away. */
+  void checkWithoutRouter() {
+    long since = faults.nowMillis() - NEIGHBOUR_MILLIS;
+    if (!settings.even() || !faults.any(it -> it.kind == Kind.ROUTER)) {
+      return;
+    }
+    List<MixedFault> recent = faults.all.stream().filter(it -> it.overMillis > since).toList();
+    boolean steady =
+        recent.stream()
+            .allMatch(it -> !it.ended && it.fromMillis <= since && LEAVING.contains(it.kind));
+    if (!steady || hosts.stream().noneMatch(MixedHost::isInService)) {
+      return;
+    }
+    for (ServiceIp ip : MixedSettings.OTHERS) {
+      if (!isServed(ip)) {
+        throw new AssertionError("outage: %s is dead while the router is off".formatted(ip));
+      }
+    }
+  }
+
   private boolean isServed(ServiceIp ip) {
     Integer host = cluster.connections.neighbours.get(ip);
     if (host == null) {
@@ -116,6 +144,7 @@ final class MixedOutages {
                 host -> recent.stream().noneMatch(it -> it.strikes(host) || it.kind == Kind.SWITCH))
             .toList();
     boolean quorum = 2 * spared.size() > hosts.size();
+    // The database has onClaim, so a lone host needs the router for it.
     return (quorum
             || (!settings.unique() && recent.stream().noneMatch(it -> it.kind == Kind.ROUTER)))
         && spared.stream().anyMatch(host -> host.isInService() && !host.isBackingOff())

@@ -94,6 +94,7 @@ final class MixedPlayer {
     cluster.timeline.eventsMax = 2_000_000;
     cluster.addresses.strict = true;
     cluster.probes.onHosts = true;
+    cluster.network.guests.set(0, timing % 2 == 0 ? 0 : settings.size());
     cluster.configuration.file = node -> hosts.get(node.index).plan();
     provider = new MixedProvider(cluster, hosts, timing);
     cluster.afterStep = (node, effects) -> hosts.get(node.index).afterStep(effects);

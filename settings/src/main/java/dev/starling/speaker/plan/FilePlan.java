@@ -85,7 +85,11 @@ public final class FilePlan {
             /* reservesHostAddresses= */ false,
             ipLinks,
             cardPrefixes,
-            gateways);
+            gateways,
+            config.services().stream()
+                .filter(service -> service.hooks().onClaim() != null)
+                .map(ServiceSettings::name)
+                .collect(Collectors.toSet()));
     var plan = new Plan(expected, services, config.drain() ? "drain: true" : "");
     return new Event.PlanChanged(
         plan,

@@ -93,6 +93,13 @@ public sealed interface Effect {
   record ProbeLink(String link, ServiceIp target, @Nullable MacAddress mac) implements Effect {}
 
   /**
+   * Send a unicast probe to a few of the machines that have asked for an address on {@code link}. A
+   * reply arrives as {@link Event.ProbeAnswered}.
+   */
+  @Internal
+  record ProbeNeighbours(String link) implements Effect {}
+
+  /**
    * Probe for other machines that have these owned IPs. A reply arrives as {@link
    * Event.ProbeAnswered}, so it is no claim and causes no defence.
    */

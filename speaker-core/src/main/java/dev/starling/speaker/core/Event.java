@@ -258,8 +258,8 @@ public sealed interface Event {
   record BondPortsChanged(Set<MacAddress> macs) implements Event {}
 
   /**
-   * The target of an {@link Effect.ProbeLink} or {@link Effect.Survey} has replied from {@code
-   * mac}.
+   * The target of an {@link Effect.ProbeLink}, {@link Effect.ProbeNeighbours} or {@link
+   * Effect.Survey} has replied from {@code mac}.
    */
   @Internal
   record ProbeAnswered(String link, ServiceIp target, MacAddress mac) implements Event {}

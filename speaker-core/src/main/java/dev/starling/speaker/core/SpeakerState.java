@@ -9,8 +9,8 @@ public enum SpeakerState {
   /** The speaker has heard a larger group, and yields to it until the two have merged. */
   YIELDING,
   /**
-   * The speaker is alone although peers are expected, and its witness is silent, so its own link is
-   * at fault.
+   * The speaker is alone although peers are expected, and its witness is silent, so its own link
+   * may be at fault. It serves only the IPs for which the reply of another neighbour is enough.
    */
   ISOLATED,
   /** The speaker has no lease: it was paused, or its observers do not hear it. */

@@ -54,7 +54,8 @@ class SpeakerCardsTest {
             false,
             Map.of(INNER, setOf("eth0"), OUTER, setOf("eth1")),
             Map.of(INNER, 16, OUTER, 24),
-            Map.of());
+            Map.of(),
+            Set.of());
     step(
         new Event.PlanChanged(
             Cast.plan(setOf("a", "b"), service),

@@ -352,6 +352,7 @@ final class Cluster {
         }
         case Effect.Survey survey -> segment.survey(node, survey);
         case Effect.ProbeLink probe -> network.probe(node, probe);
+        case Effect.ProbeNeighbours(String link) -> network.probeNeighbours(node, link);
         case Effect.Defer defer -> node.deferred = defer.ips();
         case Effect.DemandQuorum(var demand) -> demand(node, demand);
         case Effect.SetStallPolicy(var policy) -> kernels.setPolicy(node, policy);

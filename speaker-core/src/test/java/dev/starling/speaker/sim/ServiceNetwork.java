@@ -20,6 +20,14 @@ import java.util.SplittableRandom;
 final class ServiceNetwork {
   static final ServiceIp ROUTER = ServiceIp.of("192.0.2.254");
 
+  /** A machine on the hosts' switch. It stays on while the router is off. */
+  private static final ServiceIp CLIENT = ServiceIp.of("192.0.2.253");
+
+  /** A guest on a host's own bridge, which that host reaches without its uplink. */
+  private static final ServiceIp GUEST = ServiceIp.of("192.0.2.252");
+
+  private static final MacAddress NEIGHBOUR_MAC = new MacAddress(0x020000000101L);
+
   /** What a switch port does with a node's frames. */
   enum Path {
     WHOLE,
@@ -40,6 +48,12 @@ final class ServiceNetwork {
 
   boolean hasRouter = true;
   boolean routerIsOn = true;
+
+  /** Whether the speakers have seen a request of {@link #CLIENT}. */
+  boolean hasClient = true;
+
+  /** The hosts that have a {@link #GUEST}. */
+  final BitSet guests = new BitSet();
 
   /** Whether the settings name a witness that does not exist, in place of the router. */
   boolean witnessIsMistyped;
@@ -189,12 +203,29 @@ final class ServiceNetwork {
         mac = MacAddress.parse(cluster.segment.macOf(peer.index)).orElseThrow();
       }
     }
+    if (probe.target().equals(CLIENT) || probe.target().equals(GUEST)) {
+      answered = probe.target().equals(GUEST) || reachesClient(from.index);
+      mac = NEIGHBOUR_MAC;
+    }
     boolean lost = random.nextDouble() >= Math.pow(1 - cluster.loss, 2);
     if (answered && from.linkUp && !lost) {
       var reply = new Event.ProbeAnswered(probe.link(), probe.target(), mac);
       cluster.timeline.in(
           1 + random.nextLong(2 * cluster.delayMaxNanos), () -> cluster.loops.capture(from, reply));
     }
+  }
+
+  void probeNeighbours(SimNode from, String link) {
+    if (guests.get(from.index)) {
+      probe(from, new Effect.ProbeLink(link, GUEST, NEIGHBOUR_MAC));
+    }
+    if (reachesClient(from.index)) {
+      probe(from, new Effect.ProbeLink(link, CLIENT, NEIGHBOUR_MAC));
+    }
+  }
+
+  private boolean reachesClient(int index) {
+    return hasClient && paths[index] == Path.WHOLE && cluster.faults.hearsClient(index);
   }
 
   private boolean answers(int peer, int asker) {

@@ -181,6 +181,14 @@ public final class PortTable implements LinkOutput {
     }
   }
 
+  @Override
+  public void probeNeighbours(String link) {
+    Port port = ports.get(link);
+    if (port != null) {
+      port.responder().nextAskers(port::probe);
+    }
+  }
+
   /**
    * Sends one ARP request or neighbour solicitation on each usable link that has {@code neighbour}
    * in a subnet, and returns whether there is such a link. Any thread may call it.

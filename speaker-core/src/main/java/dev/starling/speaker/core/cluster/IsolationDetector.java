@@ -3,7 +3,10 @@ package dev.starling.speaker.core.cluster;
 import static dev.starling.speaker.core.time.Instants.NEVER;
 
 import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +19,7 @@ import java.util.function.Predicate;
 
 /**
  * Decides whether a speaker that is alone has lost its peers or is itself cut off. It uses the
- * lease, the witnesses of its links, and a last hello to the missing members.
+ * lease, the witnesses of its links, other neighbours, and a last hello to the missing members.
  */
 public final class IsolationDetector {
   /** How long a speaker of a pair probes its witness after it has suspected its peer. */
@@ -35,6 +38,7 @@ public final class IsolationDetector {
   private static final long CUT_OFF_NANOS = WitnessMonitor.PROBE_INTERVAL_NANOS * 3 / 2;
 
   private final WitnessMonitor witness = new WitnessMonitor();
+  private final NeighbourMonitor neighbours = new NeighbourMonitor();
   private long suspicionUntilNanos = NEVER;
   private long helloEndsNanos = NEVER;
   private boolean helloWaitIsOver;
@@ -58,6 +62,25 @@ public final class IsolationDetector {
    * @param peerLeaving whether a peer drains or restarts
    */
   public record GroupState(boolean alone, boolean pair, boolean peerLeaving, boolean leased) {}
+
+  public void plan(Plan plan, LinkPolicy policy) {
+    neighbours.plan(plan, policy);
+  }
+
+  /** Records the reply to any probe of a link. */
+  public void neighbourAnswered(Event.ProbeAnswered reply) {
+    neighbours.answered(reply);
+  }
+
+  /** Records that the speaker of an expected node was heard outside the view. */
+  public void peerHeard(long nowNanos) {
+    neighbours.peerHeard(nowNanos);
+  }
+
+  /** Returns what other neighbours allow. No other answer of this class counts their replies. */
+  public WeakEvidence weakEvidence() {
+    return neighbours.evidence();
+  }
 
   /** Records that a peer is suspected. */
   public void suspected(long nowNanos) {
@@ -162,9 +185,8 @@ public final class IsolationDetector {
       provenByLeave.clear();
     }
     Predicate<LinkState> proven = link -> answered.test(link.name()) || isProvenByLeave(link);
-    for (String link : witness.update(needed, links, proven, nowNanos)) {
-      effects.add(new Effect.AskWitness(link));
-    }
+    List<String> probed = witness.update(needed, links, proven, nowNanos);
+    probed.forEach(link -> effects.add(new Effect.AskWitness(link)));
     updateCutOff((group.alone() || !group.leased()) && !witness.answers(), nowNanos);
     // A lost carrier needs no wait for a reply.
     cutOff |= group.alone() && !links.isEmpty() && links.stream().noneMatch(LinkState::usable);
@@ -175,12 +197,6 @@ public final class IsolationDetector {
             && links.stream()
                 .anyMatch(
                     link -> link.witness() && answered.test(link.name()) && !isProvenByLeave(link));
-    unverified.clear();
-    if (hasUnverifiedLinks) {
-      links.stream()
-          .filter(link -> link.witness() && !proven.test(link))
-          .forEach(link -> unverified.add(link.name()));
-    }
     if (!group.alone() || !witness.answers()) {
       helloEndsNanos = NEVER;
     } else if (helloEndsNanos == NEVER) {
@@ -188,7 +204,28 @@ public final class IsolationDetector {
       effects.add(new Effect.Hail());
     }
     helloWaitIsOver = Instants.hasCome(helloEndsNanos, nowNanos);
+    // The neighbours' evidence bridges the wait for the hello's replies.
+    if (!awaitsHelloReplies()) {
+      boolean doubts = (group.alone() || !group.leased()) && witness.isOverdue(nowNanos);
+      var doubtful =
+          links.stream().filter(link -> doubts && link.usable() && link.witness()).toList();
+      effects.addAll(neighbours.search(doubtful, probed, nowNanos));
+      neighbours.judge(
+          group.alone(), link -> !witness.isFresh(nowNanos) && !proven.test(link), nowNanos);
+    }
+    updateUnverified(links, proven);
     return effects;
+  }
+
+  /* Unlike a witness's reply, a neighbour's counts only for its own link. */
+  private void updateUnverified(Collection<LinkState> links, Predicate<LinkState> proven) {
+    SortedSet<String> reached = weakEvidence().links();
+    unverified.clear();
+    if (hasUnverifiedLinks || !reached.isEmpty()) {
+      links.stream()
+          .filter(link -> link.witness() && !proven.test(link) && !reached.contains(link.name()))
+          .forEach(link -> unverified.add(link.name()));
+    }
   }
 
   private void updateCutOff(boolean unanswered, long nowNanos) {

@@ -59,6 +59,12 @@ final class WitnessMonitor {
     return probing && nowNanos - probingSinceNanos > FRESH_NANOS && !isFresh(nowNanos);
   }
 
+  /** Whether the witnesses have missed the last probe. */
+  boolean isOverdue(long nowNanos) {
+    long sinceNanos = heard ? Instants.later(heardNanos, probingSinceNanos) : probingSinceNanos;
+    return probing && nowNanos - sinceNanos > PROBE_INTERVAL_NANOS * 5 / 4;
+  }
+
   void heard(long arrivedNanos) {
     if (isDiscarded(arrivedNanos) || (heard && arrivedNanos - heardNanos < 0)) {
       return;

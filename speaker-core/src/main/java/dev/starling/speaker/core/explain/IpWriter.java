@@ -11,6 +11,7 @@ import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
@@ -28,6 +29,7 @@ record IpWriter(
     Predicate<ServiceIp> advertised,
     Map<ServiceIp, Silence> objections,
     QuorumStatus quorum,
+    Set<ServiceIp> despiteIsolation,
     Map<ServiceIp, SortedSet<String>> ipLinks) {
 
   /** Writes an IP when it is read: all at once would take more memory than the speaker does. */
@@ -58,7 +60,7 @@ record IpWriter(
   private Silence silence(IpRanking ranking, Ranking nodes) {
     // The quorum comes first, because it explains a lack of candidates too.
     Silence ofQuorum = quorum.silence(ranking.service().unique());
-    if (ofQuorum != null) {
+    if (ofQuorum != null && !despiteIsolation.contains(ranking.ip())) {
       return ofQuorum;
     }
     if (!nodes.candidates().isEmpty()) {

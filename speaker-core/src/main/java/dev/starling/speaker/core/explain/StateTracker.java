@@ -89,10 +89,16 @@ public final class StateTracker implements ElectionPart {
       case SETTLING -> whySettling();
       case ACTIVE -> quorum.hasQuorum() ? "majority" : whyWithoutMajority();
       case YIELDING -> "a larger group was heard and is being joined";
-      case ISOLATED -> "alone, and the witness does not answer";
+      case ISOLATED -> "alone, and the witness does not answer" + weakEvidence();
       case LOCAL_STALL -> "not confirmed by enough observers lately";
       case DRAINING -> drain.describe();
     };
+  }
+
+  private String weakEvidence() {
+    return isolation.weakEvidence().links().isEmpty()
+        ? ""
+        : "; serving on weaker evidence: another machine answers";
   }
 
   private String whySettling() {
@@ -113,9 +119,11 @@ public final class StateTracker implements ElectionPart {
 
   private String whyWithoutMajority() {
     int elsewhere = answeredElsewhere.getAsInt();
+    String weak = weakEvidence();
     return "no majority"
         + (isolation.hasUnverifiedLinks()
-            ? "; the witness does not answer: silent on each link that has a witness"
+            ? "; the witness does not answer"
+                + (weak.isEmpty() ? ": silent on each link that has a witness" : weak)
             : "")
         + (elsewhere == 0 ? "" : "; others on this segment answer for " + elsewhere + " IPs");
   }

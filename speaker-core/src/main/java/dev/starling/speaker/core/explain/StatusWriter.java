@@ -62,6 +62,7 @@ public record StatusWriter(
             advertised,
             ownership.silences(),
             quorum,
+            local.isolation().weakEvidence().claimable(),
             links.ipLinks());
     return () -> head.with(ips.write(held, nowNanos));
   }

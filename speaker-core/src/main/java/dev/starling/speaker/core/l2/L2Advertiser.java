@@ -15,6 +15,7 @@ import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.cluster.WeakEvidence;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
@@ -43,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * quorum.
  */
 public final class L2Advertiser implements Advertiser {
+  /** Longer than the announcements of a claim, and shorter than the wait for their refresh. */
+  private static final long FIRST_ROUNDS_NANOS = 10_000_000_000L;
+
   private final String node;
   private final StepContext step;
   private final OwnerTable table;
@@ -66,6 +70,8 @@ public final class L2Advertiser implements Advertiser {
   private Map<String, Map<ServiceIp, MacAddress>> proxied = Map.of();
   private boolean draining;
   private boolean lacksWitness;
+  private WeakEvidence weak = WeakEvidence.NONE;
+  private long answersChangedNanos;
   private boolean mayKeepAnswering;
   private boolean answersAreStale;
   private boolean answeredElsewhere;
@@ -284,6 +290,7 @@ public final class L2Advertiser implements Advertiser {
       }
     }
     deadLinks = links.demotion().deadLinks();
+    follow(now.weak(), nowNanos);
     segment.prepare(now, nowNanos);
     probe.pollSilent().forEach(ip -> hidden.fellSilent(ip, nowNanos));
     hidden.update(segment.isRequired(), nowNanos, out);
@@ -292,6 +299,20 @@ public final class L2Advertiser implements Advertiser {
     // Keep answering for a moved IP only if no probes are needed. Without a quorum the next owner
     // probes first, and would not claim an IP that this speaker still answers for.
     mayKeepAnswering = !now.quorum().mustProbe() && canServe(now.self());
+  }
+
+  /** Ends the provisional claims, in favour of a peer if there is one. */
+  private void follow(WeakEvidence next, long nowNanos) {
+    if (next.phase() != weak.phase() && !weak.provisional().isEmpty()) {
+      switch (next.phase()) {
+        case REVOKED -> probe.probeAgain(List.copyOf(weak.provisional()));
+        case ENDING -> probe.verify(listening.at(nowNanos));
+        // The router has missed the announcements.
+        case NONE -> announcer.announceAgain(nowNanos);
+        case HEAD_START, SERVING -> {}
+      }
+    }
+    weak = next;
   }
 
   private static boolean canServe(@Nullable NodeFacts self) {
@@ -337,7 +358,9 @@ public final class L2Advertiser implements Advertiser {
       SortedMap<ServiceIp, SortedSet<String>> ready = ownedLinks(configuration::linksOf);
       withheld.forEach(ip -> ready.remove(ip));
       handover.taken().forEach(ip -> ready.remove(ip));
-      announcer.answer(Announcer.byLink(segment.usableLinks(), ready), nowNanos);
+      if (announcer.answer(Announcer.byLink(segment.usableLinks(), ready), nowNanos)) {
+        answersChangedNanos = nowNanos;
+      }
     }
     var answers = moves.publish(announcer.answers(), segment.usableLinks(), nowNanos);
     if (answers != null) {
@@ -346,7 +369,7 @@ public final class L2Advertiser implements Advertiser {
     moves.reminders(nowNanos).forEach(each -> announcer.remind(each, nowNanos));
     if (step.hasLease()) {
       announcer.sendDelayedDefences(draining, nowNanos).forEach(claim -> noteConflict(claim, out));
-      announcer.due(nowNanos).forEach((link, due) -> announce(link, due, out));
+      announcer.due(nowNanos).forEach((link, due) -> announce(link, due, nowNanos, out));
     }
     // Look for address conflicts only with a quorum. Without one the duplicate address probe runs
     // instead, and this speaker yields to any reply.
@@ -386,12 +409,19 @@ public final class L2Advertiser implements Advertiser {
     if (deference.withhold(unanswerable, advertised())) {
       announcer.announceAgain(nowNanos);
     }
-    deference.update(segment.isRequired() && lacksWitness ? deference.allIps() : unanswerable, out);
+    SortedSet<ServiceIp> some = unanswerable.isEmpty() ? weak.provisional() : unanswerable;
+    deference.update(segment.isRequired() && lacksWitness ? deference.allIps() : some, out);
   }
 
   private void announce(
-      String link, List<AnnouncementSchedule.Due<ServiceIp>> due, StepEffects out) {
-    var items = due.stream().filter(it -> deference.announces(it.key())).toList();
+      String link, List<AnnouncementSchedule.Due<ServiceIp>> due, long nowNanos, StepEffects out) {
+    // On weak evidence, a refresh could reach the clients of a peer that this host does not hear.
+    Set<ServiceIp> quiet =
+        nowNanos - answersChangedNanos > FIRST_ROUNDS_NANOS ? weak.claimable() : Set.of();
+    var items =
+        due.stream()
+            .filter(it -> deference.announces(it.key()) && !quiet.contains(it.key()))
+            .toList();
     // In a drain, a repetition could follow the successor's announcement, and lead clients back.
     if (!items.isEmpty() && !draining) {
       out.frame(new Effect.Announce(link, items));

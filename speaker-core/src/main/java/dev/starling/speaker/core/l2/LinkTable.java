@@ -71,6 +71,15 @@ public final class LinkTable {
     return lacking(this::serves);
   }
 
+  /** Whether this node could serve the service only by counting on the links {@code weak}. */
+  boolean dependsOn(Set<String> weak, String node, ServicePlan service) {
+    return service.ips().stream()
+        .map(ip -> service.linksOf(node, ip, ipLinks()))
+        .filter(names -> !names.contains(ServicePlan.ROUTED))
+        .distinct()
+        .anyMatch(names -> resolve(names).values().stream().allMatch(weak::containsAll));
+  }
+
   private List<SortedSet<ServiceIp>> lacking(Predicate<LinkState> works) {
     return cards.lacking(
         name ->

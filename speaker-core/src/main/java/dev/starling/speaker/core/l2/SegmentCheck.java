@@ -2,9 +2,11 @@ package dev.starling.speaker.core.l2;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.cluster.WeakEvidence;
 import dev.starling.speaker.core.ownership.ClaimRequest;
 import dev.starling.speaker.core.ownership.ClaimRule;
 import dev.starling.speaker.core.ownership.ElectionInputs;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,7 @@ public final class SegmentCheck implements SegmentProbe {
    * gateways.
    *
    * @param incomplete the IPs of each service that lacks one of its cards
+   * @param unproven the services that need more than a neighbour's reply, and have no more
    */
   private record Input(
       SortedMap<String, SortedSet<String>> usableLinks,
@@ -39,7 +43,8 @@ public final class SegmentCheck implements SegmentProbe {
       boolean mayProbe,
       boolean yields,
       long probeChanges,
-      List<SortedSet<ServiceIp>> incomplete) {}
+      List<SortedSet<ServiceIp>> incomplete,
+      Set<String> unproven) {}
 
   private static final int GROUPS_MAX = 16;
 
@@ -58,7 +63,8 @@ public final class SegmentCheck implements SegmentProbe {
   private final Set<ViewId> groups = new HashSet<>();
 
   private boolean newGroup;
-  private Input input = new Input(Collections.emptySortedMap(), false, false, false, 0, List.of());
+  private Input input =
+      new Input(Collections.emptySortedMap(), false, false, false, 0, List.of(), Set.of());
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private long revision;
   private boolean missingNodesAreQuorum;
@@ -123,7 +129,9 @@ public final class SegmentCheck implements SegmentProbe {
         step.hasLease()
             && (quorum.yields()
                 ? verifies && quorum.keeps(false)
-                : quorum.silence(false) == null || inputs.awaitsHellos());
+                : quorum.silence(false) == null
+                    || inputs.awaitsHellos()
+                    || !inputs.weak().links().isEmpty());
     // Without a quorum, stop answering for a service that lacks a card. A peer outside the view
     // does not learn of the failed card, and takes only unanswered IPs.
     List<SortedSet<ServiceIp>> incomplete = quorum.mustProbe() ? links.incomplete() : List.of();
@@ -134,11 +142,26 @@ public final class SegmentCheck implements SegmentProbe {
             mayProbe,
             quorum.yields(),
             probe.changes(),
-            incomplete);
+            incomplete,
+            unproven(inputs));
     if (!next.equals(input)) {
       input = next;
       revision++;
     }
+  }
+
+  /* The quorum rule lets every service pass once any other link counts as working. */
+  private Set<String> unproven(ElectionInputs inputs) {
+    WeakEvidence weak = inputs.weak();
+    Plan plan = step.plan();
+    if (weak.links().isEmpty() || !inputs.quorum().witnessed() || plan == null) {
+      return Set.of();
+    }
+    return plan.services().stream()
+        .filter(service -> !weak.ips().containsAll(service.ips()))
+        .filter(service -> links.dependsOn(weak.links(), step.node(), service))
+        .map(ServicePlan::name)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the links that each usable link name stands for in this step. */
@@ -164,6 +187,9 @@ public final class SegmentCheck implements SegmentProbe {
   private @Nullable Silence addressObjection(Proposal proposal) {
     if (!proposal.isLocal()) {
       return null;
+    }
+    if (input.unproven().contains(proposal.service().name())) {
+      return Silence.ISOLATED;
     }
     for (SortedSet<ServiceIp> ips : input.incomplete()) {
       if (ips.contains(proposal.ip())) {

@@ -23,6 +23,7 @@ import java.util.SortedSet;
  *     has all names of such a service, so that its IPs have the same candidates
  * @param cardPrefixes the prefix length of each IP with {@code address: link}
  * @param gateways the router for the replies of each IP that names one
+ * @param withOnClaim the names of the services that have {@code onClaim}
  */
 public record LinkPolicy(
     String node,
@@ -33,7 +34,8 @@ public record LinkPolicy(
     boolean reservesHostAddresses,
     Map<ServiceIp, SortedSet<String>> ipLinks,
     Map<ServiceIp, Integer> cardPrefixes,
-    Map<ServiceIp, ServiceIp> gateways) {
+    Map<ServiceIp, ServiceIp> gateways,
+    Set<String> withOnClaim) {
 
   /** Copies the collections. */
   public LinkPolicy {
@@ -42,6 +44,7 @@ public record LinkPolicy(
     ipLinks = Map.copyOf(ipLinks);
     cardPrefixes = Map.copyOf(cardPrefixes);
     gateways = Map.copyOf(gateways);
+    withOnClaim = Set.copyOf(withOnClaim);
   }
 
   /** A policy without settings for single IPs. */
@@ -61,7 +64,8 @@ public record LinkPolicy(
         reservesHostAddresses,
         Map.of(),
         Map.of(),
-        Map.of());
+        Map.of(),
+        Set.of());
   }
 
   /** The interfaces that a service uses if it names none. */

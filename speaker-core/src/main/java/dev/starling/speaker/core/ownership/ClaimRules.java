@@ -59,7 +59,7 @@ public final class ClaimRules implements ElectionPart {
    * objection, or else that of the first rule that has one.
    */
   List<ClaimRule> current(ElectionInputs inputs, long nowNanos) {
-    var quorum = Quorum.of(inputs.quorum());
+    var quorum = Quorum.of(inputs.quorum(), inputs.weak().claimable());
     return List.of(
         new Guard(guard.verdict()),
         new Fencing(fencing.isOpen(nowNanos), fencing.followsMerge(), fencing.leftOut(nowNanos)),
@@ -69,7 +69,7 @@ public final class ClaimRules implements ElectionPart {
         new Spread(inputs.spreading()),
         new ProxyRules(inputs.awaitingRules()),
         new Descriptions(inputs.described(), quorum),
-        new LastOwners(reservations.all()),
+        new LastOwners(reservations.all(), inputs.weak().pastHeadStart()),
         quorum,
         segment.probeRule());
   }
@@ -193,22 +193,31 @@ public final class ClaimRules implements ElectionPart {
    *
    * @param available why no IP with the policy {@code available} may be claimed, or null
    * @param unique the same for unique IPs
+   * @param despiteIsolation the IPs for which a neighbour's reply is enough
    */
   record Quorum(
       @Nullable Silence available,
       @Nullable Silence unique,
       boolean keepsAvailable,
-      boolean keepsUnique)
+      boolean keepsUnique,
+      Set<ServiceIp> despiteIsolation)
       implements ClaimRule {
-    static Quorum of(QuorumStatus status) {
+    static Quorum of(QuorumStatus status, Set<ServiceIp> despiteIsolation) {
       return new Quorum(
-          status.silence(false), status.silence(true), status.keeps(false), status.keeps(true));
+          status.silence(false),
+          status.silence(true),
+          status.keeps(false),
+          status.keeps(true),
+          despiteIsolation);
     }
 
     @Override
     public @Nullable Silence objection(Proposal proposal) {
       if (proposal.service().unique()) {
         return keepsUnique && proposal.stays() ? null : unique;
+      }
+      if (available == Silence.ISOLATED && despiteIsolation.contains(proposal.ip())) {
+        return null;
       }
       return keepsAvailable && (proposal.stays() || resumes(proposal)) ? null : available;
     }

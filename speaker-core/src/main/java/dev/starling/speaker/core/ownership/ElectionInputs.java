@@ -3,6 +3,7 @@ package dev.starling.speaker.core.ownership;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.cluster.WeakEvidence;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param draining whether this speaker is handing its IPs over
  * @param awaitsHellos whether this speaker is alone and waits for replies to its last hello
  * @param lacksWitness whether this speaker is alone and may claim although its witness is silent
+ * @param weak what the replies of other neighbours allow a lone speaker
  * @param described whether every member has sent its description, or the wait for it is over
  * @param spreading the new IPs that the even spread is expected to give to another node
  * @param resuming whether the peers have answered for this node's IPs during its restart
@@ -30,6 +32,7 @@ public record ElectionInputs(
     boolean draining,
     boolean awaitsHellos,
     boolean lacksWitness,
+    WeakEvidence weak,
     boolean described,
     SortedSet<ServiceIp> spreading,
     boolean resuming,

@@ -6,8 +6,13 @@ import dev.starling.speaker.core.ownership.Reservation.Reason;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The claim rule that reads the {@link Reservations}. */
-record LastOwners(Set<Reservation> reservations) implements ClaimRule {
+/**
+ * The claim rule that reads the {@link Reservations}.
+ *
+ * @param pastHeadStart the IPs for which this speaker has reconnected long enough ago
+ */
+record LastOwners(Set<Reservation> reservations, Set<ServiceIp> pastHeadStart)
+    implements ClaimRule {
   @Override
   public @Nullable Silence objection(Proposal proposal) {
     return !reservations.isEmpty() && proposal.isLocalGain() && find(proposal) != null
@@ -40,7 +45,7 @@ record LastOwners(Set<Reservation> reservations) implements ClaimRule {
     boolean eligible = ranking.demand().eligibility().of(peer) != null;
     boolean wasOwn = round.node().equals(last);
     return switch (reservation.reason()) {
-      case RECONNECTED -> away;
+      case RECONNECTED -> away && !pastHeadStart.contains(ip);
       case ABSENT -> away && (last == null || peer.equals(last));
       case HIDDEN -> away && peer.equals(last);
       case STALLED -> away && reservation.ips().contains(ip);

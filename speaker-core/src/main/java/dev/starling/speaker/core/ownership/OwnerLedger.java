@@ -69,10 +69,15 @@ public final class OwnerLedger {
    * @param undisturbed whether this speaker is connected and settled, so that its election names
    *     the true owners
    * @param leased this node if it has a lease
+   * @param provisional the IPs that a peer may serve although this node has claimed them
    */
-  void served(Map<ServiceIp, String> owners, boolean undisturbed, @Nullable String leased) {
+  void served(
+      Map<ServiceIp, String> owners,
+      boolean undisturbed,
+      @Nullable String leased,
+      Set<ServiceIp> provisional) {
     for (var each : (undisturbed && !wasUndisturbed ? owners : gained).entrySet()) {
-      if (undisturbed || each.getValue().equals(leased)) {
+      if (undisturbed || (each.getValue().equals(leased) && !provisional.contains(each.getKey()))) {
         entry(each.getKey()).served = each.getValue();
       }
     }

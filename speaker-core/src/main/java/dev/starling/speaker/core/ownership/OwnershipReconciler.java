@@ -209,8 +209,9 @@ public final class OwnershipReconciler implements ElectionPart {
     NodeFacts self = inputs.self();
     boolean connected =
         step.hasLease() && inputs.quorum().silence(false) == null && !rules.mayPeersDefer();
-    table.ledger.served(
-        table.owners(), connected && self != null && self.settled(), step.hasLease() ? node : null);
+    Set<ServiceIp> provisional = inputs.weak().provisional();
+    boolean undisturbed = connected && self != null && self.settled() && provisional.isEmpty();
+    table.ledger.served(table.owners(), undisturbed, step.hasLease() ? node : null, provisional);
     trigger = Claims.Trigger.OTHER;
     updateOwners();
     return assignment;

@@ -104,7 +104,10 @@ final class Candidacy implements Part {
     boolean waits = (awaitsLinks() && !local.isCandidate()) || isDelayed.getAsBoolean();
     QuorumStatus quorum = quorums.at(nowNanos);
     boolean informed = knowsPeers(nowNanos) && step.hasLease() && restarts.knowsPeers();
-    boolean connected = local.isolation().witnessAnswers() || quorum.hasQuorum();
+    boolean connected =
+        local.isolation().witnessAnswers()
+            || !local.isolation().weakEvidence().links().isEmpty()
+            || quorum.hasQuorum();
     settling.metPeers(informed && !members.others().isEmpty());
     settling.update(informed && members.covers(step.expected()), connected, nowNanos);
     local.drain().update(Objects.requireNonNull(step.plan()).drain(), nowNanos);

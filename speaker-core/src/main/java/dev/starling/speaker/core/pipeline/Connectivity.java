@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.pipeline;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.bgp.BgpAdvertiser;
 import dev.starling.speaker.core.cluster.IsolationDetector;
@@ -18,7 +19,9 @@ import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the link checks and the isolation detector, and applies their verdicts to the links. */
@@ -54,6 +57,14 @@ final class Connectivity implements Part, FieldSource {
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
     linkChecks.handle(event, nowNanos);
+    switch (event) {
+      case Event.PlanChanged changed -> isolation.plan(changed.plan(), changed.linkPolicy());
+      case Event.ProbeAnswered reply -> isolation.neighbourAnswered(reply);
+      case Event.OutsiderHeard(var outsider)
+          when local.members().nodeOf(outsider.member()) != null ->
+          isolation.peerHeard(step.listening().at(nowNanos));
+      default -> {}
+    }
     // A witness's reply to a link check counts for the isolation detector too. The capture reports
     // only one reply of a witness in 100 ms, so the detector's own may be dropped.
     if (event instanceof Event.WitnessHeard
@@ -125,7 +136,16 @@ final class Connectivity implements Part, FieldSource {
 
   @Override
   public List<Problem> problems() {
-    return linkChecks.problems();
+    SortedSet<String> weak = isolation.weakEvidence().links();
+    if (weak.isEmpty()) {
+      return linkChecks.problems();
+    }
+    Problem replaced =
+        ProblemCode.WITNESS_REPLACED.of(
+            "Neither a peer nor the witness answers on %s, but another machine does. On that weaker evidence this node serves its `available` IPs there. A service with `policy: unique`, `onClaim` or a provider's route has no owner here meanwhile."
+                .formatted(String.join(" and ", weak)),
+            "Check the router, the peers and this host's uplink. If the router can fail together with a peer, add another always-on neighbour to `witness`.");
+    return Stream.concat(Stream.of(replaced), linkChecks.problems().stream()).toList();
   }
 
   @Override

@@ -163,7 +163,8 @@ final class Continuity implements ElectionPart, FieldSource {
             settled,
             quorum.hasQuorum(),
             cutOff,
-            quorum.yields() || settlesAfterMerge));
+            quorum.yields() || settlesAfterMerge,
+            local.isolation().weakEvidence().provisional()));
   }
 
   /** Finds out whether silent owners still serve, if this speaker has no majority without them. */

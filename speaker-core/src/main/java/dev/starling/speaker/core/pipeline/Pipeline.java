@@ -100,6 +100,7 @@ public final class Pipeline {
         own.wanted().draining(),
         local.isolation().awaitsHelloReplies(),
         local.isolation().lacksWitness() && !parts.linkChecks.reachesWitness(),
+        local.isolation().weakEvidence(),
         described || step.isViewOld(nowNanos),
         parts.spread.waiting(),
         parts.restarts.isResuming(),

@@ -176,7 +176,7 @@ final class Holds {
   private @Nullable Hold next(
       ServiceIp leader, List<ServiceIp> ips, Election election, long nowNanos) {
     boolean owned = election.owned.test(leader);
-    boolean serves = owned && state.leased();
+    boolean serves = owned && state.leased() && !state.provisional().contains(leader);
     boolean inherited = !owned && election.inherited.test(leader);
     Hold hold = null;
     for (int i = 0; hold == null && i < ips.size(); i++) {

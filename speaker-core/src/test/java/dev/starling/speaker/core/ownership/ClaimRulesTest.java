@@ -14,6 +14,7 @@ import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.placement.ClaimDelays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -23,9 +24,9 @@ import org.junit.jupiter.api.Test;
 /** This node is a. It wins {@code web} and {@code lock}, and b wins {@code theirs}. */
 class ClaimRulesTest {
   private static final ClaimRules.Quorum QUORUM =
-      ClaimRules.Quorum.of(new QuorumStatus(2, 2, 3, false, false, false, false, false));
+      ClaimRules.Quorum.of(new QuorumStatus(2, 2, 3, false, false, false, false, false), Set.of());
   private static final ClaimRules.Quorum MINORITY =
-      ClaimRules.Quorum.of(new QuorumStatus(2, 2, 4, false, false, false, false, false));
+      ClaimRules.Quorum.of(new QuorumStatus(2, 2, 4, false, false, false, false, false), Set.of());
 
   private final ServiceIp web = ipOf("a", "b", "c");
   private final ServiceIp lock = ipOf("a", "c", "b");

@@ -4,6 +4,7 @@ import dev.starling.election.NodeFacts;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class Elections {
       QuorumStatus status,
       @Nullable String waiting,
       long nowNanos) {
-    var quorum = ClaimRules.Quorum.of(status);
+    var quorum = ClaimRules.Quorum.of(status, Set.of());
     Ballot ballot =
         Ballot.propose(Objects.requireNonNullElse(waiting, "a"), facts, table, (_, _, _) -> false);
     ballot.decide(List.of(new ClaimRules.Descriptions(waiting == null, quorum), quorum));

@@ -47,8 +47,9 @@ public final class ElectionReasons {
       case "ISOLATED" ->
           new Reason(
               "the speaker hears neither a peer nor its witness",
-              "Check the cable and the switch port. If the gateway never answers ARP, set"
-                  + " witness.");
+              "Check the cable, the switch port and the gateway. Another machine's reply is not"
+                  + " enough for a service with onClaim or a route, so add an always-on neighbour"
+                  + " to witness.");
       case "ANSWERED_ELSEWHERE" ->
           new Reason(
               "the group has no quorum, and a host outside it answers for the IP",
