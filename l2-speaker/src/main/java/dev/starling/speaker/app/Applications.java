@@ -3,6 +3,7 @@ package dev.starling.speaker.app;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.HookRunner;
+import dev.starling.speaker.apps.hooks.ReportedStates;
 import dev.starling.speaker.apps.hooks.RouteRunner;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Effect;
@@ -34,12 +35,17 @@ final class Applications {
   Applications(
       SpeakerSettings config,
       HealthMonitor health,
+      ReportedStates states,
       LongSupplier permit,
       LongSupplier stallGraceNanos) {
     this.health = health;
     hooks =
         new HookRunner(
-            config.node(), () -> permit.getAsLong() - System.nanoTime() > 0, health::isHealthy);
+            config.node(),
+            () -> permit.getAsLong() - System.nanoTime() > 0,
+            health::isHealthy,
+            health::isTested,
+            states);
     routes = new RouteRunner(config);
     hooks.tolerate(stallGraceNanos);
     health.follow(hooks::tenure);

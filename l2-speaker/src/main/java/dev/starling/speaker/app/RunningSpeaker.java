@@ -193,7 +193,8 @@ final class RunningSpeaker {
         config.kubernetes() == null
             ? new FilePlanSource(config, targets)
             : new KubernetesPlanSource(config, targets, restart, fatalErrors);
-    applications = new Applications(config, health, permit, this::stallGraceNanos);
+    applications =
+        new Applications(config, health, control.states(), permit, this::stallGraceNanos);
     groups = new MulticastGroups(fatalErrors);
     Ports.Host host = Ports.Host.real(groups, queue);
     links =

@@ -95,7 +95,7 @@ public final class Metrics {
   static final Metric COMMAND_RUNS =
       TABLE.counter(
           "starling_command_runs_total",
-          "Runs of onClaim, onRelease or routeCommand: succeeded or failed.",
+          "Runs of the command: succeeded or failed.",
           "service",
           "command",
           "result");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.apps.health.HealthMonitor;
+import dev.starling.speaker.apps.hooks.ReportedStates;
 import dev.starling.speaker.config.SpeakerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,8 @@ class ApplicationsTest {
             """
                 .formatted(folder.resolve(mark)));
     HealthMonitor health = HealthMonitor.start(config, folder);
-    var applications = new Applications(config, health, System::nanoTime, () -> 0);
+    var applications =
+        new Applications(config, health, ReportedStates.NONE, System::nanoTime, () -> 0);
     applications.reconfigure(config);
     return applications;
   }

@@ -22,6 +22,7 @@ import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.report.overview.Verdicts;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -77,7 +78,9 @@ final class MixedHost {
   private final Cluster cluster;
   private final MixedSettings settings;
   private final SplittableRandom random;
+  private final MixedStates states;
   private SpeakerSettings file;
+  private final List<CommandScheduler.Start<Hooks>> started = new ArrayList<>();
   private boolean restarting;
   private CommandScheduler<Hooks> commands;
   private CommandScheduler.Election election = CommandScheduler.Election.NONE;
@@ -96,7 +99,16 @@ final class MixedHost {
     routeUntilNanos = cluster.nowNanos();
     ips = cluster.ips.subList(0, 2);
     file = settings.file(this, cluster.network);
-    commands = new CommandScheduler<>(name, _ -> !sick);
+    states = new MixedStates(this, cluster);
+    commands = newScheduler();
+  }
+
+  private CommandScheduler<Hooks> newScheduler() {
+    return new CommandScheduler<>(name, _ -> !sick, _ -> tested, states::get);
+  }
+
+  void checkReportedStates() {
+    states.checkAtRest(file.services());
   }
 
   SimNode node() {
@@ -147,12 +159,13 @@ final class MixedHost {
   void start() {
     tested = false;
     hasRunCommand = false;
+    started.clear();
     sharedCheckFails = sharedServerIsDown;
     restarting = false;
     keepsRoute = false;
     ownerCheck = newOwnerCheck();
     election = CommandScheduler.Election.NONE;
-    commands = new CommandScheduler<>(name, _ -> !sick);
+    commands = newScheduler();
     configureCommands();
     cluster.start(index);
     SimNode node = node();
@@ -185,6 +198,7 @@ final class MixedHost {
     cluster.addresses.clear(index);
     routeUntilNanos = cluster.nowNanos();
     promoted = false;
+    states.cutPower();
   }
 
   void setSick(boolean next) {
@@ -357,6 +371,9 @@ final class MixedHost {
         commands.leaveDrains(restarting);
         commands.stop();
         runCommands();
+        // The process outlives its loop until its commands have ended.
+        started.forEach(commands::ended);
+        states.run(commands);
       }
     }
   }
@@ -407,6 +424,7 @@ final class MixedHost {
         later(node, waitNanos, () -> runLate(start));
       }
     }
+    states.run(commands);
   }
 
   private void runLate(CommandScheduler.Start<Hooks> start) {
@@ -426,6 +444,7 @@ final class MixedHost {
   private void run(CommandScheduler.Start<Hooks> start) {
     promoted = start.run().change().owned();
     hasRunCommand = true;
+    started.add(start);
     promotions += promoted ? 1 : 0;
     if (promoted && !hasRoute()) {
       throw new AssertionError(name + " runs onClaim without the route");
@@ -438,6 +457,7 @@ final class MixedHost {
   }
 
   private void ended(CommandScheduler.Start<Hooks> start) {
+    started.remove(start);
     commands.ended(start);
     runCommands();
   }

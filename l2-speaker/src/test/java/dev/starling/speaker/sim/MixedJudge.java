@@ -198,6 +198,7 @@ final class MixedJudge {
 
   void endRest() {
     checkState();
+    findings.check("a false state", () -> hosts.forEach(MixedHost::checkReportedStates));
     if (!faults.any(MixedFault::isolates)) {
       findings.check("owners", invariants::checkSpreadOwners);
       findings.check("loads", invariants::checkLoads);

@@ -117,6 +117,7 @@ record MixedSettings(
           - {name: db, ips: %s, interfaces: [eth0], together: true, address: %s,
              prefer: %s, failback: %s, policy: %s, onClaim: [promote], onRelease: [demote],
              connections: {%s}, routes: [{to: 198.51.100.0/24, interface: eth0}],
+             onStateChange: [report],
              checks: [{tcp: 5432, timeout: 7s, onFailure: %s}, {tcp: 5433, when: owner}]}
         """
             .formatted(
@@ -146,7 +147,10 @@ record MixedSettings(
             .formatted(WEB.text(), ServiceNetwork.ROUTER.text(), gracefulRestart);
     if (even) {
       text =
-          "spread: even\n%s  - {name: others, ips: %s, interfaces: [eth0], address: owner}\n"
+          """
+          spread: even
+          %s  - {name: others, ips: %s, interfaces: [eth0], address: owner, onStateChange: [report]}
+          """
               .formatted(text, OTHERS);
     }
     if (balanced) {

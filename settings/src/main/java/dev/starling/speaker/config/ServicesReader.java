@@ -40,7 +40,8 @@ final class ServicesReader {
           Settings.SERVICE_FAILBACK,
           RoutesReader.ROUTES,
           HealthSettings.ON_CLAIM,
-          HealthSettings.ON_RELEASE);
+          HealthSettings.ON_RELEASE,
+          HealthSettings.ON_STATE_CHANGE);
 
   private record Ips(
       List<ServiceIp> all,

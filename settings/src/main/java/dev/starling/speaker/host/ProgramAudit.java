@@ -101,6 +101,10 @@ public final class ProgramAudit {
       if (onRelease != null) {
         programs.putIfAbsent(onRelease, path + "onRelease");
       }
+      Program onStateChange = service.hooks().onStateChange();
+      if (onStateChange != null) {
+        programs.putIfAbsent(onStateChange, path + "onStateChange");
+      }
       Program route = service.hooks().route();
       if (route != null) {
         programs.putIfAbsent(route, path + "routeCommand");

@@ -2,6 +2,7 @@ package dev.starling.speaker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.speaker.ServiceFiles;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.config.health.Probe;
@@ -37,6 +38,7 @@ class ChecksConfigTest {
       - {dns: _ldap._tcp.Example.com., server: "bind:5353", type: srv}
       onClaim: [/bin/sh, -c, "echo ${STARLING_IP} {{.State}}", "", 007]
       onRelease: /etc/starling/demote
+      onStateChange: [/etc/starling/report]
       commandTimeout: 1m
       commandUser: postgres:adm
       """;
@@ -95,8 +97,23 @@ class ChecksConfigTest {
             new Hooks(
                 new Program(claim, "postgres:adm"),
                 new Program(List.of("/etc/starling/demote"), "postgres:adm"),
+                new Program(List.of("/etc/starling/report"), "postgres:adm"),
                 null,
                 Duration.ofMinutes(1)));
+  }
+
+  @Test
+  void onStateChangeRestrictsNothing() {
+    String text =
+        ServiceFiles.text(ServiceFiles.web("onStateChange: [/bin/tell], probePorts: [80]"))
+            + "connections: {drain: 1m}\n";
+    var config = Objects.requireNonNull(ConfigFile.read(text, Surroundings.named("n1")).config());
+    ServiceSettings service = config.services().getFirst();
+
+    assertThat(service.hooks().onStateChange()).isEqualTo(new Program(List.of("/bin/tell"), null));
+    assertThat(service.hooks().isEmpty()).isTrue();
+    assertThat(service.runsAlike()).isTrue();
+    assertThat(service.connections().drains()).isTrue();
   }
 
   @ParameterizedTest

@@ -52,6 +52,12 @@ class ProgramAuditTest {
   }
 
   @Test
+  void theRuleCoversOnStateChange() throws IOException {
+    assertThat(ProgramAudit.fault(chmod(file, "666"), config(web("onStateChange: [/bin/true]"))))
+        .contains("services[0].onStateChange: programs are refused");
+  }
+
+  @Test
   void aLinkInAnOpenFolderCanBeReplaced() throws IOException {
     Path open = chmod(Files.createDirectory(folder.resolve("open")), "777");
     Path inner = Files.createSymbolicLink(open.resolve("link"), file);

@@ -165,6 +165,11 @@ public final class HealthMonitor {
     return health.getOrDefault(service, Penalty.NONE).equals(Penalty.NONE);
   }
 
+  /** Returns whether the checks of a service have decided its health. */
+  public synchronized boolean isTested(String service) {
+    return health.containsKey(service);
+  }
+
   /** Returns every check, by service and in the order of the file. */
   public synchronized List<ApplicationStatus.Check> status() {
     List<ApplicationStatus.Check> status = new ArrayList<>();

@@ -8,6 +8,8 @@ import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.HostState;
+import dev.starling.speaker.core.health.StateChange;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Transitions;
 import dev.starling.speaker.status.node.ApplicationStatus;
@@ -40,11 +42,12 @@ public final class HookRunner {
   public static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(HookRunner.class);
+  private static final String ON_STATE_CHANGE = ApplicationStatus.ON_STATE_CHANGE;
   private static final long KILL_NANOS = 300_000_000;
 
   private final String node;
   private final BooleanSupplier permitHeld;
-  private final Predicate<String> healthy;
+  private final ReportedStates states;
   private final BiFunction<Invocation, BooleanSupplier, Exit> executor;
   private final CommandScheduler<Hooks> scheduler;
 
@@ -52,10 +55,13 @@ public final class HookRunner {
   private final SortedMap<String, SortedMap<String, HookStatus>> status = new TreeMap<>();
 
   private final Map<Thread, Invocation> running = new HashMap<>();
+
+  /** The running {@code onStateChange} commands that have not been killed. */
+  private final Map<Thread, CommandScheduler.Report<Hooks>> reporting = new HashMap<>();
+
   private final AtomicReference<CommandScheduler.Election> election =
       new AtomicReference<>(CommandScheduler.Election.NONE);
   private volatile @Nullable Thread thread;
-  private volatile boolean stopping;
   private volatile LongSupplier stallGraceNanos = () -> 0;
   private volatile Runnable beforeClaim = () -> {};
   private boolean stopped;
@@ -64,21 +70,29 @@ public final class HookRunner {
    * Creates a runner without services.
    *
    * @param healthy tests whether the checks of a service pass
+   * @param tested tests whether they have a result
    */
-  public HookRunner(String node, BooleanSupplier permitHeld, Predicate<String> healthy) {
-    this(node, permitHeld, healthy, Invocation::execute);
+  public HookRunner(
+      String node,
+      BooleanSupplier permitHeld,
+      Predicate<String> healthy,
+      Predicate<String> tested,
+      ReportedStates states) {
+    this(node, permitHeld, healthy, tested, states, Invocation::execute);
   }
 
   HookRunner(
       String node,
       BooleanSupplier permitHeld,
       Predicate<String> healthy,
+      Predicate<String> tested,
+      ReportedStates states,
       BiFunction<Invocation, BooleanSupplier, Exit> executor) {
     this.node = node;
     this.permitHeld = permitHeld;
-    this.healthy = healthy;
+    this.states = states;
     this.executor = executor;
-    scheduler = new CommandScheduler<>(node, healthy);
+    scheduler = new CommandScheduler<>(node, healthy, tested, states::get);
   }
 
   /** Returns the services of a file as the scheduler takes them. */
@@ -94,6 +108,7 @@ public final class HookRunner {
               each.survivesRestart(),
               hooks.onClaim() != null,
               hooks.onRelease() != null,
+              hooks.onStateChange() != null,
               each.hasOwnerChecks(),
               hooks));
     }
@@ -118,6 +133,7 @@ public final class HookRunner {
     for (CommandScheduler.Service<Hooks> each : services) {
       list(HookStatus.unused(each.name(), Invocation.ON_CLAIM, now), each.hasOnClaim());
       list(HookStatus.unused(each.name(), Invocation.ON_RELEASE, now), each.hasOnRelease());
+      list(HookStatus.unused(each.name(), ON_STATE_CHANGE, now), each.hasOnStateChange());
     }
     status.keySet().retainAll(scheduler.names());
     if (thread == null && !status.isEmpty()) {
@@ -169,8 +185,8 @@ public final class HookRunner {
   }
 
   /** Gives each later release the reason {@code stop}. */
-  public void expectStop() {
-    stopping = true;
+  public synchronized void expectStop() {
+    scheduler.expectStop();
   }
 
   /** Keeps the stop from releasing the services that survive a restart. */
@@ -184,8 +200,8 @@ public final class HookRunner {
   }
 
   /**
-   * Releases every IP and waits for the commands. It kills an {@code onClaim} after half of {@code
-   * limit}, which leaves time for its {@code onRelease}, and every command at the end.
+   * Releases every IP and waits for the commands. After half of {@code limit} it kills each command
+   * that holds up an {@code onRelease} or the report of the stop, and at the end all.
    */
   public synchronized void stop(Duration limit) throws InterruptedException {
     long start = System.nanoTime();
@@ -193,7 +209,7 @@ public final class HookRunner {
     scheduler.stop();
     update();
     awaitIdle(start + limit.toNanos() / 2);
-    running.forEach((worker, invocation) -> interruptIf(invocation.isClaim(), worker));
+    running.forEach((worker, invocation) -> interruptIf(precedesStop(invocation), worker));
     awaitIdle(start + limit.toNanos());
     long skipped = scheduler.abandon();
     if (skipped > 0) {
@@ -201,6 +217,11 @@ public final class HookRunner {
     }
     running.keySet().forEach(Thread::interrupt);
     awaitIdle(System.nanoTime() + KILL_NANOS);
+  }
+
+  private static boolean precedesStop(Invocation invocation) {
+    return invocation.isClaim()
+        || (invocation.change() != null && invocation.state() != HostState.STOPPED);
   }
 
   private static void interruptIf(boolean condition, Thread worker) {
@@ -233,6 +254,13 @@ public final class HookRunner {
     scheduler
         .update(latest, held, stallGraceNanos.getAsLong(), System.nanoTime())
         .forEach(this::start);
+    for (Thread worker : List.copyOf(reporting.keySet())) {
+      if (scheduler.isOutdated(Objects.requireNonNull(reporting.get(worker)))) {
+        reporting.remove(worker);
+        worker.interrupt();
+      }
+    }
+    scheduler.reports(System.nanoTime()).forEach(this::report);
     status.keySet().retainAll(scheduler.names());
     return !stopped;
   }
@@ -240,23 +268,56 @@ public final class HookRunner {
   private void start(CommandScheduler.Start<Hooks> start) {
     String name = start.service().name();
     Hooks hooks = start.service().commands();
-    Transitions.Run run = stopping ? start.run().releasedFor(CommandScheduler.STOP) : start.run();
+    Transitions.Run run = start.run();
     Program program =
         Objects.requireNonNull(run.change().owned() ? hooks.onClaim() : hooks.onRelease());
     String command = run.change().owned() ? Invocation.ON_CLAIM : Invocation.ON_RELEASE;
     var invocation =
-        new Invocation(node, name, command, program, hooks.timeout(), run, healthy.test(name));
-    statusOf(name)
-        .computeIfPresent(
-            invocation.command(), (_, it) -> it.started(run.change().reason(), System.nanoTime()));
-    Runnable task =
+        new Invocation(node, name, command, program, hooks.timeout(), run, start.state(), null);
+    launch(
+        invocation,
         () -> {
           if (invocation.isClaim()) {
             beforeClaim.run();
           }
-          ended(start, invocation, executor.apply(invocation, () -> confirm(start)));
+          Exit exit = executor.apply(invocation, () -> confirm(start));
+          ended(invocation, exit, () -> scheduler.ended(start));
+        });
+  }
+
+  private void report(CommandScheduler.Report<Hooks> report) {
+    String name = report.service().name();
+    Hooks hooks = report.service().commands();
+    StateChange change = report.change();
+    var cause = new Transitions.Change(!change.owned().isEmpty(), change.reason(), change.peer());
+    var run = new Transitions.Run(cause, report.service().ips(), change.owned());
+    Program program = Objects.requireNonNull(hooks.onStateChange());
+    var invocation =
+        new Invocation(
+            node, name, ON_STATE_CHANGE, program, hooks.timeout(), run, change.to(), change);
+    Runnable task =
+        () -> {
+          Exit exit = executor.apply(invocation, this::isReporting);
+          // The next speaker repeats a report that a restart has killed.
+          if (exit.kind() != Exit.Kind.WITHDRAWN) {
+            states.put(name, change.to());
+          }
+          ended(invocation, exit, () -> scheduler.ended(report));
         };
-    running.put(Thread.ofPlatform().daemon().name("command").start(task), invocation);
+    reporting.put(launch(invocation, task), report);
+  }
+
+  private synchronized boolean isReporting() {
+    return reporting.containsKey(Thread.currentThread());
+  }
+
+  private Thread launch(Invocation invocation, Runnable task) {
+    String reason = invocation.run().change().reason();
+    statusOf(invocation.service())
+        .computeIfPresent(invocation.command(), (_, it) -> it.started(reason, System.nanoTime()));
+    Thread worker = Thread.ofPlatform().daemon().name("command").start(task);
+    running.put(worker, invocation);
+    return worker;
   }
 
   private synchronized boolean confirm(CommandScheduler.Start<Hooks> start) {
@@ -266,10 +327,10 @@ public final class HookRunner {
     return scheduler.confirm(start, held && permitHeld.getAsBoolean());
   }
 
-  private synchronized void ended(
-      CommandScheduler.Start<Hooks> start, Invocation invocation, Exit exit) {
+  private synchronized void ended(Invocation invocation, Exit exit, Runnable tellScheduler) {
     running.remove(Thread.currentThread());
-    scheduler.ended(start);
+    reporting.remove(Thread.currentThread());
+    tellScheduler.run();
     statusOf(invocation.service())
         .computeIfPresent(invocation.command(), (_, it) -> it.ended(exit, System.nanoTime()));
     update();

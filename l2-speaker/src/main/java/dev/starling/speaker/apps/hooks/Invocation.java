@@ -4,18 +4,25 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.exec.Launcher;
 import dev.starling.speaker.config.health.Program;
-import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.HostState;
+import dev.starling.speaker.core.health.StateChange;
 import dev.starling.speaker.core.health.Transitions;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** One run of a service's command: its environment, and its line in the log. */
+/**
+ * One run of a service's command: its environment, and its line in the log.
+ *
+ * @param change null except for {@code onStateChange}
+ */
 record Invocation(
     String node,
     String service,
@@ -23,7 +30,8 @@ record Invocation(
     Program program,
     Duration timeout,
     Transitions.Run run,
-    boolean healthy) {
+    HostState state,
+    @Nullable StateChange change) {
   static final String ON_CLAIM = "onClaim";
   static final String ON_RELEASE = "onRelease";
 
@@ -33,30 +41,26 @@ record Invocation(
   private static final int IPS_MAX = 3_000;
 
   boolean isClaim() {
-    return run.change().owned();
+    return change == null && run.change().owned();
   }
 
   Map<String, String> environment() {
-    return Map.of(
-        "STARLING_EVENT", isClaim() ? "claim" : "release",
-        "STARLING_STATE", vrrpState(),
-        "STARLING_NODE", node,
-        "STARLING_SERVICE", service,
-        "STARLING_IP", run.ips().getFirst().text(),
-        "STARLING_IPS", joined(run.ips()),
-        "STARLING_OWNED_IPS", joined(run.owned()),
-        "STARLING_REASON", run.change().reason(),
-        "STARLING_PEER", run.change().peer());
-  }
-
-  /** Returns the word that keepalived gives to a notify script. */
-  private String vrrpState() {
-    if (!run.owned().isEmpty()) {
-      return "MASTER";
+    Map<String, String> variables = new HashMap<>();
+    variables.put("STARLING_EVENT", change != null ? "state" : isClaim() ? "claim" : "release");
+    variables.put("STARLING_STATE", state.vrrpWord());
+    variables.put("STARLING_NODE", node);
+    variables.put("STARLING_SERVICE", service);
+    variables.put("STARLING_IP", run.ips().getFirst().text());
+    variables.put("STARLING_IPS", joined(run.ips()));
+    variables.put("STARLING_OWNED_IPS", joined(run.owned()));
+    variables.put("STARLING_REASON", run.change().reason());
+    variables.put("STARLING_PEER", run.change().peer());
+    if (change != null) {
+      variables.put("STARLING_OLD_STATE", change.from().word());
+      variables.put("STARLING_NEW_STATE", change.to().word());
+      variables.put("STARLING_HANDLED", String.valueOf(change.handled()));
     }
-    return run.change().reason().equals(CommandScheduler.STOP)
-        ? "STOP"
-        : healthy ? "BACKUP" : "FAULT";
+    return variables;
   }
 
   private static String joined(List<ServiceIp> ips) {
@@ -70,6 +74,10 @@ record Invocation(
     try {
       exit = Launcher.run(program, environment(), timeout, Launcher.Leftovers.KEEP, wanted);
     } catch (InterruptedException _) {
+      if (change != null && !wanted.getAsBoolean()) {
+        LOG.info("{} of service {} was killed for onClaim or a restart", command, service);
+        return new Exit(Exit.Kind.WITHDRAWN, "outdated");
+      }
       exit = new Exit(Exit.Kind.ABORTED, "killed, because the speaker stops");
     } catch (RuntimeException e) {
       // An uncaught exception ends the speaker, and a command is not worth an outage.

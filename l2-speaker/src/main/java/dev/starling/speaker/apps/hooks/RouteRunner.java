@@ -7,6 +7,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.health.HostState;
 import dev.starling.speaker.core.health.Transitions;
 import dev.starling.speaker.core.provider.RouteCommand;
 import dev.starling.speaker.status.node.ApplicationStatus;
@@ -60,7 +61,8 @@ public final class RouteRunner {
     var program = new Program(command.argv(), command.user());
     status.computeIfPresent(service, (_, it) -> it.started(request.reason(), System.nanoTime()));
     Exit exit =
-        new Invocation(node, service, COMMAND, program, command.timeout(), run, true)
+        new Invocation(
+                node, service, COMMAND, program, command.timeout(), run, HostState.OWNER, null)
             .execute(() -> true);
     status.computeIfPresent(service, (_, it) -> it.ended(exit, System.nanoTime()));
     return exit;

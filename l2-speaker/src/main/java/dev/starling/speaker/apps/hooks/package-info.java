@@ -1,4 +1,4 @@
-/** Runs {@code onClaim} and {@code onRelease}, off the loop. */
+/** Runs the commands of the services, off the loop. */
 @Internal
 @NullMarked
 package dev.starling.speaker.apps.hooks;

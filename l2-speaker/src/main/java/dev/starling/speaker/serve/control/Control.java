@@ -1,5 +1,6 @@
 package dev.starling.speaker.serve.control;
 
+import dev.starling.speaker.apps.hooks.ReportedStates;
 import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.core.Event;
@@ -35,6 +36,7 @@ public final class Control implements AutoCloseable {
   private final @Nullable DrainFile file;
   private final @Nullable RestartFile restartFile;
   private final @Nullable RingWriter ring;
+  private final ReportedStates states;
   private @Nullable ControlSocket socket;
 
   /** What a client needs to find this speaker's HTTP port, and to recognize the speaker there. */
@@ -55,12 +57,21 @@ public final class Control implements AutoCloseable {
         stored.isEmpty()
             ? null
             : new RingWriter(new RingFile(Path.of(stored), self.cluster(), self.node(), BOOT_ID));
+    states =
+        stored.isEmpty()
+            ? ReportedStates.NONE
+            : new StateFile(Path.of(stored), self.cluster(), BOOT_ID);
     if (file != null && file.exists()) {
       plans.set(true);
       LOG.info("drained until 'starling undrain', because {} exists", file.path());
     } else if (file != null && !Files.notExists(file.path())) {
       LOG.warn("cannot look for a stored drain at {}; the speaker starts undrained", file.path());
     }
+  }
+
+  /** Returns the store of the states that {@code onStateChange} got. */
+  public ReportedStates states() {
+    return states;
   }
 
   /** Passes a plan on to the loop, with the drain if there is one. */

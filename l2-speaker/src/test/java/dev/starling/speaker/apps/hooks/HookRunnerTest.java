@@ -39,7 +39,8 @@ class HookRunnerTest {
   private final BlockingQueue<String> started = new LinkedBlockingQueue<>();
   private final Semaphore finish = new Semaphore(0);
   private volatile boolean permit = true;
-  private final HookRunner runner = new HookRunner("n1", () -> permit, _ -> true, this::execute);
+  private final HookRunner runner =
+      new HookRunner("n1", () -> permit, _ -> true, _ -> true, ReportedStates.NONE, this::execute);
 
   @AfterEach
   void stop() throws InterruptedException {

@@ -28,17 +28,19 @@ public final class CommandReader {
   public static Hooks hooks(Section fields) {
     if (!fields.has(HealthSettings.ON_CLAIM)
         && !fields.has(HealthSettings.ON_RELEASE)
+        && !fields.has(HealthSettings.ON_STATE_CHANGE)
         && !fields.has(HealthSettings.ROUTE_COMMAND)) {
       fields.refuseWithout(
-          "onClaim, onRelease or routeCommand",
+          "onClaim, onRelease, onStateChange or routeCommand",
           HealthSettings.COMMAND_TIMEOUT,
           HealthSettings.COMMAND_USER);
-      return new Hooks(null, null, null, TIMEOUT);
+      return new Hooks(null, null, null, null, TIMEOUT);
     }
     String user = user(fields.get(HealthSettings.COMMAND_USER));
     return new Hooks(
         program(fields, HealthSettings.ON_CLAIM, user),
         program(fields, HealthSettings.ON_RELEASE, user),
+        program(fields, HealthSettings.ON_STATE_CHANGE, user),
         program(fields, HealthSettings.ROUTE_COMMAND, user),
         fields.duration(HealthSettings.COMMAND_TIMEOUT));
   }

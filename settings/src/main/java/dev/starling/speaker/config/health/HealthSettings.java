@@ -136,6 +136,11 @@ public final class HealthSettings {
   public static final Setting ON_RELEASE =
       ROWS.row("onRelease", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc("Command that runs after this node has released them, or starts as a standby.");
+  public static final Setting ON_STATE_CHANGE =
+      ROWS.row("onStateChange", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
+          .doc(
+              "Command that [reports each change](../guides/commands.md#report-each-change-of-state)"
+                  + " between `owner`, `standby`, `faulty` and `stopped`.");
   public static final Setting ROUTE_COMMAND =
       ROWS.row("routeCommand", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc(

@@ -1,4 +1,4 @@
-/** The settings of health checks and of the commands {@code onClaim} and {@code onRelease}. */
+/** The settings of health checks and of the commands of a service. */
 @Internal
 @NullMarked
 package dev.starling.speaker.config.health;

@@ -14,12 +14,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the commands of each service run: one at a time, in order, and never for a short
- * loss of the lease.
+ * loss of the lease. {@code onStateChange} follows the other commands, which never wait for it.
  *
  * @param <T> what the caller needs to run a service's commands
  */
@@ -50,6 +51,7 @@ public final class CommandScheduler<T> {
       boolean survivesRestart,
       boolean hasOnClaim,
       boolean hasOnRelease,
+      boolean hasOnStateChange,
       boolean watched,
       T commands) {
     boolean hasCommands() {
@@ -89,13 +91,22 @@ public final class CommandScheduler<T> {
   }
 
   /** A command to start now. The caller reports its end. */
-  public record Start<T>(Service<T> service, Transitions.Run run) {}
+  public record Start<T>(Service<T> service, Transitions.Run run, HostState state) {}
+
+  /** An {@code onStateChange} to start now. The caller reports its end. */
+  public record Report<T>(Service<T> service, StateChange change) {}
 
   private final class Entry {
     final ServiceTracker tracker = new ServiceTracker(node);
     Service<T> service;
     boolean removed;
     long term;
+
+    /** Whether the running command was not confirmed. */
+    boolean withdrawn;
+
+    /** Null without {@code onStateChange}. */
+    @Nullable StateChanges states;
 
     Entry(Service<T> service) {
       this.service = service;
@@ -104,12 +115,16 @@ public final class CommandScheduler<T> {
 
   private final String node;
   private final Predicate<String> healthy;
+  private final Predicate<String> tested;
+  private final Function<String, HostState> reported;
+  private final Map<StateChanges, Report<T>> reporting = new HashMap<>();
   private final SortedMap<String, Entry> entries = new TreeMap<>();
   private final Map<Entry, Start<T>> running = new HashMap<>();
   private Election observed = Election.NONE;
   private long unsettledWithPermit;
   private boolean awaitsPermit;
   private boolean begun;
+  private boolean stopping;
   private boolean stopped;
   private boolean restarting;
   private boolean leavesDrains;
@@ -126,8 +141,16 @@ public final class CommandScheduler<T> {
    * Creates a scheduler without services.
    *
    * @param healthy tests whether the checks of a service pass
+   * @param tested tests whether they have a result
+   * @param reported returns the last state that {@code onStateChange} got, also before a restart
    */
-  public CommandScheduler(String node, Predicate<String> healthy) {
+  public CommandScheduler(
+      String node,
+      Predicate<String> healthy,
+      Predicate<String> tested,
+      Function<String, HostState> reported) {
+    this.tested = tested;
+    this.reported = reported;
     this.node = node;
     this.healthy = healthy;
   }
@@ -141,14 +164,16 @@ public final class CommandScheduler<T> {
     services.forEach(service -> gone.remove(service.name));
     gone.forEach(name -> renameOrRemove(name, services));
     for (Service<T> service : services) {
+      Entry old = entries.get(service.name);
       if (service.hasCommands()) {
         // A service's first command runs for the current state.
         entries.computeIfPresent(service.name, (_, it) -> it.service.hasCommands() ? it : null);
       }
-      if (service.hasCommands() || service.watched) {
+      if (service.hasCommands() || service.watched || service.hasOnStateChange) {
         Entry entry = entries.computeIfAbsent(service.name, _ -> new Entry(service));
         entry.service = service;
         entry.removed = false;
+        entry.states = service.hasOnStateChange ? statesOf(service.name, old) : null;
         entry.tracker.configure(service.ips, service.together, decidedNanos);
       } else {
         entries.remove(service.name);
@@ -159,6 +184,10 @@ public final class CommandScheduler<T> {
       permitNanos = nowNanos;
       quietUntilNanos = nowNanos + restartGrace.toNanos();
     }
+  }
+
+  private StateChanges statesOf(String name, @Nullable Entry old) {
+    return old == null || old.states == null ? new StateChanges(reported.apply(name)) : old.states;
   }
 
   /** The name is only a label: a service that keeps its IPs keeps its state, and runs nothing. */
@@ -196,6 +225,11 @@ public final class CommandScheduler<T> {
             && !running.containsKey(entry)
             && !entry.tracker.hasDoubts();
     return new Tenure(calm ? Tenure.Phase.SERVING : Tenure.Phase.CHANGING, entry.term);
+  }
+
+  /** Gives each later release the reason {@link #STOP}, and makes the stop the next state. */
+  public void expectStop() {
+    stopping = true;
   }
 
   /** Records no further change of the services that survive a restart, so they stay claimed. */
@@ -236,6 +270,7 @@ public final class CommandScheduler<T> {
               || !transitions.isCurrent(start.run)
               || start.run.ips().stream().anyMatch(ip -> isInDoubt(each.getKey(), ip)))) {
         transitions.putBack(start.run);
+        each.getKey().withdrawn = true;
         return false;
       }
     }
@@ -244,7 +279,95 @@ public final class CommandScheduler<T> {
 
   /** Records the end of a command, also of one that was not confirmed. */
   public void ended(Start<T> start) {
+    for (Entry entry : running.keySet()) {
+      if (start.equals(running.get(entry)) && entry.states != null && !entry.withdrawn) {
+        entry.states.commandEnded(start.state);
+        if (!entry.removed && isKnown(entry, start.state)) {
+          entry.states.record(start.state, start.run.owned(), null);
+        }
+      }
+    }
     running.values().remove(start);
+  }
+
+  /** Records the end of an {@code onStateChange}. */
+  public void ended(Report<T> report) {
+    reporting.values().remove(report);
+  }
+
+  /** Returns the {@code onStateChange} commands to start. Call it after each {@link #update}. */
+  public List<Report<T>> reports(long nowNanos) {
+    List<Report<T>> reports = new ArrayList<>();
+    for (Entry entry : entries.values()) {
+      StateChanges states = entry.states;
+      if (states == null
+          || isKept(entry)
+          || running.containsKey(entry)
+          || !entry.tracker.transitions().isIdle()) {
+        continue;
+      }
+      observeState(entry, states, nowNanos);
+      if (!reporting.containsKey(states) && reporting.size() < RUNNING_MAX) {
+        StateChange change = states.poll(nowNanos);
+        if (change != null) {
+          reports.add(new Report<>(entry.service, change));
+          reporting.put(states, reports.getLast());
+        }
+      }
+    }
+    return reports;
+  }
+
+  /**
+   * Returns whether a running {@code onStateChange} must be killed. A script for a standby could
+   * undo the work of {@code onClaim}, and a slow one would use up the grace of a restart.
+   */
+  public boolean isOutdated(Report<T> report) {
+    boolean mayDemote = !report.change.handled() && report.change.to() != HostState.OWNER;
+    return (restarting && report.service.survivesRestart)
+        || (mayDemote
+            && running.entrySet().stream()
+                .filter(it -> it.getValue().run.change().owned())
+                .anyMatch(it -> report.equals(reporting.get(it.getKey().states))));
+  }
+
+  private void observeState(Entry entry, StateChanges states, long nowNanos) {
+    Service<T> service = entry.service;
+    Transitions transitions = entry.tracker.transitions();
+    List<Boolean> owns = service.ips.stream().map(transitions::owns).toList();
+    if (entry.removed) {
+      states.end(ServiceTracker.NOT_CONFIGURED, states.followsCommand());
+      return;
+    }
+    if (stopped) {
+      // The next speaker inherits a drain, and its onRelease.
+      states.end(STOP, service.hasOnRelease && !owns.stream().allMatch(Boolean.FALSE::equals));
+      return;
+    }
+    List<ServiceIp> owned = transitions.owned();
+    StateChanges.Drain drain = null;
+    Owners owners = observed.owners;
+    if (owners != null
+        && observed.settled
+        && service.ips.stream().anyMatch(observed.draining::contains)) {
+      // The tracker keeps a draining IP for the application, but the host is not its owner.
+      owned = owned.stream().filter(ip -> node.equals(owners.byIp().get(ip))).toList();
+      String peer = owners.byIp().getOrDefault(service.ips.getFirst(), "");
+      drain = owned.isEmpty() ? new StateChanges.Drain(peer, service.hasOnRelease) : null;
+    }
+    HostState state = HostState.of(!owned.isEmpty(), healthy.test(service.name));
+    if ((!owned.isEmpty() || drain != null || !owns.contains(null)) && isKnown(entry, state)) {
+      states.observe(state, owned, drain, nowNanos);
+    }
+  }
+
+  /** A stop passes through other states, and a standby without results may yet be faulty. */
+  private boolean isKnown(Entry entry, HostState state) {
+    return !stopping && !stopped && (state == HostState.OWNER || tested.test(entry.service.name));
+  }
+
+  private boolean isKept(Entry entry) {
+    return restarting && entry.service.survivesRestart;
   }
 
   /**
@@ -328,7 +451,7 @@ public final class CommandScheduler<T> {
                 election.takenOver);
     entries.forEach(
         (name, entry) -> {
-          if (!restarting || !entry.service.survivesRestart) {
+          if (!isKept(entry)) {
             entry.tracker.update(situation, healthy.test(name), nowNanos);
           }
         });
@@ -340,11 +463,16 @@ public final class CommandScheduler<T> {
     for (int pass = 0; pass < 2; pass++) {
       entries.values().forEach(entry -> dispatch(entry, leased, starts));
     }
-    entries
-        .values()
-        .removeIf(
-            it -> it.removed && !running.containsKey(it) && it.tracker.transitions().isIdle());
+    entries.values().removeIf(this::isFinished);
     return starts;
+  }
+
+  private boolean isFinished(Entry entry) {
+    return entry.removed
+        && !running.containsKey(entry)
+        && entry.tracker.transitions().isIdle()
+        && (entry.states == null
+            || (entry.states.hasEnded() && !reporting.containsKey(entry.states)));
   }
 
   private void dispatch(Entry entry, boolean leased, List<Start<T>> starts) {
@@ -356,8 +484,15 @@ public final class CommandScheduler<T> {
         return;
       }
       entry.term = ++terms;
-      if (run.change().owned() ? entry.service.hasOnClaim : entry.service.hasOnRelease) {
-        starts.add(new Start<>(entry.service, run));
+      run = stopping ? run.releasedFor(STOP) : run;
+      boolean exists = run.change().owned() ? entry.service.hasOnClaim : entry.service.hasOnRelease;
+      if (entry.states != null) {
+        entry.states.ownershipChanged(run.change(), exists);
+      }
+      if (exists) {
+        HostState state = HostState.after(run, healthy.test(entry.service.name));
+        entry.withdrawn = false;
+        starts.add(new Start<>(entry.service, run, state));
         running.put(entry, starts.getLast());
       }
     }

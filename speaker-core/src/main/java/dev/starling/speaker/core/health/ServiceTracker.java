@@ -29,7 +29,9 @@ public final class ServiceTracker {
       Set<ServiceIp> draining,
       Set<ServiceIp> takenOver) {}
 
-  private static final String START = "start";
+  static final String START = "start";
+  static final String UNHEALTHY = "unhealthy";
+  static final String NOT_CONFIGURED = "not-configured";
 
   private final String node;
   private final Transitions transitions = new Transitions();
@@ -67,7 +69,7 @@ public final class ServiceTracker {
       // The service stays here, and onRelease would demote it.
       transitions.forget(kept);
     }
-    transitions.retain(kept, "not-configured");
+    transitions.retain(kept, NOT_CONFIGURED);
   }
 
   /** Sets when a new IP that still has no owner counts as released. */
@@ -97,7 +99,7 @@ public final class ServiceTracker {
       } else if (node.equals(owner)) {
         transitions.record(ip, claim(lastOwners.get(ip), first, now.members()));
       } else if (!first || (owner != null && now.settled()) || nowNanos - decidedNanos >= 0) {
-        String reason = first ? START : !healthy ? "unhealthy" : owner == null ? "silent" : "moved";
+        String reason = first ? START : !healthy ? UNHEALTHY : owner == null ? "silent" : "moved";
         transitions.record(ip, new Change(false, reason, owner == null ? "" : owner));
       }
       if (owner != null) {

@@ -118,8 +118,10 @@ public final class Transitions {
         states.remove(ip);
       }
     }
-    List<ServiceIp> owned =
-        states.entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey).toList();
-    return new Run(change, ips, owned);
+    return new Run(change, ips, owned());
+  }
+
+  List<ServiceIp> owned() {
+    return states.entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey).toList();
   }
 }

@@ -69,9 +69,9 @@ class CommandSchedulerTest {
 
   @Test
   void aStartingSpeakerReleasesOnlyWhatAPeerHasTakenOver() {
-    var scheduler = new CommandScheduler<String>("a", _ -> true);
+    var scheduler = new CommandScheduler<String>("a", _ -> true, _ -> true, _ -> HostState.STOPPED);
     List<ServiceIp> ips = List.of(IP, ServiceIp.of("192.0.2.101"));
-    var web = new CommandScheduler.Service<>("web", ips, false, true, true, true, false, "");
+    var web = new CommandScheduler.Service<>("web", ips, false, true, true, true, false, false, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ofSeconds(30), 0);
     var starting =
         new CommandScheduler.Election(
@@ -92,9 +92,10 @@ class CommandSchedulerTest {
   }
 
   private static CommandScheduler<String> started() {
-    var scheduler = new CommandScheduler<String>("a", _ -> true);
+    var scheduler = new CommandScheduler<String>("a", _ -> true, _ -> true, _ -> HostState.STOPPED);
     var web =
-        new CommandScheduler.Service<>("web", List.of(IP), false, true, true, true, false, "");
+        new CommandScheduler.Service<>(
+            "web", List.of(IP), false, true, true, true, false, false, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ZERO, 0);
     return scheduler;
   }

@@ -22,7 +22,8 @@ class OwnerCheckTest {
   private static final ServiceIp IP = ServiceIp.of("192.0.2.100");
   private static final CheckResult DOWN = CheckResult.down("refused");
 
-  private final CommandScheduler<String> scheduler = new CommandScheduler<>("a", _ -> true);
+  private final CommandScheduler<String> scheduler =
+      new CommandScheduler<>("a", _ -> true, _ -> true, _ -> HostState.STOPPED);
   private final OwnerCheck check =
       new OwnerCheck(Thresholds.DEFAULT, Duration.ofSeconds(5), Duration.ofSeconds(10));
   private final List<CommandScheduler.Start<String>> running = new ArrayList<>();
@@ -137,7 +138,8 @@ class OwnerCheckTest {
 
   private void configure(boolean onClaim) {
     var web =
-        new CommandScheduler.Service<>("web", List.of(IP), false, false, onClaim, false, true, "");
+        new CommandScheduler.Service<>(
+            "web", List.of(IP), false, false, onClaim, false, false, true, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ZERO, now);
   }
 

@@ -14,6 +14,9 @@ public record ApplicationStatus(
   /** The one command that is repeated, and has problems of its own. */
   public static final String ROUTE_COMMAND = "routeCommand";
 
+  /** The one command that gives the application no role. */
+  public static final String ON_STATE_CHANGE = "onStateChange";
+
   /** The status of a speaker that has neither. */
   public static final ApplicationStatus NONE = new ApplicationStatus(List.of(), List.of());
 
@@ -22,6 +25,7 @@ public record ApplicationStatus(
     Map<String, Command> latest = new TreeMap<>();
     commands.stream()
         .filter(each -> !each.state().equals("not-run") && !each.command().equals(ROUTE_COMMAND))
+        .filter(each -> !each.command().equals(ON_STATE_CHANGE))
         .forEach(
             each ->
                 latest.merge(

@@ -1,0 +1,77 @@
+package dev.starling.speaker.serve.control;
+
+import dev.starling.speaker.apps.hooks.ReportedStates;
+import dev.starling.speaker.core.health.HostState;
+import dev.starling.speaker.status.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries the states that {@code onStateChange} got to the next speaker of the same boot. */
+final class StateFile implements ReportedStates {
+  private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
+  private static final int VERSION = 1;
+  private static final int BYTES_MAX = 4 << 20;
+
+  private final Path path;
+  private final Path bootId;
+  private final Map<String, HostState> states = new ConcurrentHashMap<>();
+
+  /** The file's format. */
+  record Stored(int version, String boot, Map<String, String> states) {}
+
+  /** Reads the file, and ignores one of another boot or format. */
+  StateFile(Path folder, String cluster, Path bootId) {
+    path = folder.resolve("states-" + URLEncoder.encode(cluster, StandardCharsets.UTF_8));
+    this.bootId = bootId;
+    if (!Files.exists(path)) {
+      return;
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      Stored stored = Json.read(in.readNBytes(BYTES_MAX), Stored.class);
+      if (stored.version() == VERSION && stored.boot().equals(Files.readString(bootId).strip())) {
+        stored.states().forEach(this::restore);
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.warn("ignoring the reported states in {}: {}", path, e.getMessage());
+    }
+  }
+
+  private void restore(String service, String word) {
+    for (HostState state : HostState.values()) {
+      if (state.word().equals(word)) {
+        states.put(service, state);
+      }
+    }
+  }
+
+  @Override
+  public HostState get(String service) {
+    return states.getOrDefault(service, HostState.STOPPED);
+  }
+
+  @Override
+  public synchronized void put(String service, HostState state) {
+    states.put(service, state);
+    states.remove(service, HostState.STOPPED);
+    Map<String, String> words = new TreeMap<>();
+    states.forEach((name, each) -> words.put(name, each.word()));
+    try {
+      Files.createDirectories(path.toAbsolutePath().getParent());
+      Path next = path.resolveSibling("next-" + path.getFileName());
+      Files.write(next, Json.bytes(new Stored(VERSION, Files.readString(bootId).strip(), words)));
+      Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      LOG.warn("cannot store the reported states in {}: {}", path, Control.cause(e));
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package dev.starling.speaker.apps.hooks;
+
+import static dev.starling.speaker.ServiceFiles.config;
+import static dev.starling.speaker.ServiceFiles.web;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.starling.speaker.Configs;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.plan.FilePlan;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.ApplicationStatus;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code onStateChange} as a real process, also with the examples of the manual. */
+@Tag("timed")
+class StateCommandTest {
+  private static final Duration LIMIT = Duration.ofSeconds(20);
+
+  @TempDir Path folder;
+  private volatile boolean healthy = true;
+  private final HookRunner runner =
+      new HookRunner("n1", () -> true, _ -> healthy, _ -> true, ReportedStates.NONE);
+
+  record Message(String text) {}
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    runner.stop(Duration.ZERO);
+  }
+
+  @Test
+  void theManualsExampleSendsMail() throws IOException, InterruptedException {
+    Path mail = folder.resolve("mail");
+    Files.writeString(mail, "#!/bin/sh\n{ printf '%s|' \"$@\"; cat; } >>" + log() + "\n");
+    Files.setAttribute(mail, "unix:mode", 0700);
+    elect(example("| mail ", "| " + mail + " "), "n2");
+    awaitSuccesses(1);
+    healthy = false;
+    awaitSuccesses(2);
+    runner.stop(LIMIT);
+
+    assertThat(Files.readAllLines(log()))
+        .containsExactly(
+            "-s|web on n1: standby|ops@example.com|It was stopped. Reason: start",
+            "-s|web on n1: faulty|ops@example.com|It was standby. Reason: unhealthy",
+            "-s|web on n1: stopped|ops@example.com|It was faulty. Reason: stop");
+  }
+
+  @Test
+  void theManualsExampleCallsAWebhookAgainAfterAnError() throws IOException {
+    List<String> requests = new CopyOnWriteArrayList<>();
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/hook",
+        exchange -> {
+          String type = exchange.getRequestHeaders().getFirst("Content-Type");
+          byte[] body = exchange.getRequestBody().readAllBytes();
+          requests.add(type + " " + Json.read(body, Message.class).text());
+          exchange.sendResponseHeaders(requests.size() == 1 ? 503 : 204, -1);
+          exchange.close();
+        });
+    server.start();
+    try {
+      String url = "http://127.0.0.1:" + server.getAddress().getPort();
+      elect(example("https://chat.example.com", url), "n1");
+      awaitSuccesses(1);
+      assertThat(requests)
+          .hasSize(2)
+          .containsOnly("application/json web on n1: stopped -> owner (start)");
+      runner.expectRestart();
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void aHungCommandDelaysNeitherOnClaimNorARestart() throws IOException, InterruptedException {
+    String script = "echo $STARLING_EVENT $STARLING_STATE $STARLING_HANDLED >>" + log();
+    SpeakerSettings config =
+        config(
+            web(
+                "onClaim: [sh, -c, '%s'], onStateChange: [sh, -c, '%1$s; sleep 25']"
+                    .formatted(script)));
+    elect(config, "n2");
+    awaitLog("state BACKUP false");
+    elect(config, "n1");
+    awaitLog("state BACKUP false", "claim MASTER", "state MASTER true");
+
+    runner.expectRestart();
+    long start = System.nanoTime();
+    runner.stop(LIMIT);
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(LIMIT.dividedBy(2));
+    assertThat(runner.status()).noneMatch(it -> it.failed() || it.state().equals("running"));
+    assertThat(Files.readAllLines(log())).hasSize(3);
+  }
+
+  @Test
+  void aReportNeitherHidesAFailedOnClaimNorCountsAsOne() {
+    elect(config(web("onClaim: [/bin/false], onStateChange: [/bin/true]")), "n1");
+    awaitSuccesses(1);
+    assertThat(new ApplicationStatus(List.of(), runner.status()).failedCommands()).hasSize(1);
+
+    elect(config(web("onStateChange: [/bin/false]")), "n2");
+    await().atMost(LIMIT).until(() -> runner.status().getLast().failed());
+    assertThat(new ApplicationStatus(List.of(), runner.status()).failedCommands()).isEmpty();
+  }
+
+  /** Returns the manual's block that has {@code original}, with a stand-in for that. */
+  private static SpeakerSettings example(String original, String standIn) throws IOException {
+    String manual = Files.readString(Path.of("../docs/guides/commands.md"), UTF_8);
+    String block =
+        Stream.of(manual.split("```(yaml)?\n", -1))
+            .filter(it -> it.startsWith("services:") && it.contains(original))
+            .findFirst()
+            .orElseThrow();
+    return Configs.extended(
+        "node: n1\nbind: 127.0.0.2\nkeyFile: key\noneNodeCluster: true\n"
+            + block.replace(original, standIn));
+  }
+
+  private void elect(SpeakerSettings config, String owner) {
+    runner.configure(config);
+    var byIp = new TreeMap<>(Map.of(config.services().getFirst().ips().getFirst(), owner));
+    var nodes = new TreeSet<>(Set.of("n1", "n2"));
+    var owners = new Owners(byIp, new TreeSet<>(), FilePlan.of(config).plan(), nodes, false);
+    runner.ownersChanged(owners, true, false, Set.of(), Set.of());
+  }
+
+  private void awaitSuccesses(int count) {
+    await().atMost(LIMIT).until(() -> runner.status().getLast().successes() == count);
+  }
+
+  private void awaitLog(String... lines) {
+    await()
+        .atMost(LIMIT)
+        .until(() -> Files.exists(log()) && Files.readAllLines(log()).equals(List.of(lines)));
+  }
+
+  private Path log() {
+    return folder.resolve("log");
+  }
+}
