@@ -11,8 +11,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Writes {@code onClaim} and {@code onRelease} from the {@code notify} scripts of a service. */
+/**
+ * Writes the commands of a service. A {@code notify} script may promote or demote, so a move runs
+ * it from {@code onClaim} or {@code onRelease}. {@code onStateChange} runs it for a standby's
+ * changes.
+ */
 final class HooksWriter {
   private static final List<String> RELEASED = List.of("BACKUP", "FAULT", "STOP");
 
@@ -23,6 +28,7 @@ final class HooksWriter {
   private final boolean demotes;
   private final boolean excludes;
   private final Report report;
+  private final List<String> onStateChange = new ArrayList<>();
 
   /** The flags say whether the service has a check with that {@code onFailure}. */
   HooksWriter(Service service, boolean demotes, boolean excludes, Report report) {
@@ -32,13 +38,25 @@ final class HooksWriter {
     this.report = report;
   }
 
-  /** Returns the lines, relative to the service's keys. */
-  List<String> lines() {
+  /** Returns the lines, relative to the service's keys. {@code mail} is a shell command. */
+  List<String> lines(@Nullable String mail) {
     List<String> lines = new ArrayList<>();
     hook("onClaim", List.of("MASTER"), lines);
     hook("onRelease", RELEASED, lines);
     List<Notification> all = service.members().stream().flatMap(m -> of(m).stream()).toList();
     all.forEach(this::reportTiming);
+    if (mail != null) {
+      onStateChange.add(mail);
+    }
+    if (!onStateChange.isEmpty()) {
+      String argv = Text.yaml(shell(onStateChange));
+      if (Validator.faultOf("onStateChange", argv) != null) {
+        report.missing(
+            service.lead().block(), "its scripts and mail are too long; fill in onStateChange");
+        argv = Text.yaml(List.of(Script.PLACEHOLDER));
+      }
+      lines.add("onStateChange: " + argv);
+    }
     Set<String> users = new HashSet<>();
     all.forEach(notification -> users.add(Objects.toString(notification.script().user(), "")));
     if (users.size() > 1) {
@@ -50,20 +68,19 @@ final class HooksWriter {
     return lines;
   }
 
-  /** Commands follow the IPs, while keepalived's scripts follow each change of the VRRP state. */
   private void reportTiming(Notification notification) {
     Place place = notification.directive().place();
     report.add(
         Kind.CHANGED,
         place,
-        "the scripts of a service now run one at a time, and are killed after 30 s; raise"
+        "the scripts of a move now run one at a time, and each script is killed after 30 s; raise"
             + " commandTimeout if one takes longer");
     if (!"MASTER".equals(notification.state())) {
       report.add(
           Kind.CHANGED,
           place,
-          "a standby runs no script when it fails, recovers or stops, and a lost link gives"
-              + " BACKUP; make sure that FAULT and BACKUP each demote the application");
+          "a lost link gives BACKUP, and a host that recovers and claims at once skips BACKUP; make"
+              + " sure that FAULT and BACKUP each demote the application");
     }
   }
 
@@ -80,8 +97,8 @@ final class HooksWriter {
       return;
     }
     List<Notification> all = byHost.stream().flatMap(List::stream).toList();
-    List<String> argv =
-        argv(byHost.getFirst(), states, states.contains("FAULT") && faultIsBackup(all));
+    boolean faultIsBackup = states.equals(RELEASED) && faultIsBackup(all);
+    List<String> argv = argv(byHost.getFirst(), states, faultIsBackup);
     if (byHost.stream().map(HooksWriter::commands).distinct().count() > 1) {
       note(
           Kind.MISSING,
@@ -100,6 +117,22 @@ final class HooksWriter {
       }
     }
     lines.add(key + ": " + Text.yaml(argv));
+    if (states.equals(RELEASED) && argv.equals(List.of(Script.PLACEHOLDER))) {
+      note(Kind.MISSING, all, "to run it for a standby's changes too, add it to onStateChange");
+    } else if (states.equals(RELEASED)) {
+      // If FAULT counts as BACKUP, a standby's check changes no state.
+      addStandbyScripts(byHost.getFirst(), faultIsBackup ? List.of("STOP") : RELEASED);
+    }
+  }
+
+  private void addStandbyScripts(List<Notification> notifications, List<String> states) {
+    List<String> steps = steps(notifications, states);
+    if (!steps.isEmpty()) {
+      String unhandled = states.stream().map(it -> "false:" + it).collect(Collectors.joining("|"));
+      onStateChange.add(
+          "case $STARLING_HANDLED:$STARLING_STATE in %s) %s;; esac"
+              .formatted(unhandled, String.join("; ", steps)));
+    }
   }
 
   /** Starling's state is FAULT after any failed check, keepalived's BACKUP after a weighted one. */
@@ -116,7 +149,7 @@ final class HooksWriter {
       return false;
     }
     if (excludes) {
-      // No command follows a standby's recovery, so this is the only chance to demote.
+      // Until its recovery the host would otherwise stay a primary beside its successor.
       List<Notification> onBackup = all.stream().filter(n -> "BACKUP".equals(n.state())).toList();
       note(Kind.CHANGED, onBackup, "it now runs when the owner's check fails, not on recovery");
       return !onBackup.isEmpty();
@@ -152,6 +185,17 @@ final class HooksWriter {
         return argv;
       }
     }
+    List<String> steps = new ArrayList<>(faultIsBackup ? List.of(FAULT_IS_BACKUP) : List.of());
+    steps.addAll(steps(notifications, states));
+    return shell(steps);
+  }
+
+  private static List<String> shell(List<String> steps) {
+    return List.of("/bin/sh", "-c", String.join("; ", steps));
+  }
+
+  /** Returns the shell commands that run the scripts for each of {@code states}. */
+  private static List<String> steps(List<Notification> notifications, List<String> states) {
     Map<String, List<String>> statesByCommands = new LinkedHashMap<>();
     for (String state : states) {
       String commands =
@@ -161,7 +205,7 @@ final class HooksWriter {
               .collect(Collectors.joining("; "));
       statesByCommands.computeIfAbsent(commands, _ -> new ArrayList<>()).add(state);
     }
-    List<String> steps = new ArrayList<>(faultIsBackup ? List.of(FAULT_IS_BACKUP) : List.of());
+    List<String> steps = new ArrayList<>();
     if (statesByCommands.size() == 1) {
       steps.addAll(statesByCommands.keySet());
       steps.remove("");
@@ -175,7 +219,7 @@ final class HooksWriter {
     }
     // keepalived starts the generic script after the one for the state.
     notifications.stream().filter(each -> each.state() == null).forEach(n -> steps.add(generic(n)));
-    return List.of("/bin/sh", "-c", String.join("; ", steps));
+    return steps;
   }
 
   private static String generic(Notification notification) {

@@ -5,6 +5,10 @@ import java.util.stream.Stream;
 
 /** The keepalived.conf of a host, and the files beside it. */
 record HostFile(Host host, Directive root, Includes files) {
+  static HostFile of(Host host, List<HostFile> all) {
+    return all.stream().filter(it -> it.host.number() == host.number()).findFirst().orElseThrow();
+  }
+
   /** The virtual servers that no setting has replaced so far. */
   List<Directive> virtualServers() {
     return root.peek("virtual_server").stream().filter(server -> !server.isReplaced()).toList();

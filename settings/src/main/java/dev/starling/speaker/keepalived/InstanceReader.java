@@ -38,7 +38,6 @@ final class InstanceReader {
     this.report = report;
     for (Directive global : root.all("global_defs")) {
       strict |= has(global, "vrrp_strict");
-      reportSlowAdverts(global);
     }
     this.defaultUser = scriptUser(root, report);
     this.trackers = new TrackerReader(root, defaultUser, this::link, report);
@@ -82,10 +81,9 @@ final class InstanceReader {
       tracked.addAll(trackers.read(group));
       notifications.addAll(notifications(group, "GROUP", 0));
     }
-    reportSlowAdverts(block);
     Directive source = block.single(report, "unicast_src_ip", "mcast_src_ip");
     Directive given = block.single(report, "interface");
-    String link = given == null ? null : link(given, given.value());
+    String link = given == null ? null : card(given, given.value(), null);
     List<Vip> vips = vips(block, link);
     tracked.addAll(routeLinks(block, link, vips));
     return new Instance(
@@ -161,21 +159,6 @@ final class InstanceReader {
               + " beside the host's file and import again");
     }
     return text;
-  }
-
-  /** An interval above the default is a choice to sit out short outages. */
-  private void reportSlowAdverts(Directive block) {
-    for (Directive line : block.children()) {
-      int usual = line.keyword().equals("advert_int") ? 1 : 3;
-      if (line.keyword().matches("advert_int|(vrrp_)?down_timer_adverts")
-          && line.value().matches("[0-9]+(\\.[0-9]*)?")
-          && Double.parseDouble(line.value()) > usual) {
-        report.changed(
-            line,
-            "the IPs now leave a silent host within a second; raise detection.timeout if they"
-                + " should stay during short outages");
-      }
-    }
   }
 
   private boolean isMaster(Directive block, int priority) {
@@ -276,7 +259,7 @@ final class InstanceReader {
       int dev = options.indexOf("dev");
       String device = link;
       if (dev >= 0 && dev + 1 < options.size()) {
-        device = link(entry, options.get(dev + 1));
+        device = card(entry, options.get(dev + 1), link);
         options.subList(dev, dev + 2).clear();
       }
       if (!options.isEmpty()) {
@@ -299,6 +282,20 @@ final class InstanceReader {
     }
     report.missing(entry, (fault == null ? "it is not an IP address" : fault) + "; fill in the IP");
     return null;
+  }
+
+  /** No client's request arrives on lo, so an IP there is served on the {@code usual} link. */
+  private @Nullable String card(Directive directive, String name, @Nullable String usual) {
+    String link = link(directive, name);
+    if (!link.equals("lo")) {
+      return link;
+    }
+    report.changed(
+        directive,
+        "no client reaches lo, so the owner answers on "
+            + (usual == null ? "the card of its address in peers" : usual)
+            + "; set interfaces if the clients are elsewhere");
+    return usual;
   }
 
   private String link(Directive directive, String name) {

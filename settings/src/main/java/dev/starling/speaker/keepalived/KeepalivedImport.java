@@ -133,8 +133,8 @@ public final class KeepalivedImport {
       for (Instance instance : service.instances()) {
         report.missing(
             instance.block(),
-            "it has no virtual address, so it is left out with its checks and scripts; Starling"
-                + " moves IPs by ARP and NDP, not through a cloud's API");
+            "it has no virtual address, so it is left out with its checks and scripts; if a"
+                + " script moves an IP through a cloud's API, see docs/guides/provider.md");
       }
     }
     if (services.isEmpty()) {

@@ -23,11 +23,12 @@ final class Leftovers {
               "an http check tests only the status; use an exec check for the body"),
           missing(
               "notify_(up|down)|quorum_(up|down)|omega",
-              "Starling runs no command when a host starts or stops serving, so no script"
-                  + " moves the IP; use checks for that, and alert on the metrics"),
+              "checks move the IPs without a script; onStateChange reports a standby whose check"
+                  + " fails or recovers"),
           missing(
               "notification_email.*|smtp_.*|no_email_faults|no_checker_emails",
-              "mail is out of scope; alert on Starling's metrics, or send mail from onClaim"),
+              "only the mail of an instance or a group with smtp_alert is converted; see"
+                  + " onStateChange in docs/guides/commands.md"),
           missing(
               "virtual_rules",
               "for replies through a second router, set the service's gateway; make other rules"
@@ -37,30 +38,31 @@ final class Leftovers {
               "move it to the host's network configuration"),
           missing(
               "use_vmac.*|(vrrp_)?vmac_.*|use_ipvlan",
-              "Starling has no virtual MAC; the owner announces its own, so clients must accept"
-                  + " gratuitous ARP"),
+              "Starling has no virtual MAC; the owner announces its own, so name a router that"
+                  + " ignores gratuitous ARP as witness"),
           missing(
               "(vrrp_)?track_file",
               "Starling reads no priority from a file; add an exec check that tests the file, or"
                   + " run starling drain for maintenance"),
           missing(
-              "track_bfd|bfd_.*",
-              "Starling uses BFD only with BGP peers; name the neighbour as witness"),
+              "track_bfd|bfd_.*", "no check follows a BFD session; name the neighbour as witness"),
           missing(
               "(vrrp_)?notify_fifo.*|fifo_write_vrrp_states_on_reload",
-              "Starling writes no FIFO; use onClaim and onRelease"),
+              "Starling writes no FIFO; let onStateChange write the line, or run the script"),
           missing(
-              "notify_(master_rx_lower_pri|deleted)|(vrrp_)?notify_priority_changes",
-              "Starling has no such event; use onClaim and onRelease"),
+              "notify_deleted",
+              "onStateChange reports a removed service as stopped, with the reason not-configured"),
+          missing(
+              "notify_master_rx_lower_pri|(vrrp_)?notify_priority_changes",
+              "Starling has no such event; onStateChange reports each change of state"),
           missing(
               "(startup|shutdown)_script.*",
               "use ExecStartPre= or ExecStopPost= in a drop-in of the systemd unit"),
           missing(
               "enable_(snmp.*|traps|dbus)|snmp_(socket|[rv]s_.*)|dbus_.*",
-              "Starling has no SNMP or D-Bus; use its metrics and starling status"),
-          missing(
-              "net_namespace.*|namespace_with_ipsets|vrf",
-              "start the speaker in that namespace or VRF"),
+              "Starling has no SNMP or D-Bus; use its metrics, starling status or onStateChange"),
+          missing("net_namespace.*|namespace_with_ipsets", "start the speaker in that namespace"),
+          missing("vrf", "a VRF needs further settings; see docs/guides/bonds.md#vrfs"),
           missing(
               "nb_get_retry", "keepalived ignores it in this checker; raise fall if you want it"),
           missing("no_accept", "the owner accepts packets for the IP; drop them in your firewall"),
@@ -72,8 +74,8 @@ final class Leftovers {
               "use failback to keep the IPs from a host that has just started"),
           missing(
               "(vrrp_)?garp_master_refresh.*|(vrrp_)?garp_extra_if",
-              "Starling announces only after a claim; run arping from a timer if a switch needs"
-                  + " more"),
+              "the owner repeats its announcements about once a minute; run arping from a timer if"
+                  + " a switch needs more"),
           missing(
               "vrrp_(rt_)?priority|(max|min)_auto_priority.*",
               "set realtime: true if the speaker needs priority on a busy host"),
@@ -92,7 +94,9 @@ final class Leftovers {
               "unicast_fault_no_peer",
               "a host serves even without its peers; set policy: unique to require a majority"),
           missing(
-              "bindto|bind_(if|port)|fwmark|http_protocol|enable_sni|sni_name|tls_compliant",
+              "enable_sni|sni_name", "an https check sends its host as the server name; set that"),
+          missing(
+              "bindto|bind_(if|port)|fwmark|http_protocol|tls_compliant",
               "a check has no such option; verify that it passes, or use an exec check"),
           missing(
               "set_supplementary_groups",

@@ -37,6 +37,7 @@ final class SettingsWriter {
   private final Report report;
   private final RoutesWriter routes;
   private final BalanceWriter balance;
+  private final Patience patience;
   private final List<Host> withoutFile;
   private final StringBuilder out = new StringBuilder();
   private final Set<String> names = new HashSet<>();
@@ -51,6 +52,7 @@ final class SettingsWriter {
     this.routes = new RoutesWriter(report);
     this.ownServers = new OwnServers(cluster, files, services, report);
     this.balance = new BalanceWriter(cluster, files, report);
+    this.patience = new Patience(files, report);
     this.withoutFile = cluster.hosts().stream().filter(host -> !host.hasFile()).toList();
   }
 
@@ -75,7 +77,7 @@ final class SettingsWriter {
     if (!directors.isEmpty()) {
       out.append("\n# IPVS would pass the probes on to the real servers.\nserviceProbes: false\n");
     }
-    out.append("\nservices:");
+    out.append(patience.settings()).append("\nservices:");
     drafts.forEach(draft -> service(draft, directors));
     return out.toString();
   }
@@ -121,6 +123,10 @@ final class SettingsWriter {
     List<String> elements = new ArrayList<>(checks.lines(links));
     elements.addAll(ChecksWriter.elements(own.checks()));
     boolean testsOwner = checks.testsOwner() || own.has("when: owner");
+    List<String> failback = lines.stream().filter(it -> it.startsWith("failback:")).toList();
+    patience.add(
+        service,
+        failback.isEmpty() ? testsOwner : failback.getFirst().startsWith("failback: never"));
     String conflict = address.equals("link") ? "address: link" : testsOwner ? "when: owner" : null;
     var balanced =
         balance.write(
@@ -164,7 +170,7 @@ final class SettingsWriter {
     lines.addAll(ChecksWriter.section(draft.checks));
     lines.addAll(
         new HooksWriter(service, draft.demotes || followsKeepalived, draft.excludes, report)
-            .lines());
+            .lines(new MailWriter(files, report).command(service)));
     String origin =
         service.members().getFirst().instances().stream()
             .map(instance -> instance.name() + " (" + instance.block().place() + ")")

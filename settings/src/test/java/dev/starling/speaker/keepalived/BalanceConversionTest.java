@@ -169,8 +169,7 @@ class BalanceConversionTest {
 
     assertThat(options(result).checks()).hasSize(1);
     assertThat(report(result))
-        .contains(
-            "digest: an http check tests only", "notify_down: Starling runs no", "typo: unknown");
+        .contains("digest: an http check tests only", "notify_down: checks move", "typo: unknown");
   }
 
   @ParameterizedTest

@@ -130,15 +130,11 @@ class MeaningTest {
 
   @ParameterizedTest
   @CsvSource({
-    "advert_int 4, raise detection.timeout, true",
-    "advert_int 1.0, raise detection.timeout, false",
-    "down_timer_adverts 9, raise detection.timeout, true",
-    "down_timer_adverts 3, raise detection.timeout, false",
     "notify_master /bin/n, raise commandTimeout, true",
-    "notify_master /bin/n, a standby runs no script, false",
-    "notify_fault /bin/n, a standby runs no script, true",
-    "notify_stop /bin/n, a standby runs no script, true",
-    "notify /bin/n, a standby runs no script, true",
+    "notify_master /bin/n, a lost link gives BACKUP, false",
+    "notify_fault /bin/n, a lost link gives BACKUP, true",
+    "notify_stop /bin/n, a lost link gives BACKUP, true",
+    "notify /bin/n, a lost link gives BACKUP, true",
     "track_script { s }, one pass is now enough, true"
   })
   void anotherTimingIsReported(String line, String note, boolean reported) {
@@ -146,6 +142,48 @@ class MeaningTest {
         report(ImportCheck.hosts(script("s", "/bin/s", "0\ninit_fail\nrise 3") + instance(line)));
 
     assertThat(report.contains(note)).as(report).isEqualTo(reported);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          nopreempt                                  | 3 | 3000  |
+          notify_master /bin/n; advert_int 2         | 3 | 6000  |
+          nopreempt; advert_int 0.5                  | 5 | 2500  |
+          nopreempt; down_timer_adverts 9            | 5 | 9000  |
+          priority 100                               | 3 | 3000  |
+          nopreempt; advert_int 30                   | 3 | 60000 | after 60s, not 90s
+          nopreempt; advert_int 0.01                 | 3 | 200   | after 200ms, not 30ms
+          advert_int 1                               | 3 | 200   | set detection.timeout: 3s
+          preempt_delay 9; smtp_alert; advert_int 4  | 3 | 200   | set detection.timeout: 12s
+          """)
+  void aCostlyMoveWaitsAsLongAsInKeepalived(
+      String lines, int adverts, long millis, @Nullable String note) {
+    String global = "global_defs {\nvrrp_down_timer_adverts " + adverts + "\n}\n";
+    Result result =
+        ImportCheck.hosts(global + instance("priority 101; " + lines), global + instance(lines));
+
+    assertThat(ImportCheck.filled(result).detection().timeout()).hasMillis(millis);
+    assertThat(report(result).contains(Objects.toString(note, "silent host")))
+        .isEqualTo(note != null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"interface lan0, lo, [lan0]", "interface lan0, lo:1, [lan0]", "interface lo, lo, []"})
+  void loIsNoInterfaceForClients(String line, String device, String interfaces) {
+    Result result = ImportCheck.hosts(instance(line).replace(".9", ".9 dev " + device));
+
+    assertThat(options(result).interfaces()).hasToString(interfaces);
+    assertThat(options(result).checks()).isEmpty();
+    assertThat(report(result)).contains("no client reaches lo");
+  }
+
+  @Test
+  void anInstanceWithoutAnAddressGetsTheGuideForProviders() {
+    assertThat(report(ImportCheck.hosts("vrrp_instance i {\nnotify /bin/n\n}\n")))
+        .contains("docs/guides/provider.md");
   }
 
   @ParameterizedTest

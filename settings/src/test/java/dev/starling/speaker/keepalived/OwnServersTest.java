@@ -40,7 +40,7 @@ class OwnServersTest {
           lb_kind DR          | lb_kind NAT  | failback: never    | must listen on the service IP
           lb_kind DR          | ha_suspend   | when: owner        | it became a check
           pkill keepalived    | /opt/down.sh | failback: never    | its script was not read
-          pkill keepalived    | logger down  | onFailure: demote  | notify_down: Starling runs no
+          pkill keepalived    | logger down  | onFailure: demote  | notify_down: checks move
           unicast_src_ip      | #            | address: 192.0.2.2 | peers has its address
           192.0.2.<N> 3306    | 127.0.0.1    | onFailure: exclude | the host's address in peers
           server 192.0.2.9    | server 192.0.2.99 | onFailure: exclude | it became a check
