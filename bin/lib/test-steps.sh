@@ -22,6 +22,10 @@ build() {
 run_kinds() { # KIND ...
   local tags='!long'
   [[ ! $part =~ ^(basic|quick)$ ]] || tags+=' & !exhaustive'
+  if has_option '-Dscript=.*'; then
+    bin/lib/test-classes simulations | grep MixedSimTest | bin/lib/run-tests script "${options[@]}"
+    return
+  fi
   bin/lib/test-classes "$@" | awk -v module="${module:-}" 'module == "" || $2 == module' |
     bin/lib/run-tests "$tags" "${options[@]}"
 }

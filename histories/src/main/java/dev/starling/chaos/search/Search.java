@@ -162,6 +162,7 @@ public final class Search {
 
   private void shrink(Found found, long nanos) throws IOException {
     if (found.played.script().isEmpty()) {
+      say("replay it with bin/search --minutes 1 --parts %s --seed %s".formatted(name, found.seed));
       return;
     }
     Script whole = found.played.script().get();

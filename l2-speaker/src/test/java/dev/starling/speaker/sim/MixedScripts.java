@@ -33,7 +33,10 @@ final class MixedScripts {
       } catch (MixedPlayer.Failure e) {
         for (Violation found : player.judge.findings.all()) {
           Expected known =
-              expected.stream().filter(it -> covers(it, found)).findFirst().orElseThrow(() -> e);
+              expected.stream()
+                  .filter(it -> covers(it, found))
+                  .findFirst()
+                  .orElseThrow(() -> expected.isEmpty() ? e : unexpected(found, e));
           missing.remove(known);
           excuses.count("expected failure", known.finding() + ": " + known.cause());
         }
@@ -42,6 +45,13 @@ final class MixedScripts {
     assertThat(missing)
         .as("expected failures that did not occur; if one is fixed, remove its line")
         .isEmpty();
+  }
+
+  private static AssertionError unexpected(Violation found, AssertionError failure) {
+    String why = found.harm().isSerious() ? "may cover the serious" : "begins like the";
+    return new AssertionError(
+        "no expect line %s finding '%s'\n%s".formatted(why, found.text(), failure.getMessage()),
+        failure);
   }
 
   private static boolean covers(Expected expected, Violation found) {

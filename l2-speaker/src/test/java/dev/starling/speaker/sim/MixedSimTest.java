@@ -167,11 +167,13 @@ class MixedSimTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("scripts")
+  @Tag("script")
   void eachScriptHasItsExpectedResult(ScriptFile file) {
     try {
       MixedScripts.check(file.script(), EXCUSES);
     } catch (AssertionError e) {
-      throw new AssertionError("replay with -Dscript=" + file + ": " + e.getMessage(), e);
+      String name = CHOICE.equals(ScriptFile.ALL) ? file.name() : CHOICE;
+      throw new AssertionError("replay with -Dscript=" + name + ": " + e.getMessage(), e);
     }
   }
 
@@ -200,7 +202,7 @@ class MixedSimTest {
 
     assertThatThrownBy(() -> check(expect)).hasMessageContaining("did not occur");
     assertThatThrownBy(() -> check(expect + "power primary for 1s\ncheck"))
-        .hasMessageContaining("at rest");
+        .hasMessageContainingAll("no expect line", "at rest");
   }
 
   @Test

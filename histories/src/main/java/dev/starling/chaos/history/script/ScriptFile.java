@@ -42,10 +42,11 @@ public record ScriptFile(Path path, Script script) {
 
   static List<Path> paths(List<Path> stores, String choice) {
     List<Path> folders = stores.stream().map(Path::normalize).toList();
+    String name = Files.exists(Path.of(choice)) ? choice : choice.replaceFirst("\\.txt$", "");
     List<Path> stored =
         folders.stream()
             .flatMap(folder -> list(folder).stream())
-            .filter(file -> choice.equals(ALL) || nameOf(file).equals(choice))
+            .filter(file -> choice.equals(ALL) || nameOf(file).equals(name))
             .toList();
     if (!stored.isEmpty()) {
       return stored;
