@@ -465,7 +465,8 @@ final class ClusterPlanner {
             /* reservesHostAddresses= */ true,
             Map.of(),
             Map.of(),
-            gateways.gateways());
+            gateways.gateways(),
+            Set.of());
     var change =
         new Event.PlanChanged(
             next.plan(),
