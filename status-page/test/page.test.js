@@ -55,6 +55,12 @@ test("a connection drain shows at its node and at its IP", async () => {
   await sees(page, ROWS, "draining on worker-7, worker-42");
 });
 
+test("an IP that no node can serve is critical, and names its owner", async () => {
+  Object.assign(state.ips[6] ?? {}, { down: true });
+  await sees(page, `${ROWS} .critical`, /worker-\d+, but no node can serve it/);
+  Object.assign(state.ips[6] ?? {}, { down: false });
+});
+
 test("the shares of a balanced IP show at the IP and at its nodes", async () => {
   const shares = [
     { node: "worker-1", share: 0.25 },

@@ -73,6 +73,16 @@ spec:
             summary: '{{ $value }} IPs have no owner ({{ $labels.reason }})'
             description: At least one speaker finds no owner for these IPs. `starling status` says why, in the column STATE.
             runbook_url: docs/guides/alerts.md#starlingnoowner
+        - alert: StarlingServiceDown
+          # A node that can serve takes the IPs within seconds, and then its series is 0.
+          expr: min by (namespace, service) (starling_service_down) == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: No node can serve {{ $labels.service }}
+            description: Every node that announces the service fails its health checks, and no other takes over. `starling why` gives each node's reason.
+            runbook_url: docs/guides/alerts.md#starlingservicedown
         - alert: StarlingStrangerClaims
           # increase() misses what a series has counted before its first sample.
           expr: >-

@@ -450,6 +450,35 @@ tests:
             exp_annotations: {summary: 'Check front of web fails on n1'}
       - {alertname: StarlingCheckFailing, eval_time: 12m, exp_alerts: []}
 
+  - name: the application dies on the owner, then on its successor, and returns
+    interval: 1m
+    input_series:
+      - {series: 'starling_service_down{node="n1", service="web"}', values: 0 1 stale _x7 0x5}
+      - {series: 'starling_service_down{node="n2", service="web"}', values: _x2 0x2 1x4 stale}
+      - {series: 'starling_service_down{node="n1", service="mail"}', values: 0x15}
+    alert_rule_test:
+      - {alertname: StarlingServiceDown, eval_time: 2m, exp_alerts: []}
+      - {alertname: StarlingServiceDown, eval_time: 5m, exp_alerts: []}
+      - alertname: StarlingServiceDown
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, service: web}
+            exp_annotations: {summary: 'No node can serve web'}
+      - {alertname: StarlingServiceDown, eval_time: 11m, exp_alerts: []}
+
+  - name: one of two nodes that route a service is enough, but not one of another cluster
+    interval: 1m
+    input_series:
+      - {series: 'starling_service_down{namespace="a", node="n1", service="dns"}', values: 1x5}
+      - {series: 'starling_service_down{namespace="a", node="n2", service="dns"}', values: 0x5}
+      - {series: 'starling_service_down{namespace="b", node="n1", service="dns"}', values: 1x5}
+    alert_rule_test:
+      - alertname: StarlingServiceDown
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: b, service: dns}
+            exp_annotations: {summary: 'No node can serve dns'}
+
   - name: a command fails
     interval: 1m
     input_series:

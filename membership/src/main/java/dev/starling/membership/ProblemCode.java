@@ -16,6 +16,8 @@ public enum ProblemCode {
   // Table: verdict
   /** No node announces a service IP. */
   IP_UNANNOUNCED(Topic.SPEAKER, Severity.CRITICAL),
+  /** An IP is announced by a node that fails its checks, and no other node can serve it. */
+  SERVICE_DOWN(Topic.SPEAKER, Severity.CRITICAL),
   /** Several nodes are missing, and the view has at most half of the expected nodes. */
   NO_QUORUM(Topic.SPEAKER, Severity.WARNING),
   /** A peer is no member, or a member is no peer. */

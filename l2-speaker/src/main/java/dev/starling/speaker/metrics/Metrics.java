@@ -86,6 +86,12 @@ public final class Metrics {
           "How long the last run of a health check took.",
           "service",
           "check");
+  static final Metric SERVICE_DOWN =
+      TABLE.gauge(
+          "starling_service_down",
+          "1 if more than minor checks of the service fail on this node. Only a node that announces"
+              + " the service has it.",
+          "service");
   static final Metric COMMAND_FAILED =
       TABLE.gauge(
           "starling_command_failed",

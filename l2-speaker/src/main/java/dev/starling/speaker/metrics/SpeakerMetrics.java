@@ -122,6 +122,9 @@ public final class SpeakerMetrics {
     BgpMetrics.sample(status.bgp(), sample);
     AssignMetrics.sample(status.assignment(), sample);
     applications(sample, status.applications());
+    status
+        .downByAnnouncedService()
+        .forEach((service, down) -> sample.set(Metrics.SERVICE_DOWN, down ? 1 : 0, service));
     status.problems().forEach(each -> sample.set(Metrics.PROBLEMS, 1, each.cause(), each.peer()));
     sample.setAll(Metrics.DATAGRAMS_DROPPED, scrape.drops());
     sample.setAll(Metrics.KEY_HOLDERS, scrape.keyHolders());

@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.apps.health.CheckState;
 import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
@@ -16,10 +17,12 @@ import dev.starling.speaker.core.health.OwnerCheck;
 import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Thresholds;
+import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.probe.Observation;
 import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.report.overview.Verdicts;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -466,14 +469,23 @@ final class MixedHost {
     cluster.timeline.in(nanos, () -> cluster.whenAwake(node, action));
   }
 
-  /** Returns what the speaker reports. It leaves out the checks, whose failure always warns. */
+  /**
+   * Returns what the speaker reports. Of the checks it has only those that follow {@link #sick}.
+   */
   Verdicts.Member report() {
     SimNode node = node();
     return new Verdicts.Member(
         node.speaker.snapshot(node.detector.permitUntilNanos(), cluster.nowNanos()).get(),
         file,
         node.speaker.diagnosis().problems(),
-        bgp());
+        bgp(),
+        file.services().stream().filter(it -> !it.checks().isEmpty()).map(this::check).toList());
+  }
+
+  private ApplicationStatus.Check check(ServiceSettings service) {
+    var state = sick ? Verdict.State.FAILING : Verdict.State.PASSING;
+    return new CheckState(tested ? new Verdict(state, 0) : Verdict.UNTESTED, 0, 0, 0, 0, "", 0)
+        .report(service.name(), "tcp", service.checks().getFirst().penalty(), 0);
   }
 
   private BgpReport bgp() {

@@ -299,15 +299,26 @@ final class MixedInvariants {
 
   private void checkAlarms() {
     List<ServiceIp> ips = hosts.getFirst().ips;
-    if (hosts.stream()
+    if (!hosts.stream()
         .allMatch(
             host ->
                 host.isInService()
-                    && !host.sick
                     && !host.hasClosedPorts()
                     && host.ips.equals(ips)
                     && cluster.network.serves(host.index))) {
+      return;
+    }
+    int sick = where(host -> host.sick).size();
+    if (sick == 0) {
       assertThat(verdicts()).as("a false alarm").containsOnly("healthy");
+    } else if (sick == hosts.size()) {
+      assertThat(verdicts()).as("an outage").containsOnly("critical");
+    } else if (hosts.stream().anyMatch(host -> !host.sick && !host.isBackingOff())) {
+      List<Verdicts.Member> all = hosts.stream().map(MixedHost::report).toList();
+      assertThat(all)
+          .flatMap(each -> Verdicts.of(each, all).findings())
+          .as("a false alarm")
+          .noneMatch(finding -> finding.cause().equals("service_down"));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.starling.speaker.apps.health;
 
 import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.status.node.ApplicationStatus;
@@ -32,14 +33,15 @@ public record CheckState(
 
   /** Returns this state for the status. */
   public ApplicationStatus.Check report(
-      String service, String name, ServiceHealth onFailure, long nowNanos) {
+      String service, String name, Penalty penalty, long nowNanos) {
     return new ApplicationStatus.Check(
         service,
         name,
         verdict.state().word(),
         verdict.state().isGood(),
         (nowNanos - sinceNanos) / 1_000_000,
-        onFailure == ServiceHealth.EXCLUDED ? "exclude" : "demote",
+        penalty.health() == ServiceHealth.EXCLUDED ? "exclude" : "demote",
+        penalty.points(),
         passes,
         failures,
         tookNanos / 1_000_000,

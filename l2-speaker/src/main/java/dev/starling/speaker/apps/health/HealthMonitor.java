@@ -177,7 +177,7 @@ public final class HealthMonitor {
         (service, checks) -> {
           for (Check check : checks) {
             status.add(
-                stateOf(check).report(service, check.name(), check.onFailure(), System.nanoTime()));
+                stateOf(check).report(service, check.name(), check.penalty(), System.nanoTime()));
           }
         });
     return status;

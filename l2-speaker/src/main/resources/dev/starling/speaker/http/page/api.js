@@ -45,7 +45,7 @@
  * @typedef {{ip: string, service: string, policy: string, elected: boolean, routed: boolean,
  *   owner: string | null, problem: boolean, sinceMillis: number | null, candidates: string[],
  *   candidateCount: number, excludedCount: number, routedBy: string[],
- *   routedByCount: number, drainedBy?: string[], balance?: Balance}} Ip
+ *   routedByCount: number, drainedBy?: string[], balance?: Balance, down?: boolean}} Ip
  * @typedef {{total: number, matching: number, offset: number, ips: Ip[]}} IpPage
  * @typedef {{node: string, rank: number | null, text: string}} Standing
  * @typedef {{summary: string, sentences: string[], remedies: string[],

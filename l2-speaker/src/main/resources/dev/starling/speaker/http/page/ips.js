@@ -63,8 +63,12 @@ function cells(ip) {
 }
 
 /** @param {Ip} ip */
-function announcer({ problem, owner, routedBy, routedByCount }) {
+function announcer({ problem, down, owner, routedBy, routedByCount }) {
   if (problem) return status("critical", owner ? `No node (${owner} is silent)` : "No node");
+  if (down) {
+    const nodes = owner ?? list(routedBy, 2, routedByCount);
+    return status("critical", `${nodes}, but no node can serve it`);
+  }
   const routes = routedByCount > 0 && `routed by ${list(routedBy, 2, routedByCount)}`;
   return h("span", {}, owner && h("b", {}, owner), owner && routes && ", ", routes);
 }

@@ -2,8 +2,8 @@ package dev.starling.speaker.apps.hooks;
 
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.health.CheckState;
+import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Verdict;
-import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import java.util.List;
 
@@ -22,7 +22,7 @@ public final class ApplicationSamples {
             .started("failover", now)
             .ended(new Exit(Exit.Kind.EXIT_CODE, "exit code 1"), now);
     return new ApplicationStatus(
-        List.of(state.report("web", "tcp localhost:80", ServiceHealth.DEMOTED, now + 5_000_000)),
+        List.of(state.report("web", "tcp localhost:80", new Penalty(255), now + 5_000_000)),
         List.of(command.report(now + 5_000_000)));
   }
 }

@@ -13,6 +13,7 @@ import dev.starling.speaker.status.cluster.PeerReport;
 import dev.starling.speaker.status.cluster.RouteTable;
 import dev.starling.speaker.status.cluster.Verdict;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Instant;
@@ -26,7 +27,11 @@ public final class Verdicts {
 
   /** What a running speaker knows. */
   public record Member(
-      ElectionSnapshot election, SpeakerSettings config, List<Problem> problems, BgpReport bgp) {
+      ElectionSnapshot election,
+      SpeakerSettings config,
+      List<Problem> problems,
+      BgpReport bgp,
+      List<ApplicationStatus.Check> checks) {
     private OwnReport report() {
       return new OwnReport(Instant.EPOCH, () -> config, () -> bgp);
     }
@@ -43,6 +48,7 @@ public final class Verdicts {
       NodeStatus status =
           new StatusAssembler(each.election.status())
               .problems(each.problems)
+              .applications(new ApplicationStatus(each.checks, List.of()))
               .bgp(BgpFields.of(each.bgp))
               .build();
       var report = new NodeReport.Stamped(each.report().of(status, each.election), 0, 0);

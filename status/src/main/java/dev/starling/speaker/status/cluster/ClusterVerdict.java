@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Judges the cluster: critical if an IP is not announced, a warning if anything else is wrong. */
+/** Judges the cluster: critical if an IP is not served, a warning if anything else is wrong. */
 final class ClusterVerdict {
   private static final int FINDINGS_MAX = 50;
   private static final int NAMED_MAX = 3;
@@ -33,6 +33,7 @@ final class ClusterVerdict {
   private long withheldServices;
   private int unannounced;
   private int idle;
+  private String outage = "";
 
   private ClusterVerdict(ClusterState state) {
     this.state = state;
@@ -45,6 +46,7 @@ final class ClusterVerdict {
       verdict.judgeStart();
     } else {
       verdict.judgeIps();
+      verdict.judgeServices();
       verdict.judgeProviderRoutes();
       verdict.judgeMembers();
       verdict.judgeStates();
@@ -101,12 +103,27 @@ final class ClusterVerdict {
       findings.add(
           ProblemCode.IP_UNANNOUNCED.word(),
           List.of(),
-          (lacksQuorum() ? "No node that " + state.status().node() + " reaches" : "No node")
-              + " announces "
-              + Findings.listed(names, rows.size())
-              + ".",
+          noNode() + " announces " + Findings.listed(names, rows.size()) + ".",
           "Run `starling why " + rows.getFirst().ip() + "` for the cause and the remedy.");
     }
+  }
+
+  private void judgeServices() {
+    List<String> down = new Outages(state).services();
+    if (!down.isEmpty()) {
+      outage = noNode() + " can serve " + Findings.listed(down, down.size()) + ".";
+      findings.add(
+          ProblemCode.SERVICE_DOWN.word(),
+          List.of(),
+          outage,
+          "Repair the application on any node. `starling why "
+              + down.getFirst()
+              + "` gives each node's reason.");
+    }
+  }
+
+  private String noNode() {
+    return lacksQuorum() ? "No node that " + state.status().node() + " reaches" : "No node";
   }
 
   /** The owner's report has the details, but may arrive after the election. */
@@ -370,8 +387,10 @@ final class ClusterVerdict {
 
   private Verdict result() {
     List<Verdict.Finding> all = findings.list();
-    String level = unannounced > 0 ? CRITICAL : all.isEmpty() ? "healthy" : WARNING;
-    return new Verdict(level, summary(), all.size(), all.stream().limit(FINDINGS_MAX).toList());
+    boolean unserved = unannounced > 0 || !outage.isEmpty();
+    String level = unserved ? CRITICAL : all.isEmpty() ? "healthy" : WARNING;
+    String summary = (outage + " " + summary()).strip();
+    return new Verdict(level, summary, all.size(), all.stream().limit(FINDINGS_MAX).toList());
   }
 
   private String summary() {

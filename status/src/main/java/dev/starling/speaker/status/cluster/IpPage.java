@@ -20,7 +20,8 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
   private static final int NODES_MAX = 8;
 
   /**
-   * One IP, with the first nodes of each list. It has a {@code problem} if no node announces it.
+   * One IP, with the first nodes of each list. It has a {@code problem} if no node announces it,
+   * and is {@code down} if it is announced and no node can serve it.
    */
   public record Ip(
       String ip,
@@ -31,6 +32,7 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
       @Nullable String owner,
       @Nullable String silence,
       boolean problem,
+      @Json.OmitEmpty boolean down,
       @Nullable Long sinceMillis,
       List<String> candidates,
       int candidateCount,
@@ -49,10 +51,11 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
   public static IpPage of(ClusterState state, int offset, int limit, Filter query) {
     Predicate<IpTable.Row> filter = filter(state.ips(), query);
     List<Ip> page = new ArrayList<>();
+    var outages = new Outages(state);
     int matching = 0;
     for (IpTable.Row row : state.ips().rows()) {
       if (filter.test(row) && matching++ >= offset && page.size() < limit) {
-        page.add(ip(row, state));
+        page.add(ip(row, state, outages.isDown(row)));
       }
     }
     return new IpPage(state.ips().rows().size(), matching, offset, limit, page);
@@ -78,7 +81,7 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
         || row.ip().text().contains(text);
   }
 
-  private static Ip ip(IpTable.Row row, ClusterState state) {
+  private static Ip ip(IpTable.Row row, ClusterState state, boolean down) {
     SpeakerStatus.IpStatus ip = row.elected() < 0 ? null : state.status().ips().get(row.elected());
     RoutedService routed = state.ips().routedService(row);
     List<String> candidates = ip == null ? List.of() : ip.candidates();
@@ -93,6 +96,7 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
         row.owner(),
         silence(row, ip),
         row.problem(),
+        down,
         ip == null ? null : ip.sinceMillis(),
         candidates.stream().limit(NODES_MAX).toList(),
         candidates.size(),

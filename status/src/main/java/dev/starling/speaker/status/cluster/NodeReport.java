@@ -80,7 +80,13 @@ public record NodeReport(
       @Nullable String reaches,
       boolean dead) {}
 
-  public record Checks(int passing, int failing, int untested, List<FailedCheck> failed) {}
+  /** The node announces the services in {@code down}, although they fail their checks there. */
+  public record Checks(
+      int passing,
+      int failing,
+      int untested,
+      List<FailedCheck> failed,
+      @Json.OmitEmpty List<String> down) {}
 
   public record FailedCheck(String service, String name, String lastError) {}
 

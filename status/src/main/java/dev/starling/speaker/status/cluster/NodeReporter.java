@@ -73,7 +73,7 @@ public final class NodeReporter {
             first(status.config().faults(), _ -> false, NodeReporter::cut), settings),
         first(status.links(), NodeStatus.Link::usable, NodeReporter::link),
         status.links().size(),
-        checks(status.applications()),
+        checks(status),
         status.bgp() == null ? null : bgp(status.bgp(), delivered.count()),
         delivered,
         assignment == null || !assignment.leads()
@@ -139,9 +139,9 @@ public final class NodeReporter {
         link.dead());
   }
 
-  private static NodeReport.Checks checks(ApplicationStatus applications) {
+  private static NodeReport.Checks checks(NodeStatus status) {
     Map<String, List<ApplicationStatus.Check>> byState =
-        applications.checks().stream()
+        status.applications().checks().stream()
             .collect(Collectors.groupingBy(ApplicationStatus.Check::state));
     return new NodeReport.Checks(
         byState.getOrDefault("passing", List.of()).size(),
@@ -152,7 +152,16 @@ public final class NodeReporter {
             _ -> false,
             check ->
                 new NodeReport.FailedCheck(
-                    cut(check.service()), cut(check.name()), cut(check.lastError()))));
+                    cut(check.service()), cut(check.name()), cut(check.lastError()))),
+        byState.containsKey("failing") ? down(status) : List.of());
+  }
+
+  private static List<String> down(NodeStatus status) {
+    return status.downByAnnouncedService().entrySet().stream()
+        .filter(Map.Entry::getValue)
+        .map(Map.Entry::getKey)
+        .limit(LIST_MAX)
+        .toList();
   }
 
   private static NodeReport.Bgp bgp(RoutingStatus bgp, int routes) {

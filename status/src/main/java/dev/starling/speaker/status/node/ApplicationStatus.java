@@ -2,6 +2,8 @@ package dev.starling.speaker.status.node;
 
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
+import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.status.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,15 @@ public record ApplicationStatus(
 
   /** The status of a speaker that has neither. */
   public static final ApplicationStatus NONE = new ApplicationStatus(List.of(), List.of());
+
+  /** Returns for each service with checks whether more than minor ones fail. */
+  Map<String, Boolean> downByService() {
+    Map<String, Long> sums = new TreeMap<>();
+    checks.forEach(it -> sums.merge(it.service(), it.isFailing() ? it.penalty() : 0, Long::sum));
+    Map<String, Boolean> down = new TreeMap<>();
+    sums.forEach((service, sum) -> down.put(service, sum >= ServiceHealth.FULL_WEIGHT));
+    return down;
+  }
 
   /** Returns the services whose latest command failed, and so may be in the wrong role. */
   public List<Problem> failedCommands() {
@@ -48,6 +59,7 @@ public record ApplicationStatus(
    * @param state untested, passing, failing, standby or starting
    * @param good whether that state leaves the node healthy
    * @param onFailure exclude or demote
+   * @param penalty the points of its {@link Penalty}
    * @param lastErrorAgoMillis -1 if no run has failed
    */
   public record Check(
@@ -57,6 +69,7 @@ public record ApplicationStatus(
       @Json.Ignore boolean good,
       long ageMillis,
       String onFailure,
+      @Json.Ignore long penalty,
       long passes,
       long failures,
       long tookMillis,

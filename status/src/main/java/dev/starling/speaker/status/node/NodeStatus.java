@@ -8,8 +8,10 @@ import dev.starling.speaker.core.SpeakerStatus.ViewStatus;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.json.Json;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,21 @@ public record NodeStatus(
   /** Returns the routed IPs; none without BGP. */
   public List<RoutingStatus.Route> routes() {
     return bgp == null ? List.of() : bgp.routes();
+  }
+
+  /**
+   * Returns for each service with checks that this node owns or routes, whether it is down here.
+   * Only the speaker's own status can tell, because the JSON lacks the weights.
+   */
+  public Map<String, Boolean> downByAnnouncedService() {
+    Map<String, Boolean> down = applications.downByService();
+    if (!down.isEmpty()) {
+      Set<String> announced = new HashSet<>();
+      ips.stream().filter(Ip::owned).forEach(ip -> announced.add(ip.service()));
+      routes().stream().filter(it -> it.delivered()).forEach(it -> announced.add(it.service()));
+      down.keySet().retainAll(announced);
+    }
+    return down;
   }
 
   public record State(String name, long ageMillis, String why) {
