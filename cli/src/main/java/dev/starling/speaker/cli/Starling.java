@@ -6,10 +6,13 @@ import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.doctor.DoctorCommand;
 import dev.starling.speaker.cli.drain.DrainCommand;
+import dev.starling.speaker.cli.explain.OwnsCommand;
 import dev.starling.speaker.cli.explain.SimulateCommand;
 import dev.starling.speaker.cli.explain.WhyCommand;
 import dev.starling.speaker.cli.kubectl.KubectlPlugin;
 import dev.starling.speaker.cli.manual.CompletionCommand;
+import dev.starling.speaker.cli.status.NagiosLine;
+import dev.starling.speaker.cli.status.NagiosLine.Level;
 import dev.starling.speaker.host.SettingsFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,6 +59,7 @@ public final class Starling {
             new OwnersCommand(),
             new StatusCommand(defaultFile),
             new WhyCommand(new SpeakerOption(defaultFile)),
+            new OwnsCommand(new SpeakerOption(defaultFile)),
             new SimulateCommand(new SpeakerOption(defaultFile)),
             new DrainCommand(/* drain= */ true),
             new DrainCommand(/* drain= */ false),
@@ -111,7 +115,11 @@ public final class Starling {
             .setExecutionStrategy(parsed -> execute(parsed, console))
             .setParameterExceptionHandler(
                 (e, args) -> {
-                  String name = e.getCommandLine().getCommandSpec().qualifiedName();
+                  CommandSpec spec = e.getCommandLine().getCommandSpec();
+                  if (isMonitored(spec, List.of(args))) {
+                    return new NagiosLine(Level.UNKNOWN, Typos.explain(e)).print(console.out());
+                  }
+                  String name = spec.qualifiedName();
                   console.err().println(name + ": " + oneLine(Typos.explain(e)));
                   console.err().println("See '" + name + " --help'.");
                   return ExitCode.USAGE;
@@ -148,6 +156,10 @@ public final class Starling {
       // A speaker's exit code says how it ended, whatever became of its log.
       return command instanceof SpeakerCommand ? code : written(code, name, console);
     } catch (Failure e) {
+      if (isMonitored(arguments.commandSpec(), arguments.originalArgs())) {
+        // Not UNKNOWN, which many sites do not page for: all speakers may be dead.
+        return new NagiosLine(Level.CRITICAL, String.valueOf(e.getMessage())).print(console.out());
+      }
       console.err().println(name + ": " + oneLine(String.valueOf(e.getMessage())));
       return ExitCode.SOFTWARE;
     } catch (SpeakerClient.Refused e) {
@@ -157,6 +169,12 @@ public final class Starling {
       console.err().println(name + ": " + SettingsFiles.fault(e));
       return ExitCode.SOFTWARE;
     }
+  }
+
+  /** A monitor reads only standard output, and gives the exit codes its own meaning. */
+  private static boolean isMonitored(CommandSpec failed, List<String> words) {
+    return (failed.parent() == null || failed.name().equals("status"))
+        && NagiosLine.isAskedBy(words);
   }
 
   /** A PrintWriter swallows write errors, and a script would go on with an empty file. */

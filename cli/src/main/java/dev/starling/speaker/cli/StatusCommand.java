@@ -2,12 +2,15 @@ package dev.starling.speaker.cli;
 
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
+import dev.starling.speaker.cli.status.NagiosLine;
 import dev.starling.speaker.cli.status.StatusFilter;
 import dev.starling.speaker.cli.status.StatusView;
 import dev.starling.speaker.cli.status.UnknownNames;
 import dev.starling.speaker.cli.status.Watch;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.node.NodeStatus;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +24,8 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code starling status}. */
 final class StatusCommand implements Command {
+  private static final List<String> FORMATS = List.of("table", "json", NagiosLine.FORMAT);
+
   private final SpeakerOption speaker;
 
   StatusCommand(DefaultFile defaultFile) {
@@ -40,15 +45,16 @@ final class StatusCommand implements Command {
         .footer(
             "",
             "Exit codes: 0 printed, 1 no speaker answers, 2 bad arguments.",
-            "With --check: 0 healthy, 3 critical, 4 warning.");
+            "With --check: 0 healthy, 3 critical, 4 warning.",
+            "With -o nagios: 0 healthy, 1 warning, 2 critical or no speaker, 3 bad arguments.");
     speaker.describe(spec);
     spec.addOption(
         OptionSpec.builder("-o", "--output")
             .paramLabel("FORMAT")
             .type(String.class)
             .defaultValue("table")
-            .completionCandidates(List.of("table", "json"))
-            .description("table (default) for people, json for programs.")
+            .completionCandidates(FORMATS)
+            .description("table (default) for people, json for programs, nagios for monitors.")
             .build());
     flag(spec, "Redraw on a terminal; elsewhere, append each change.", "-w", "--watch");
     name(spec, "--service", "Only the IPs, routes and checks of this service.");
@@ -61,8 +67,11 @@ final class StatusCommand implements Command {
   @Override
   public int run(ParseResult arguments, Console console) {
     String output = arguments.matchedOptionValue("--output", "table");
-    if (!output.equals("table") && !output.equals("json")) {
-      throw wrong(arguments, "--output: " + output + " is neither table nor json");
+    if (!FORMATS.contains(output)) {
+      throw wrong(arguments, "--output: " + output + " is none of " + String.join(", ", FORMATS));
+    }
+    if (output.equals(NagiosLine.FORMAT)) {
+      return nagios(arguments).print(console.out());
     }
     SpeakerClient client = speaker.client(arguments, console);
     boolean json = output.equals("json") || SpeakerOption.wantsJson(arguments);
@@ -102,6 +111,19 @@ final class StatusCommand implements Command {
       view.print(all, console.out());
     }
     return check ? view.exitCode() : ExitCode.OK;
+  }
+
+  private NagiosLine nagios(ParseResult arguments) {
+    for (String option : List.of("--json", "--watch", "--service", "--node")) {
+      if (arguments.hasMatchedOption(option)) {
+        throw wrong(arguments, option + " cannot be used with the one line of --output nagios");
+      }
+    }
+    // Zabbix would put a warning on standard error before the line.
+    var silent = new PrintWriter(Writer.nullWriter());
+    SpeakerClient client = speaker.client(arguments, new Console(silent, silent));
+    var all = new StatusFilter("", "", /* problems= */ false);
+    return NagiosLine.of(StatusView.ask(client, client.status(), all).verdict().value());
   }
 
   private static String unknownName(SpeakerClient client, StatusFilter filter, NodeStatus status) {

@@ -81,12 +81,12 @@ class StarlingTest {
           owners --nodes n1,,n2 --ip 10.0.0.1      | starling owners: --nodes: an empty value
           speaker -c f --log-format xml            | starling speaker: --log-format: xml is neither text nor json
           speaker -c f --log-level loud            | starling speaker: --log-level: loud is none of trace, debug, info, warn, error
-          status --output xml                      | starling status: --output: xml is neither table nor json
+          status --output xml                      | starling status: --output: xml is none of table, json, nagios
           status --address localhost               | starling status: --address: 'localhost' is not HOST:PORT ([HOST]:PORT for IPv6)
           keygen extra                             | starling keygen: unexpected argument 'extra'; did you mean '> extra'?
-          bogus                                    | starling: unknown command 'bogus'; the commands are speaker, check, schema, import, keygen, manifest, owners, status, why, simulate, drain, undrain, doctor, bundle, cleanup, completion, version, help
+          bogus                                    | starling: unknown command 'bogus'; the commands are speaker, check, schema, import, keygen, manifest, owners, status, why, owns, simulate, drain, undrain, doctor, bundle, cleanup, completion, version, help
           stauts                                   | starling: unknown command 'stauts'; did you mean 'status'?
-          own --nodes n1                           | starling: unknown command 'own'; did you mean 'owners'?
+          owne --nodes n1                          | starling: unknown command 'owne'; did you mean 'owners'?
           help chek                                | starling: unknown command 'chek'; did you mean 'check'?
           --verison                                | starling: unknown option '--verison'; did you mean '--version'?
           --config f                               | starling: '--config' belongs after a command, such as 'speaker'

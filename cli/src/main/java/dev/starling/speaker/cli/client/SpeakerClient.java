@@ -3,6 +3,7 @@ package dev.starling.speaker.cli.client;
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.status.Table;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -86,6 +87,15 @@ public final class SpeakerClient {
     return read(get(route), type);
   }
 
+  /** Returns the speaker's status. Another server's JSON is a failure. */
+  public Parsed<NodeStatus> status() {
+    Parsed<NodeStatus> status = parse(get("/status"), NodeStatus.class);
+    if (status.value().node().isEmpty()) {
+      throw noSpeaker();
+    }
+    return status;
+  }
+
   /** Like {@link #get}, but returns null where the speaker is too old to have the route. */
   public byte @Nullable [] getIfServed(String route) {
     for (String next : addresses) {
@@ -117,9 +127,13 @@ public final class SpeakerClient {
     try {
       return Parsed.of(Json.parse(body), type);
     } catch (IOException _) {
-      throw new Failure(
-          address + " answers, but is not a speaker; give http.address and http.port of one");
+      throw noSpeaker();
     }
+  }
+
+  private Failure noSpeaker() {
+    return new Failure(
+        address + " answers, but is not a speaker; give http.address and http.port of one");
   }
 
   private static byte @Nullable [] fetch(String address, String route) throws IOException {

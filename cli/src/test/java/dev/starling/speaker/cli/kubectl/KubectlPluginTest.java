@@ -173,7 +173,7 @@ final class KubectlPluginTest {
     "drain n9, 2, the speakers know no node n9",
     "drain -- --all, 2, is not the name of a Node",
     "drain n1 --context=, 2, --context is empty",
-    "status --output xml, 2, neither table nor json",
+    "status --output xml, 2, xml is none of table",
     "status --address a:1, 2, unknown option",
     "page --port 70000, 2, --port",
     "speaker, 2, unknown command"
