@@ -193,6 +193,30 @@ class StarlingTest {
   }
 
   @Test
+  void aStagedCopyIsCheckedAsIfItStoodAtItsFinalPath() throws IOException {
+    Path file = file("good-key");
+    Path open = Files.createDirectory(folder.resolve("open"));
+    Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
+    String text = Files.readString(file).replace("web,", "web, onClaim: ['true'],");
+    String staged = Files.writeString(open.resolve("source"), text).toString();
+    Files.delete(file);
+
+    assertThat(run("check", staged)).isEqualTo(2);
+    assertThat(err.toString().lines().filter(line -> !line.contains(": warning: ")))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("add --as with its final path"));
+    assertThat(run("check", "--as", file.toString(), staged)).isZero();
+
+    err.getBuffer().setLength(0);
+    assertThat(run("check", "--as", open + "/new/s.yaml", staged)).isEqualTo(2);
+    assertThat(err.toString())
+        .contains("open/new/keys/key: no such file", "open is writable by every user")
+        .doesNotContain("--as");
+    assertThat(run("check", "--as", folder.toString(), staged)).isEqualTo(2);
+    assertThat(err.toString()).contains("is a folder");
+  }
+
+  @Test
   void aPathThatTheLocaleCannotSpellIsAFailure() {
     assertThat(run("check", "/a\ud800")).isEqualTo(1);
     assertThat(run("speaker", "--config", "/a\ud800")).isEqualTo(1);

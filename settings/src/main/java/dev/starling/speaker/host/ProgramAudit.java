@@ -25,13 +25,17 @@ public final class ProgramAudit {
    * Returns the fault of a settings file that names a program and that others can write, or null.
    */
   public static @Nullable String fault(Path file, SpeakerSettings config) {
+    return fault(file, /* written= */ true, config);
+  }
+
+  private static @Nullable String fault(Path file, boolean written, SpeakerSettings config) {
     Map<Program, String> programs = programs(config);
     if (programs.isEmpty()) {
       return null;
     }
     String access;
     try {
-      access = WriteAccess.ofOthers(file);
+      access = written ? WriteAccess.ofOthers(file) : WriteAccess.ofFolders(file);
     } catch (IOException e) {
       access = "its permissions cannot be read (" + e.getMessage() + "); correct the path";
     }
@@ -39,6 +43,11 @@ public final class ProgramAudit {
     return access == null
         ? null
         : first + ": programs are refused from a file that others can change: " + access;
+  }
+
+  /** Like {@link #fault}, for the path to which a staged file will be copied. */
+  public static @Nullable String faultAtDestination(Path file, SpeakerSettings config) {
+    return fault(file, /* written= */ false, config);
   }
 
   /** Warns of each program that cannot run here, that others can change, or that lacks a shell. */

@@ -31,6 +31,15 @@ final class WriteAccess {
     return fault != null ? fault : ofEntry(file.toRealPath(), self);
   }
 
+  /** Like {@link #ofOthers}, for a file that is yet to be written. Tests the existing folders. */
+  static @Nullable String ofFolders(Path file) throws IOException {
+    Path entry = file.toAbsolutePath();
+    while (entry.getParent() != null && Files.notExists(entry.getParent())) {
+      entry = entry.getParent();
+    }
+    return onTheWay(entry, Account.currentUid());
+  }
+
   /** Resolves the path as the kernel does, and tests each folder and link that it passes. */
   private static @Nullable String onTheWay(Path file, int self) throws IOException {
     Deque<Path> names = new ArrayDeque<>();
@@ -74,6 +83,10 @@ final class WriteAccess {
   }
 
   private static @Nullable String ofEntry(Path path, int self) throws IOException {
+    String foreign = ofOwner(path, self);
+    if (foreign != null) {
+      return foreign;
+    }
     int mode = number(path, "mode");
     // In a sticky folder, such as /tmp, only its owner can replace an entry.
     boolean sticky = (mode & STICKY) != 0 && Files.isDirectory(path);
@@ -81,7 +94,7 @@ final class WriteAccess {
       String who = (mode & OTHER_WRITE) != 0 ? "every user" : "its group";
       return path + " is writable by " + who + "; run chmod go-w " + path;
     }
-    return ofOwner(path, self);
+    return null;
   }
 
   private static @Nullable String ofOwner(Path path, int self, LinkOption... options)
@@ -90,9 +103,13 @@ final class WriteAccess {
     if (owner == 0 || owner == self) {
       return null;
     }
-    String name = Files.getOwner(path, options).getName();
+    String fault = path + " belongs to the user " + Files.getOwner(path, options).getName();
+    if (Files.isDirectory(path, options) && !path.startsWith("/etc")) {
+      // The folder may be a home, which its user must keep.
+      return fault + "; move the file to a folder of root";
+    }
     String flag = options.length == 0 ? "" : "-h ";
-    return path + " belongs to the user " + name + "; run chown " + flag + "root " + path;
+    return fault + "; run chown " + flag + "root " + path;
   }
 
   private static int number(Path path, String attribute, LinkOption... options) throws IOException {

@@ -78,11 +78,25 @@ public final class CheckCommand implements Command {
             .type(String.class)
             .description("The same as FILE.")
             .build());
+    spec.addOption(
+        OptionSpec.builder("--as")
+            .paramLabel("PATH")
+            .type(String.class)
+            .description(
+                "Test a staged FILE as if it stood at PATH, whose folder counts for relative paths"
+                    + " and permissions. The owner and the mode of FILE are not tested.")
+            .build());
   }
 
   @Override
   public int run(ParseResult arguments, Console console) {
     String name = fileName(arguments);
+    Path destination = destination(arguments);
+    Path place = destination == null ? Path.of(name) : destination;
+    String hint =
+        destination != null || place.equals(defaultFile.orStaticPod().path())
+            ? ""
+            : "; for a staged copy, add --as with its final path";
     ConfigFile.Reading reading;
     try {
       reading = SettingsFiles.reading(Path.of(name));
@@ -93,16 +107,25 @@ public final class CheckCommand implements Command {
     reading.faults().forEach(fault -> console.err().println(fault.text(name)));
     List<String> warnings = new ArrayList<>();
     String keyFile = reading.keyFile();
-    Path key = keyFile == null ? null : SettingsFiles.keyFile(Path.of(name), keyFile);
+    Path key = keyFile == null ? null : SettingsFiles.keyFile(place, keyFile);
     String fault =
         key == null || isGenerated(key, reading.config())
             ? null
             : keyFault(key, reading.kubernetes(), warnings);
     if (fault != null) {
-      console.err().println(name + ": keyFile: " + fault);
+      boolean beside = keyFile != null && !keyFile.startsWith("/") && Files.notExists(key);
+      console.err().println(name + ": keyFile: " + fault + (beside ? hint : ""));
     }
     SpeakerSettings config = reading.config();
-    List<String> faults = config == null ? List.of() : review(Path.of(name), config, warnings);
+    List<String> faults = new ArrayList<>();
+    if (config != null) {
+      Optional.ofNullable(
+              destination == null
+                  ? ProgramAudit.fault(place, config)
+                  : ProgramAudit.faultAtDestination(place, config))
+          .ifPresent(each -> faults.add(each + hint));
+      faults.addAll(review(place, config, warnings));
+    }
     faults.forEach(each -> console.err().println(name + ": " + each));
     warnings.forEach(warning -> console.err().println(name + ": warning: " + warning));
     if (config == null || fault != null || !faults.isEmpty()) {
@@ -128,7 +151,6 @@ public final class CheckCommand implements Command {
     warnings.addAll(RoutingWarnings.about(config));
     AssignReview.warnings(config).forEach(warning -> warnings.add(warning.toString()));
     List<String> faults = new ArrayList<>();
-    Optional.ofNullable(ProgramAudit.fault(file, config)).ifPresent(faults::add);
     for (PeerEntry peer : config.bgpSection().peersOf(config.node())) {
       String name = peer.passwordFile();
       PasswordFile found = name == null ? null : password(file, name, warnings);
@@ -153,6 +175,19 @@ public final class CheckCommand implements Command {
     } catch (IOException e) {
       return PasswordFile.unreadable(name, SettingsFiles.reason(e));
     }
+  }
+
+  private static @Nullable Path destination(ParseResult arguments) {
+    if (!arguments.hasMatchedOption("--as")) {
+      return null;
+    }
+    String text = arguments.matchedOptionValue("--as", "");
+    if (text.endsWith("/") || Files.isDirectory(Path.of(text))) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(),
+          "--as: '" + text + "' is a folder; give the final path of the file");
+    }
+    return Path.of(text);
   }
 
   private String fileName(ParseResult arguments) {
