@@ -19,17 +19,17 @@ class SettingsAccessIT {
       cd "$1"; starling=$2
       check() { echo "$1 $("$starling" check "$1/s.yaml" 2>&1 | grep -v warning)"; }
       head -c 32 /dev/urandom | base64 >key
-      mkdir -p configmap/..1 sandbox foreign
-      for each in configmap/..1 sandbox foreign; do
+      mkdir -p configmap/..1 sandbox foreign home
+      for each in configmap/..1 sandbox foreign home; do
         echo "{bind: 192.0.2.1, keyFile: $PWD/key, oneNodeCluster: true,
           services: [{name: a, ips: [192.0.2.2], onClaim: [/bin/true]}]}" >$each/s.yaml
       done
       ln -s ..1 configmap/..data; ln -s ..data/s.yaml configmap/s.yaml
-      chown nobody foreign/s.yaml
+      chown nobody foreign/s.yaml home
       for each in configmap sandbox; do
         chmod 777 $each; mount --bind $each $each; mount -o remount,ro,bind $each
       done
-      check configmap; check sandbox; check foreign
+      check configmap; check sandbox; check foreign; check home
       """;
 
   @Test
@@ -41,6 +41,7 @@ class SettingsAccessIT {
         .satisfiesExactly(
             line -> assertThat(line).startsWith("configmap").contains(": good"),
             line -> assertThat(line).contains("sandbox is writable by every user"),
-            line -> assertThat(line).contains("belongs to the user nobody"));
+            line -> assertThat(line).contains("belongs to the user nobody; run chown root"),
+            line -> assertThat(line).contains("home belongs to", "--as").doesNotContain("chown"));
   }
 }
