@@ -410,5 +410,5 @@ spec:
             severity: warning
           annotations:
             summary: '{{ $labels.command }} of {{ $labels.service }} has failed on {{ $labels.node }}'
-            description: The application may have the wrong role. The command is not repeated; `starling status` shows its error.
+            description: The application may have the wrong role, or a report is lost. The command is not repeated; `starling status` shows its error.
             runbook_url: docs/guides/alerts.md#starlingcommandfailed

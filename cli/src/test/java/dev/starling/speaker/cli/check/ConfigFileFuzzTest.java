@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.DictionaryEntries;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.starling.speaker.config.ConfigCheck;
 import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.RedactedSettings;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 
@@ -108,7 +109,10 @@ class ConfigFileFuzzTest {
   @FuzzTest
   void anyBytesAreAConfigurationOrHaveFaults(byte[] bytes) {
     ConfigCheck.check(bytes);
-    SpeakerSettings config = ConfigFile.read(bytes, Surroundings.named("host")).config();
+    var reading = ConfigFile.read(bytes, Surroundings.named("host"));
+    // A bundle is needed most for a broken file.
+    assertThat(new RedactedSettings(bytes, reading.faults(), _ -> false).text()).endsWith("\n");
+    SpeakerSettings config = reading.config();
     if (config != null) {
       assertThat(RoutingSummary.lines(config))
           .hasSizeGreaterThanOrEqualTo(config.router().neighbors().size());
