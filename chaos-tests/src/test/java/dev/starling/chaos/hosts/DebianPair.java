@@ -125,6 +125,11 @@ final class DebianPair implements Machines, AutoCloseable {
     return disks.resolve(node + "/layers/upper");
   }
 
+  /** Returns the client's machine, whose bridge {@code lan} has the router's address. */
+  Namespace lan() {
+    return lan;
+  }
+
   SystemdHost host(String node) {
     return Objects.requireNonNull(hosts.get(node), () -> "no host " + node);
   }

@@ -18,9 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A pair with Debian's keepalived switches to Starling and back, by the guide's commands. A client
- * always has requests under way. The master is the host with the lower priority, as after a
- * failover, so an election by rank would move the IP.
+ * A pair with Debian's keepalived switches to Starling, loses its owner, and goes back, by the
+ * guide's commands. A client always has requests under way, and only that loss may fail one. The
+ * master is the host with the lower priority, as after a failover, so an election by rank would
+ * move the IP.
  */
 @Steps
 @Tag("packages")
@@ -30,6 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 class KeepalivedSwitchIT {
   /** Longer than keepalived's timeout, and than a speaker's repeated announcements. */
   private static final int QUIET_MILLIS = 5_000;
+
+  /** An imported {@code notify} would add {@code onClaim}, which needs the router as a witness. */
+  private static final String STATE_COMMAND =
+      """
+          onStateChange:
+            [sh, -c, "echo $STARLING_OLD_STATE $STARLING_NEW_STATE $STARLING_REASON >>/root/states"]
+      """;
 
   private DebianPair pair;
   private Guide guide;
@@ -56,6 +64,9 @@ class KeepalivedSwitchIT {
 
   private static String keepalivedConf(int number) {
     return """
+        vrrp_script proxy {
+          script "/usr/bin/pgrep -x haproxy"
+        }
         vrrp_instance web {
           state BACKUP
           nopreempt
@@ -68,6 +79,9 @@ class KeepalivedSwitchIT {
           }
           virtual_ipaddress {
             192.0.2.100/24
+          }
+          track_script {
+            proxy
           }
         }
         """
@@ -111,15 +125,70 @@ class KeepalivedSwitchIT {
   }
 
   @Test
-  @Order(5)
-  void theWayBackFailsNoRequest() {
-    guide.follow("Go back", Map.of("the owner", "n2", "the standbys", "n1"));
+  @Order(3)
+  void theStateCommandShowsEachChangeOfTheStandby() {
+    for (String node : NODES) {
+      pair.on(node)
+          .run(
+              "echo \"$1\" >>/etc/starling/starling.yaml; systemctl reload starling",
+              STATE_COMMAND);
+    }
+    assertReported("n2", "stopped owner start");
+    assertReported("n1", "stopped standby start");
+    pair.on("n1").run("systemctl stop haproxy");
+    assertReported("n1", "standby faulty unhealthy");
+    pair.on("n1").run("systemctl start haproxy");
+    assertReported("n1", "faulty standby recovered");
+    pair.on("n1").run("systemctl stop starling");
+    assertReported("n1", "standby stopped stop");
+    pair.on("n1").run("systemctl start starling");
+    assertReported("n1", "stopped standby start");
 
     assertServedOnlyBy("n2");
-    assertThat(devicesWithTheIp("n2")).isEqualTo("eth0");
-    assertThat(devicesWithTheIp("n1")).isEmpty();
-    pair.on("n2").run("systemctl stop keepalived");
+    assertThat(pair.on("n2").run("cat /root/states")).isEmpty();
+  }
+
+  @Test
+  @Order(4)
+  void theStandbyServesWhenTheOwnerIsLostWithTheRouter() throws IOException {
+    // The standby learns of a client from its broadcast, and this one has sent none since n1 began.
+    pair.lan().ip("neighbour flush to 192.0.2.100\n");
+    assertServedOnlyBy("n2");
+
+    pair.lan().ip("address delete 192.0.2.1/24 dev lan\n");
+    pair.cutPower("n2");
     pair.awaitServedBy("n1");
+    var _ = client.take();
+    assertServedOnlyBy("n1");
+    assertReported("n1", "standby owner failover");
+
+    pair.lan().ip("address add 192.0.2.1/24 dev lan\n");
+    assertServedOnlyBy("n1");
+    pair.boot("n2");
+    pair.await("n1", "starling status --check", "2 of 2 nodes are up");
+    assertReported("n2", "stopped standby start");
+    assertServedOnlyBy("n1");
+    assertThat(pair.on("n1").run("cat /root/states")).isEmpty();
+  }
+
+  @Test
+  @Order(5)
+  void theWayBackFailsNoRequest() {
+    guide.follow("Go back", Map.of("the owner", "n1", "the standbys", "n2"));
+
+    assertServedOnlyBy("n1");
+    assertThat(devicesWithTheIp("n1")).isEqualTo("eth0");
+    assertThat(devicesWithTheIp("n2")).isEmpty();
+    pair.on("n1").run("systemctl stop keepalived");
+    pair.awaitServedBy("n2");
+  }
+
+  /** Asserts the one change that a host has reported since the last call. */
+  private void assertReported(String node, String change) {
+    pair.host(node).await("test -s /root/states");
+    assertThat(pair.on(node).run("cat /root/states; : >/root/states"))
+        .as(pair::logs)
+        .isEqualTo(change);
   }
 
   private void assertServedOnlyBy(String node) {
