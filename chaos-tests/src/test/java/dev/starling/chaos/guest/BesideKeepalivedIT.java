@@ -158,7 +158,7 @@ class BesideKeepalivedIT {
     }
   }
 
-  /** Takes the steps of the guide. */
+  /** Leaves only IPVS to keepalived. KeepalivedSwitchIT tests the order that fails no request. */
   private void switchOver() {
     starling(guests.getFirst(), "check starling.yaml");
     for (Guest guest : guests.reversed()) {
