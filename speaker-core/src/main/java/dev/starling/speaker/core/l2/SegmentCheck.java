@@ -34,6 +34,8 @@ public final class SegmentCheck implements SegmentProbe {
    * The inputs of the segment's claim rules, except the reserved addresses of this host and its
    * gateways.
    *
+   * @param weaklyProbed the IPs that may be probed on a neighbour's reply alone. No other is,
+   *     because its silence behind a dead uplink would still count when the uplink returns
    * @param incomplete the IPs of each service that lacks one of its cards
    * @param unproven the services that need more than a neighbour's reply, and have no more
    */
@@ -41,10 +43,15 @@ public final class SegmentCheck implements SegmentProbe {
       SortedMap<String, SortedSet<String>> usableLinks,
       boolean mustProbe,
       boolean mayProbe,
+      Set<ServiceIp> weaklyProbed,
       boolean yields,
       long probeChanges,
       List<SortedSet<ServiceIp>> incomplete,
-      Set<String> unproven) {}
+      Set<String> unproven) {
+    boolean mayProbe(ServiceIp ip) {
+      return mayProbe || weaklyProbed.contains(ip);
+    }
+  }
 
   private static final int GROUPS_MAX = 16;
 
@@ -64,7 +71,8 @@ public final class SegmentCheck implements SegmentProbe {
 
   private boolean newGroup;
   private Input input =
-      new Input(Collections.emptySortedMap(), false, false, false, 0, List.of(), Set.of());
+      new Input(
+          Collections.emptySortedMap(), false, false, Set.of(), false, 0, List.of(), Set.of());
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private long revision;
   private boolean missingNodesAreQuorum;
@@ -129,9 +137,7 @@ public final class SegmentCheck implements SegmentProbe {
         step.hasLease()
             && (quorum.yields()
                 ? verifies && quorum.keeps(false)
-                : quorum.silence(false) == null
-                    || inputs.awaitsHellos()
-                    || !inputs.weak().links().isEmpty());
+                : quorum.silence(false) == null || inputs.awaitsHellos());
     // Without a quorum, stop answering for a service that lacks a card. A peer outside the view
     // does not learn of the failed card, and takes only unanswered IPs.
     List<SortedSet<ServiceIp>> incomplete = quorum.mustProbe() ? links.incomplete() : List.of();
@@ -140,6 +146,7 @@ public final class SegmentCheck implements SegmentProbe {
             links.resolve(inputs.usableLinks()),
             quorum.mustProbe(),
             mayProbe,
+            step.hasLease() && !quorum.yields() ? inputs.weak().claimable() : Set.of(),
             quorum.yields(),
             probe.changes(),
             incomplete,
@@ -214,7 +221,7 @@ public final class SegmentCheck implements SegmentProbe {
     if (!input.mustProbe() || !isProbed(proposal.service())) {
       return null;
     }
-    if (!input.mayProbe()) {
+    if (!input.mayProbe(proposal.ip())) {
       return Silence.LOCAL_STALL;
     }
     Silence other = waiting.get(proposal.ip());
@@ -257,7 +264,7 @@ public final class SegmentCheck implements SegmentProbe {
       waiting.put(ip, Silence.ASKING);
       return;
     }
-    if (!input.mayProbe()) {
+    if (!input.mayProbe(ip)) {
       return;
     }
     // Wait while a peer outside the view answers, or may answer, for another IP of the same
