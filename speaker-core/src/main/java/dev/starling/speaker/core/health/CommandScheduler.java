@@ -347,10 +347,10 @@ public final class CommandScheduler<T> {
     List<ServiceIp> owned = transitions.owned();
     StateChanges.Drain drain = null;
     Owners owners = observed.owners;
-    if (owners != null
-        && observed.settled
-        && service.ips.stream().anyMatch(observed.draining::contains)) {
-      // The tracker keeps a draining IP for the application, but the host is not its owner.
+    boolean draining =
+        observed.settled && service.ips.stream().anyMatch(observed.draining::contains);
+    if (owners != null && (draining || (!owned.isEmpty() && states.hasGivenUp()))) {
+      // The tracker keeps an IP through its drain and a little longer, but the host is no owner.
       owned = owned.stream().filter(ip -> node.equals(owners.byIp().get(ip))).toList();
       String peer = owners.byIp().getOrDefault(service.ips.getFirst(), "");
       drain = owned.isEmpty() ? new StateChanges.Drain(peer, service.hasOnRelease) : null;

@@ -119,6 +119,11 @@ final class StateChanges {
     commanded = null;
   }
 
+  /** Whether the host runs as no owner, and has claimed nothing since it was recorded so. */
+  boolean hasGivenUp() {
+    return cause == null && (state == HostState.STANDBY || state == HostState.FAULTY);
+  }
+
   /** Whether a command has run since the last recorded state. */
   boolean followsCommand() {
     return commanded != null;
