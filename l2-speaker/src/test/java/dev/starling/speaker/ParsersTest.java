@@ -134,7 +134,6 @@ class ParsersTest {
           Map.entry(SPEAKER + "keepalived.Directive", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Includes", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Instance", "KeepalivedFuzzTest"),
-          Map.entry(SPEAKER + "keepalived.InstanceReader", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Preprocessor", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Repetition", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Script", "KeepalivedFuzzTest"),
