@@ -26,8 +26,8 @@ import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /**
- * A settings file that strangers may read. It is written anew from the parsed tree, and gets only
- * the values that are known to be no secret, so comments and unparsable text never appear.
+ * Redacts a settings file for a support bundle. This class serializes the parsed tree with only the
+ * values known to be safe, so comments and unparsable text never appear.
  */
 @Internal
 public final class RedactedSettings {
