@@ -107,6 +107,7 @@ class ExitCodesTest {
     "ACTIVE, n1, true, true, 0",
     "ACTIVE, n2, false, true, 3",
     "ISOLATED, , false, true, 3",
+    "ISOLATED, n1, true, true, 1",
     "DRAINING, n2, true, true, 3",
     "DRAINING, n1, true, true, 3",
     "ACTIVE, n1, false, true, 1",

@@ -113,6 +113,10 @@ public final class OwnsCommand implements Command {
       String reason = ip.silence() == null ? "" : " (" + ip.silence() + ")";
       throw cannotTell(status, "it has won " + ip.ip() + ", but does not announce it" + reason);
     }
+    // The claim is provisional, so a peer may be the owner and run the same job.
+    if (status.state().is(SpeakerState.ISOLATED)) {
+      throw cannotTell(status, "it reaches neither a peer nor its witness; check the router");
+    }
     return true;
   }
 
