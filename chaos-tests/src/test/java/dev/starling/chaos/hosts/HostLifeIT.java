@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,6 +53,13 @@ class HostLifeIT {
       # ufw sets this one only at a boot.
       grep -r --exclude accept_redirects . /proc/sys/net/ipv4/conf
       find /etc /run /usr /var/lib -name '*starling*' -prune ! -path /etc/starling
+      """;
+
+  /** Counts the requests for which HAProxy has logged that no connection to a server began. */
+  private static final String COUNT_UNROUTED =
+      """
+      journalctl -t haproxy -o cat | grep 'GET / ' >/root/requests
+      grep -c ' 503 .* SC-- ' /root/requests || test -s /root/requests
       """;
 
   private final Map<String, String> before = new TreeMap<>();
@@ -116,7 +124,14 @@ class HostLifeIT {
           .containsPattern("Deleted .* 192.0.2.1[12]/24");
       awaitHealthy();
     }
-    assertThat(client.take()).as(pair::logs).containsOnly("n1");
+    // While its host has no address, HAProxy has no route to its servers, and answers 503 at once.
+    long unrouted = Long.parseLong(on("n1").run(COUNT_UNROUTED).strip());
+    Set<String> outcomes = client.take();
+    assertThat(outcomes.remove("n1")).isTrue();
+    assertThat(outcomes)
+        .as(pair::logs)
+        .allMatch(it -> it.contains(" 503 "))
+        .hasSizeLessThanOrEqualTo((int) unrouted);
     NODES.forEach(node -> assertThat(on(node).run("cat /root/commands")).as(pair::logs).isEmpty());
   }
 
