@@ -6,15 +6,12 @@ import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steps;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
-import dev.starling.chaos.netns.Remains;
 import dev.starling.chaos.observe.EchoServer;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.RequestClient;
-import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,7 +48,7 @@ class AnsibleRoleIT {
   private static final String STATE = "systemctl show -P MainPID starling; cat /etc/starling/*";
 
   private final Plan plan = Plan.of(2);
-  private final List<AutoCloseable> resources = new ArrayList<>();
+  private final SystemdLab lab = new SystemdLab();
   private Shell control;
   private Network network;
   private SystemdHost n1;
@@ -60,11 +57,8 @@ class AnsibleRoleIT {
 
   @BeforeAll
   void buildAndBoot(@TempDir Path folder) throws IOException {
-    Path home = Needs.namespaces();
-    for (String program : List.of("/usr/lib/systemd/systemd", "/usr/bin/ansible-playbook")) {
-      Needs.need(Files.exists(Path.of(program)), "run bin/setup --chaos");
-    }
-    Needs.need(Shell.in(home).attempt("findmnt -t cgroup2").code() == 0, "no cgroup2 is mounted");
+    Path home = SystemdLab.needs();
+    Needs.need(Files.exists(Path.of("/usr/bin/ansible-playbook")), "run bin/setup --chaos");
     String given = System.getProperty("packages");
     Path packages = given == null ? folder.resolve("packages") : home.resolve(given);
     if (given == null) {
@@ -72,20 +66,14 @@ class AnsibleRoleIT {
     }
     key = Shell.in(home).run("bin/starling keygen");
 
-    String prefix = "stl" + ProcessHandle.current().pid();
-    Remains remains = Remains.of(home, prefix);
-    resources.add(remains);
-    network = Network.build(prefix, plan);
-    List<SystemdHost> hosts = new ArrayList<>();
-    for (String node : List.of("n1", "n2")) {
-      resources.add(TcpServer.naming(network.node(node), node));
-      Path files = remains.folder().resolve(node);
-      hosts.add(new SystemdHost(home, network.node(node), files, packages, folder));
-      hosts.getLast().run("ip address flush dev lo scope global");
-      hosts.getLast().run("install -d -m 700 -o nobody /home/operator{,/tmp}");
+    var booted = lab.boot(home, plan, packages, folder, "n1", "n2");
+    network = booted.network();
+    n1 = booted.hosts().get(0);
+    n2 = booted.hosts().get(1);
+    for (SystemdHost host : List.of(n1, n2)) {
+      host.run("ip address flush dev lo scope global");
+      host.run("install -d -m 700 -o nobody /home/operator{,/tmp}");
     }
-    n1 = hosts.get(0);
-    n2 = hosts.get(1);
 
     control = Shell.in(folder);
     Files.writeString(folder.resolve("ssh"), SSH);
@@ -111,9 +99,7 @@ class AnsibleRoleIT {
 
   @AfterAll
   void close() throws Exception {
-    for (AutoCloseable resource : resources.reversed()) {
-      resource.close();
-    }
+    lab.close();
   }
 
   @Test

@@ -7,16 +7,13 @@ import dev.starling.chaos.Steps;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
-import dev.starling.chaos.netns.Remains;
 import dev.starling.chaos.observe.EchoServer;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.RequestClient;
-import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,7 +36,7 @@ class HostPackagesIT {
       "find /etc/{a*,systemd} /usr/{bin,lib,share} -maxdepth 4 -name 'starling*'";
 
   private final Plan plan = Plan.of(2);
-  private final List<AutoCloseable> resources = new ArrayList<>();
+  private final SystemdLab lab = new SystemdLab();
   private Path packages;
   private Network network;
   private SystemdHost deb;
@@ -48,24 +45,14 @@ class HostPackagesIT {
 
   @BeforeAll
   void buildAndBoot(@TempDir Path folder) throws IOException {
-    Path home = Needs.namespaces();
-    Needs.need(Files.exists(Path.of("/usr/lib/systemd/systemd")), "run bin/setup --chaos");
-    Needs.need(Shell.in(home).attempt("findmnt -t cgroup2").code() == 0, "no cgroup2 is mounted");
+    Path home = SystemdLab.needs();
     String given = System.getProperty("packages");
     packages = given == null ? build(home, folder) : home.resolve(given);
 
-    String prefix = "stl" + ProcessHandle.current().pid();
-    Remains remains = Remains.of(home, prefix);
-    resources.add(remains);
-    network = Network.build(prefix, plan);
-    List<SystemdHost> hosts = new ArrayList<>();
-    for (String node : List.of(plan.firstOwner(), plan.nextOwner())) {
-      resources.add(TcpServer.naming(network.node(node), node));
-      Path files = remains.folder().resolve(node);
-      hosts.add(new SystemdHost(home, network.node(node), files, packages, folder));
-    }
-    deb = hosts.get(0);
-    archive = hosts.get(1);
+    var booted = lab.boot(home, plan, packages, folder, plan.firstOwner(), plan.nextOwner());
+    network = booted.network();
+    deb = booted.hosts().get(0);
+    archive = booted.hosts().get(1);
     tutorial = new HostsTutorial(plan, deb, archive, network.client());
   }
 
@@ -77,9 +64,7 @@ class HostPackagesIT {
 
   @AfterAll
   void close() throws Exception {
-    for (AutoCloseable resource : resources.reversed()) {
-      resource.close();
-    }
+    lab.close();
   }
 
   @Test
