@@ -137,7 +137,7 @@ public enum ProblemCode {
    * A lone node serves on [weaker evidence](../explanation/failures.md#only-a-neighbour-answers).
    * Check the router and the node's uplink.
    */
-  WITNESS_REPLACED(Topic.ADDRESSES, Severity.FAILURE),
+  WITNESS_REPLACED(Topic.SPEAKER, Severity.FAILURE),
   /** Correct `interfaces`, or leave the host out with `nodes`. */
   INTERFACE_MISSING(Topic.ADDRESSES, Severity.FAILURE),
   /** The kernel drops a link's clients. Set its `rp_filter` to 2. */
@@ -381,6 +381,13 @@ public enum ProblemCode {
     /** The fault is in an object of the cluster, or in a host that the message names. */
     NO_NODE
   }
+
+  /** Clients may depend on the other machine's address, as on a master of keepalived. */
+  public static final String CONFLICT_REMEDY =
+      "Find that MAC address in the switch's table. If keepalived or another program serves the IP"
+          + " there, leave the address, and stop that program; see"
+          + " docs/guides/keepalived.md#switch-over. If it is that machine's own address, give the"
+          + " service another IP. Remove only a leftover address, DHCP range or ARP proxy.";
 
   private static final Map<String, ProblemCode> BY_WORD =
       Stream.of(values()).collect(Collectors.toMap(ProblemCode::word, code -> code));

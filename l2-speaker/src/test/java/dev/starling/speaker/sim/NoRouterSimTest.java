@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.history.script.Line;
 import dev.starling.chaos.history.script.Script;
+import dev.starling.speaker.core.explain.Diagnosis;
+import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.speaker.report.why.WhySamples;
+import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.speaker.status.why.Explanation;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +43,33 @@ class NoRouterSimTest {
         player -> {
           player.cluster.network.guests.set(1);
           expectPlainServices(player);
+        });
+  }
+
+  @Test
+  void theToolsNameTheSilentWitnessAndTheNeighbour() {
+    play(
+        SETTINGS.formatted(2, "") + "router for 12s\npower n1 for 14s\n",
+        player -> {
+          player.play(new Line.Wait(11_000));
+          MixedHost last = player.hosts.get(1);
+          Diagnosis diagnosis = last.node().speaker.diagnosis();
+          NodeStatus status =
+              new StatusAssembler(last.report().election().status())
+                  .diagnosis(diagnosis)
+                  .problems(diagnosis.problems())
+                  .build();
+          assertThat(status.links()).extracting(NodeStatus.Link::reaches).contains("neighbour");
+          assertThat(status.links()).extracting(NodeStatus.Link::reaches).doesNotContain("peer");
+          assertThat(status.witnessed()).isFalse();
+
+          String ip = MixedSettings.OTHERS.getFirst().text();
+          Explanation why = WhySamples.why(status, MixedSettings.OTHERS.getFirst());
+          assertThat(String.join(" ", why.ips().getFirst().sentences()))
+              .startsWith("n2 answers ARP for " + ip)
+              .containsPattern("n2: Neither a peer nor the witness [\\d.]+ .*weaker evidence")
+              .doesNotContain("n1 still serves");
+          assertThat(why.ips().getFirst().remedies()).anyMatch(it -> it.contains("the router"));
         });
   }
 

@@ -46,6 +46,8 @@ class AddressConflictSimTest {
     assertThat(reporting.getFirst().speaker.diagnosis().problems())
         .extracting(Problem::cause, Problem::peer)
         .containsExactly(tuple("address_conflict", Segment.STRANGER.toString()));
+    assertThat(reporting.getFirst().speaker.diagnosis().problems().getFirst().remedy())
+        .contains("keepalived", "leave the address");
     return reporting.getFirst();
   }
 }

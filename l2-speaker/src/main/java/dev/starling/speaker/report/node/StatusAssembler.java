@@ -216,7 +216,7 @@ public final class StatusAssembler {
         link.index(),
         link.witness(),
         link.obstacle(),
-        check == null ? null : check.reach().word(),
+        check == null ? null : check.shown(),
         check != null && check.dead());
   }
 

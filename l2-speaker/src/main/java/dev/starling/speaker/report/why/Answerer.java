@@ -146,7 +146,16 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         conflict(text),
         division != null && division.bytes() <= room ? division : null,
         status != null && status.links().contains(ServicePlan.PROVIDED) ? provider(status) : null,
-        receives ? gatewayFault(text) : null);
+        receives ? gatewayFault(text) : null,
+        whole && status != null ? weakEvidence() : null);
+  }
+
+  private IpFacts.@Nullable WeakEvidence weakEvidence() {
+    return node.problems().stream()
+        .filter(it -> it.code() == ProblemCode.WITNESS_REPLACED)
+        .map(it -> new IpFacts.WeakEvidence(it.message(), it.remedy()))
+        .findFirst()
+        .orElse(null);
   }
 
   private @Nullable String gatewayFault(String ip) {

@@ -7,6 +7,8 @@ import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.speaker.status.why.Explanation;
+import dev.starling.speaker.status.why.Subject;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -34,6 +36,14 @@ public final class WhySamples {
   public static Answerer answerer(NodeStatus status, BgpReport bgp, List<ClusterService> cluster) {
     var services = List.of(service("web", "10.0.0.80"), service("mail", "10.0.0.81"));
     return new Answerer(status, null, new Catalog(services, List.of("eth0"), bgp, cluster));
+  }
+
+  /** Explains an IP of a node that has no peer to ask. */
+  public static Explanation why(NodeStatus status, ServiceIp ip) {
+    var services = List.of(service("web", ip.text()));
+    var catalog = new Catalog(services, List.of("eth0"), BgpReport.NONE, List.of());
+    return new WhyRoute(() -> new Answerer(status, null, catalog), _ -> Map.of())
+        .explain(Subject.of(ip.text()));
   }
 
   private static ServicePlan service(String name, String ip) {

@@ -190,8 +190,7 @@ final class AddressConflicts {
                 ips.size() > 3 ? " and more IPs" : "",
                 String.join(" and ", byLink.keySet()),
                 node),
-        "Find that MAC address in the switch's table. Remove the IP from that machine and from DHCP"
-            + " pools, stop its announcer or ARP proxy, or change the service IP.",
+        ProblemCode.CONFLICT_REMEDY,
         ips.stream().map(ServiceIp::text).toList());
   }
 

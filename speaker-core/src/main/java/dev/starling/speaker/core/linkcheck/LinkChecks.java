@@ -314,6 +314,26 @@ public final class LinkChecks {
     return evidence;
   }
 
+  /**
+   * Returns the results for the status. The link of the heartbeats always ranks as reaching a peer,
+   * but a speaker that is alone knows that only from a reply.
+   *
+   * @param weak the links on which a neighbour answers in place of the witness
+   */
+  public SortedMap<String, LinkEvidence> shownEvidence(Set<String> weak) {
+    if (!alone) {
+      return evidence;
+    }
+    SortedMap<String, LinkEvidence> shown = new TreeMap<>(evidence);
+    for (ServiceLink link : checked) {
+      if (!link.path.witnessAnswers() && !link.path.peerAnswers()) {
+        String word = weak.contains(link.name) ? "neighbour" : Reach.NONE.word();
+        shown.computeIfPresent(link.name, (_, it) -> it.shownAs(word));
+      }
+    }
+    return Collections.unmodifiableSortedMap(shown);
+  }
+
   public List<Problem> problems() {
     return offSegment.addTo(problems, demotion.offSegment(), owners.owners());
   }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.pipeline;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Event;
@@ -21,6 +22,7 @@ import dev.starling.speaker.core.wire.FieldSource;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -142,10 +144,22 @@ final class Connectivity implements Part, FieldSource {
     }
     Problem replaced =
         ProblemCode.WITNESS_REPLACED.of(
-            "Neither a peer nor the witness answers on %s, but another machine does. On that weaker evidence this node serves its `available` IPs there. A service with `policy: unique`, `onClaim` or a provider's route has no owner here meanwhile."
-                .formatted(String.join(" and ", weak)),
+            "Neither a peer nor the witness%s answers on %s, but another machine does. On that weaker evidence this node serves its `available` IPs there. A service with `policy: unique`, `onClaim` or a provider's route has no owner here meanwhile."
+                .formatted(witnessesOf(weak), String.join(" and ", weak)),
             "Check the router, the peers and this host's uplink. If the router can fail together with a peer, add another always-on neighbour to `witness`.");
     return Stream.concat(Stream.of(replaced), linkChecks.problems().stream()).toList();
+  }
+
+  /** Returns their addresses after a space, or "" if the links have none. */
+  private String witnessesOf(SortedSet<String> names) {
+    String addresses =
+        linkChecks.evidence().entrySet().stream()
+            .filter(link -> names.contains(link.getKey()))
+            .flatMap(link -> link.getValue().witnesses().stream())
+            .map(ServiceIp::text)
+            .distinct()
+            .collect(Collectors.joining(" or "));
+    return addresses.isEmpty() ? "" : " " + addresses;
   }
 
   @Override

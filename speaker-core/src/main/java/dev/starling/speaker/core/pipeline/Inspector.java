@@ -107,7 +107,7 @@ public final class Inspector {
     List<Problem> problems = new ArrayList<>();
     parts.all.forEach(part -> problems.addAll(part.problems()));
     return new Diagnosis(
-        parts.linkChecks.evidence(),
+        parts.linkChecks.shownEvidence(parts.local.isolation().weakEvidence().links()),
         problems,
         parts.serviceLists.differences(),
         parts.restarts.graces(),

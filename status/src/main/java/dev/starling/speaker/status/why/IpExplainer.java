@@ -1,5 +1,6 @@
 package dev.starling.speaker.status.why;
 
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.status.node.ConnectionsStatus.Drain;
 import dev.starling.speaker.status.node.NodeStatus.Damping;
 import dev.starling.speaker.status.why.IpFacts.Election;
@@ -55,6 +56,7 @@ final class IpExplainer {
     sharedFailure = mute.isEmpty() ? SharedCheck.failure(facts) : null;
     answering = where(it -> it.answering() && it.layer2());
     answering.forEach(this::answers);
+    weakEvidence();
     conflict();
     gateway();
     routes();
@@ -116,6 +118,16 @@ final class IpExplainer {
     }
   }
 
+  private void weakEvidence() {
+    facts.forEach(
+        (node, each) -> {
+          if (each.weakEvidence() != null) {
+            details.add(node + ": " + each.weakEvidence().message());
+            remedies.add(node + ": " + each.weakEvidence().remedy());
+          }
+        });
+  }
+
   private void gateway() {
     facts.forEach(
         (node, each) -> {
@@ -133,7 +145,7 @@ final class IpExplainer {
         details.add(
             "Another machine (%s) uses %s too, so clients may reach that one."
                 .formatted(each.conflict(), ip));
-        remedies.add("Find that MAC address in the switch's table, and remove the IP there.");
+        remedies.add(ProblemCode.CONFLICT_REMEDY);
       }
     }
   }
@@ -415,9 +427,10 @@ final class IpExplainer {
   private String served(Drain drain) {
     var progress = drain.progress();
     if (progress == null) {
-      return "still serves any open connections to "
-          + ip
-          + (drain.absent() ? ", without a speaker" : "");
+      // A node that is cut off cannot tell a dead host from one whose speaker has stopped.
+      return drain.absent()
+          ? "is absent; only if its host is up does it still serve open connections to " + ip
+          : "still serves any open connections to " + ip;
     }
     String open = Objects.toString(progress.open(), "any");
     String state =

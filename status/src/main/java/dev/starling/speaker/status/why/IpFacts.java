@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param balance null unless the IP is balanced; a peer sends it only if it is in force there
  * @param provider null unless a provider routes the IP
  * @param gatewayFault why the replies of the announcing node cannot take their gateway
+ * @param weakEvidence null unless only a neighbour answers the node
  */
 public record IpFacts(
     String ip,
@@ -31,7 +32,11 @@ public record IpFacts(
     @Json.OmitNull @Nullable String conflict,
     @Json.OmitNull @Nullable Division balance,
     @Json.OmitNull @Nullable Provider provider,
-    @Json.OmitNull @Nullable String gatewayFault) {
+    @Json.OmitNull @Nullable String gatewayFault,
+    @Json.OmitNull @Nullable WeakEvidence weakEvidence) {
+  /** The texts of the problem {@code witness_replaced}. */
+  public record WeakEvidence(String message, String remedy) {}
+
   /** What the owner knows of the provider's route. The texts are empty if it has no problem. */
   public record Provider(boolean served, String problem, String remedy) {}
 

@@ -33,7 +33,18 @@ class ExplainerTest {
     assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).sentences())
         .containsExactly(
             "n2 still serves 7 open connections to 10.0.0.9; the drain ends in 9 s.",
-            "n3 still serves any open connections to 10.0.0.9, without a speaker.");
+            "n3 is absent; only if its host is up does it still serve open connections to 10.0.0.9.");
+  }
+
+  @Test
+  void aConflictIsNoReasonToTakeTheIpFromKeepalived() throws IOException {
+    var facts =
+        new TreeMap<>(Map.of("n2", read("{'conflict':'02:00:00:00:00:99'}", IpFacts.class)));
+    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of()).remedies())
+        .singleElement()
+        .asString()
+        .contains("keepalived", "leave the address")
+        .doesNotContainIgnoringCase("remove the IP");
   }
 
   @Test
