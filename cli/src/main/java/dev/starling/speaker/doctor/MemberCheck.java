@@ -37,6 +37,7 @@ public final class MemberCheck {
     view.report().warnings().stream().filter(wanted).forEach(each -> check.problem(each, true));
     check.state();
     check.unannounced();
+    check.outage();
     check.faults(view.self(), shown);
     view.peers().forEach(check::peer);
     List<Finding> found = new ArrayList<>(check.results.findings());
@@ -102,6 +103,15 @@ public final class MemberCheck {
             view.self().state().equals("DRAINING") && !view.self().excluded()
                 ? Topic.SPEAKER.failure(message, remedy)
                 : Topic.SPEAKER.warning(message, remedy));
+      }
+    }
+  }
+
+  /** Without a quorum the verdict speaks only of the nodes that the speaker reaches. */
+  private void outage() {
+    for (var finding : view.cluster().verdict().findings()) {
+      if (finding.code() == ProblemCode.SERVICE_DOWN) {
+        results.add(Topic.SPEAKER.failure(finding.message(), finding.remedy().replace('`', '\'')));
       }
     }
   }

@@ -78,6 +78,22 @@ class ChecksTest {
   }
 
   @Test
+  void aServiceThatNoNodeCanServeIsAFailure() throws IOException {
+    String down = "{'cause':'service_down','message':'No node can serve db.','remedy':'Run `x`.'}";
+    SpeakerView view = view("{'self':true}],'verdict':{'findings':[" + down + "]},'pools':[");
+    assertThat(MemberCheck.judge(view, true, List.of()))
+        .contains(Topic.SPEAKER.failure("No node can serve db.", "Run 'x'."));
+  }
+
+  @Test
+  void aReplacedWitnessIsNoFaultOfTheAddresses() throws IOException {
+    SpeakerView view = view("{'self':true,'report':{'problems':[{'cause':'witness_replaced'}]}}");
+    assertThat(MemberCheck.judge(view, true, List.of()))
+        .contains(Topic.SPEAKER.failure("", ""))
+        .noneMatch(it -> it.check() == Topic.ADDRESSES);
+  }
+
+  @Test
   void aHostThatCannotKeepConnectionsIsAWarning() throws IOException {
     SpeakerView view = view("{'self':true,'report':{'problems':[{'cause':'connections_no_dup'}]}}");
     assertThat(MemberCheck.judge(view, true, List.of()))
