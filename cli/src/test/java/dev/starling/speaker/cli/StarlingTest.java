@@ -217,6 +217,19 @@ class StarlingTest {
   }
 
   @Test
+  void aStagedChangeThatNeedsARestartIsAWarning() throws IOException {
+    Path live = file("good-key");
+    String text = Files.readString(live);
+    Path staged = Files.writeString(folder.resolve("staged"), text.replace(".80,", ".81,"));
+    assertThat(run("check", "--as", live.toString(), staged.toString())).isZero();
+    assertThat(err.toString()).doesNotContain("restart");
+
+    Files.writeString(staged, text + "port: 7000\n");
+    assertThat(run("check", "--as", live.toString(), staged.toString())).isZero();
+    assertThat(err.toString()).contains("warning: port: this change needs a restart");
+  }
+
+  @Test
   void aPathThatTheLocaleCannotSpellIsAFailure() {
     assertThat(run("check", "/a\ud800")).isEqualTo(1);
     assertThat(run("speaker", "--config", "/a\ud800")).isEqualTo(1);

@@ -10,6 +10,7 @@ import dev.starling.speaker.cli.DefaultFile;
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.KeyCheck;
 import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.RestartKeys;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.AssignReview;
 import dev.starling.speaker.config.bgp.PasswordFile;
@@ -84,7 +85,8 @@ public final class CheckCommand implements Command {
             .type(String.class)
             .description(
                 "Test a staged FILE as if it stood at PATH, whose folder counts for relative paths"
-                    + " and permissions. The owner and the mode of FILE are not tested.")
+                    + " and permissions. The owner and the mode of FILE are not tested. A change"
+                    + " from the file at PATH that needs a restart is a warning.")
             .build());
   }
 
@@ -125,6 +127,9 @@ public final class CheckCommand implements Command {
                   : ProgramAudit.faultAtDestination(place, config))
           .ifPresent(each -> faults.add(each + hint));
       faults.addAll(review(place, config, warnings));
+      if (destination != null) {
+        warnings.addAll(restartWarnings(destination, config));
+      }
     }
     faults.forEach(each -> console.err().println(name + ": " + each));
     warnings.forEach(warning -> console.err().println(name + ": warning: " + warning));
@@ -159,6 +164,26 @@ public final class CheckCommand implements Command {
       }
     }
     return faults;
+  }
+
+  /** Compares a staged copy with the file that it will replace, as a reload would. */
+  private static List<String> restartWarnings(Path destination, SpeakerSettings next) {
+    SpeakerSettings live;
+    try {
+      live = Files.isRegularFile(destination) ? SettingsFiles.reading(destination).config() : null;
+    } catch (IOException e) {
+      String cause = "cannot read " + destination + ": " + SettingsFiles.reason(e);
+      return List.of(cause + "; a change may need a restart");
+    }
+    List<String> keys =
+        live == null
+            ? List.of()
+            : RestartKeys.between(live, next, live.bgp().enabled() ? live.frr() : null);
+    return keys.isEmpty()
+        ? List.of()
+        : List.of(
+            String.join(", ", keys)
+                + ": this change needs a restart; a running speaker refuses the file until then");
   }
 
   private static PasswordFile password(Path settings, String name, List<String> warnings) {
