@@ -38,7 +38,8 @@ public final class StatusAddresses {
     return Stream.of(text(config.http().address()), DEFAULT).distinct().toList();
   }
 
-  private static String text(InetSocketAddress socket) {
+  /** Returns the HOST:PORT that reaches a speaker which listens at {@code socket}. */
+  public static String text(InetSocketAddress socket) {
     InetAddress address = socket.getAddress();
     String host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
     boolean brackets = address instanceof Inet6Address && !address.isAnyLocalAddress();

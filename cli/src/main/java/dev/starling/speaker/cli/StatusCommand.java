@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -66,9 +67,10 @@ final class StatusCommand implements Command {
 
   @Override
   public int run(ParseResult arguments, Console console) {
-    String output = arguments.matchedOptionValue("--output", "table");
+    String typed = arguments.matchedOptionValue("--output", "table");
+    String output = typed.toLowerCase(Locale.ROOT);
     if (!FORMATS.contains(output)) {
-      throw wrong(arguments, "--output: " + output + " is none of " + String.join(", ", FORMATS));
+      throw wrong(arguments, "--output: " + typed + " is none of " + String.join(", ", FORMATS));
     }
     if (output.equals(NagiosLine.FORMAT)) {
       return nagios(arguments).print(console.out());
@@ -121,7 +123,13 @@ final class StatusCommand implements Command {
     }
     // Zabbix would put a warning on standard error before the line.
     var silent = new PrintWriter(Writer.nullWriter());
-    SpeakerClient client = speaker.client(arguments, new Console(silent, silent));
+    SpeakerClient client;
+    try {
+      client = speaker.client(arguments, new Console(silent, silent));
+    } catch (Failure e) {
+      // An unreadable --config says nothing about the speaker.
+      throw wrong(arguments, String.valueOf(e.getMessage()));
+    }
     var all = new StatusFilter("", "", /* problems= */ false);
     return NagiosLine.of(StatusView.ask(client, client.status(), all).verdict().value());
   }

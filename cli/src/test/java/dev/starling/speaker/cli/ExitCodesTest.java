@@ -9,6 +9,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +65,46 @@ class ExitCodesTest {
   }
 
   @Test
+  void theFormatHasAnyCase() {
+    verdict("warning", "");
+    assertThat(run("status --check -o Nagios")).isOne();
+    assertThat(out).hasToString("STARLING WARNING - Sum.\n");
+  }
+
+  @Test
+  void aServiceNamedNagiosAsksForNoFormat() {
+    assertThat(run("status --service nagios --chek")).isEqualTo(2);
+    assertThat(run("status --node=nagios --chek")).isEqualTo(2);
+    assertThat(run("status -o xml")).isEqualTo(2);
+    assertThat(out).hasToString("");
+  }
+
+  @Test
+  void theLineHasOnlyTheHostOfAUrl() {
+    verdict("warning", "{'message':'The check http://[::1]:80/s3cret?t=s3cret of web fails.'}");
+    assertThat(run("status -o nagios")).isOne();
+    assertThat(out.toString()).endsWith("The check http://[::1]:80/<hidden> of web fails.\n");
+  }
+
+  @Test
+  void aNamedFileSaysWhichSpeakerToAsk(@TempDir Path folder) throws IOException {
+    String settings = "node: n1\nbind: 127.0.0.1\nkeyFile: key\nkubernetes: {namespace: a}\n";
+    Path file =
+        Files.writeString(folder.resolve("s.yaml"), settings + "http: {port: " + port + "}");
+    verdict("healthy", "");
+    assertThat(run("owns web -c " + file)).isZero();
+    assertThat(run("status --check -c " + file)).isZero();
+
+    // Another speaker's yes would start the job, so no command falls back to the default port.
+    Files.writeString(file, settings + "http: {port: 0}");
+    assertThat(run("owns web -c " + file)).isEqualTo(2);
+    Files.delete(file);
+    assertThat(run("owns web -c " + file)).isOne();
+    assertThat(run("status -o nagios -c " + file)).isEqualTo(3);
+    assertThat(err.toString()).contains("s.yaml has faults", "cannot read " + file);
+  }
+
+  @Test
   void aLongLineIsCut() {
     verdict("warning", "{'message':'" + "x".repeat(2_000) + "'}");
     assertThat(run("status -o nagios")).isOne();
@@ -76,7 +119,12 @@ class ExitCodesTest {
         "status --output=nagios --watch",
         "status -onagios --service web",
         "status -o nagios -a nowhere",
-        "stauts -o nagios"
+        "stauts -o nagios",
+        "status -o Nagios --chek",
+        "status --check --nagios",
+        "status --check nagios",
+        "status --format=nagios",
+        "status -O NAGIOS"
       })
   void wrongArgumentsAreUnknownToAMonitor(String line) {
     assertThat(run(line)).isEqualTo(3);
@@ -167,7 +215,7 @@ class ExitCodesTest {
   }
 
   private int run(String line) {
-    String words = line.contains(" -a ") ? line : line + " -a 127.0.0.1:" + port;
+    String words = line.matches(".* -[ac] .*") ? line : line + " -a 127.0.0.1:" + port;
     return new Starling(_ -> 0, _ -> null, "test")
         .run(new Console(new PrintWriter(out), new PrintWriter(err)), words.split(" ", -1));
   }

@@ -48,24 +48,18 @@ public final class BundleCommand implements Command {
   @Override
   public void describe(CommandSpec spec) {
     spec.usageMessage()
-        .header("Collect what a bug report needs into one text file, without secrets.")
         .description(
             "It has the versions, the settings, the status, the doctor's findings, the log, the",
             "links and Starling's rules, and lists what it could not collect. Run it as root.",
             "It changes nothing, needs no running speaker, and collects for at most 45 s.");
     BundleOutput.describe(spec);
-    file(spec, "The speaker's settings (" + defaultFile.path() + ").", "-c", "--config");
-    file(spec, "The speaker's log (the journal of starling.service).", "--log");
     speaker.describe(spec);
     spec.remove(spec.findOption("--json"));
-  }
-
-  private static void file(CommandSpec spec, String description, String... names) {
     spec.addOption(
-        OptionSpec.builder(names)
+        OptionSpec.builder("--log")
             .paramLabel("FILE")
             .type(String.class)
-            .description(description)
+            .description("The speaker's log (the journal of starling.service).")
             .build());
   }
 

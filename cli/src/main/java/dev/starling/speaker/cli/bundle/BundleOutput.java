@@ -21,9 +21,10 @@ import picocli.CommandLine.ParseResult;
 public final class BundleOutput {
   private BundleOutput() {}
 
-  /** Adds the option and the exit codes to the help. */
+  /** Adds the header, the option and the exit codes to the help. */
   public static void describe(CommandSpec spec) {
     spec.usageMessage()
+        .header("Collect what a bug report needs into one text file, without secrets.")
         .footer("", "Exit codes: 0 written, even with gaps, 1 not written, 2 bad arguments.");
     spec.addOption(
         OptionSpec.builder("-o", "--output")

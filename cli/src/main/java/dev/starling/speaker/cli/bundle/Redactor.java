@@ -86,9 +86,13 @@ public final class Redactor {
   String text(String text) {
     // Before the values, whose removal could break what marks a quotation.
     String rest = withoutValues(text.lines().map(Redactor::withoutQuotes).collect(joining("\n")));
-    rest = URL_USER.matcher(rest).replaceAll("://" + HIDDEN + "@");
-    rest = URL_PATH.matcher(rest).replaceAll("$1/" + HIDDEN);
-    return RANDOM.matcher(rest).replaceAll(it -> isRandom(it.group()) ? HIDDEN : it.group());
+    return RANDOM.matcher(urls(rest)).replaceAll(it -> isRandom(it.group()) ? HIDDEN : it.group());
+  }
+
+  /** Leaves only the scheme, the host and the port of each URL. */
+  public static String urls(String text) {
+    String rest = URL_USER.matcher(text).replaceAll("://" + HIDDEN + "@");
+    return URL_PATH.matcher(rest).replaceAll("$1/" + HIDDEN);
   }
 
   /** Redacts each string of parsed JSON. */

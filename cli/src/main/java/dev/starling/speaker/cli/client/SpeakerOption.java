@@ -2,9 +2,14 @@ package dev.starling.speaker.cli.client;
 
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.DefaultFile;
+import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.StatusAddresses;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.host.SettingsFiles;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,14 +17,14 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The options {@code --address} and {@code --json} of a command that asks a speaker. */
+/** The options {@code --config}, {@code --address} and {@code --json}, for asking a speaker. */
 public final class SpeakerOption {
   /** The exit code of a command that has worked, and has found something wrong. */
   public static final int BAD_FINDING = 3;
 
   private final DefaultFile defaultFile;
 
-  /** Without {@code --address}, the speaker is that of {@code defaultFile}. */
+  /** Without an option, the speaker is that of {@code defaultFile}. */
   public SpeakerOption(DefaultFile defaultFile) {
     this.defaultFile = defaultFile;
   }
@@ -27,13 +32,17 @@ public final class SpeakerOption {
   /** Adds the options to a command. */
   public void describe(CommandSpec spec) {
     spec.addOption(
+        OptionSpec.builder("-c", "--config")
+            .paramLabel("FILE")
+            .type(String.class)
+            .description("The speaker's settings (" + defaultFile.path() + ").")
+            .build());
+    spec.addOption(
         OptionSpec.builder("-a", "--address")
             .paramLabel("HOST:PORT")
             .type(String.class)
             .description(
-                "The speaker's http.address and http.port (those of "
-                    + defaultFile.path()
-                    + ", else "
+                "The speaker's http.address and http.port (those of the settings, else "
                     + StatusAddresses.DEFAULT
                     + ").")
             .build());
@@ -49,11 +58,31 @@ public final class SpeakerOption {
   public SpeakerClient client(ParseResult arguments, Console console) {
     String name = arguments.commandSpec().qualifiedName();
     Consumer<String> warning = text -> console.err().println(name + ": " + text);
-    List<String> addresses =
-        arguments.hasMatchedOption("--address")
-            ? List.of(checked(arguments, arguments.matchedOptionValue("--address", "")))
-            : StatusAddresses.of(defaultFile.orStaticPod().path(), warning);
+    List<String> addresses;
+    if (arguments.hasMatchedOption("--address")) {
+      addresses = List.of(checked(arguments, arguments.matchedOptionValue("--address", "")));
+    } else if (arguments.hasMatchedOption("--config")) {
+      addresses = List.of(addressIn(arguments, arguments.matchedOptionValue("--config", "")));
+    } else {
+      addresses = StatusAddresses.of(defaultFile.orStaticPod().path(), warning);
+    }
     return new SpeakerClient(addresses, warning);
+  }
+
+  /** Has no fallback to the default port, where another speaker of this host may answer. */
+  private static String addressIn(ParseResult arguments, String file) {
+    SpeakerSettings config;
+    try {
+      config = SettingsFiles.reading(Path.of(file)).config();
+    } catch (IOException e) {
+      throw new Failure("cannot read " + file + ": " + SettingsFiles.reason(e));
+    }
+    if (config == null) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(),
+          "--config: " + file + " has faults; 'starling check' lists them");
+    }
+    return StatusAddresses.text(config.http().address());
   }
 
   private static String checked(ParseResult arguments, String address) {

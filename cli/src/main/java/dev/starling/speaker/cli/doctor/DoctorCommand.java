@@ -49,12 +49,6 @@ public final class DoctorCommand implements Command {
             "",
             "Exit codes: 0 no failure, 1 neither settings nor a speaker, 2 bad arguments,",
             "3 a failure, 4 only warnings (with --strict).");
-    spec.addOption(
-        OptionSpec.builder("-c", "--config")
-            .paramLabel("FILE")
-            .type(String.class)
-            .description("The speaker's settings (" + defaultFile.path() + ").")
-            .build());
     speaker.describe(spec);
     spec.addOption(
         OptionSpec.builder("--strict").description("Exit with 4 if there is a warning.").build());

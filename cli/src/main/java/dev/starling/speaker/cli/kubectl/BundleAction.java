@@ -33,7 +33,6 @@ record BundleAction() implements ClusterCommand.Action {
   @Override
   public void describe(CommandSpec spec) {
     spec.usageMessage()
-        .header("Collect what a bug report needs into one text file, without secrets.")
         .description(
             "It has the versions, the settings, the Pods and their namespace's Events. For three",
             "ready and three other speakers, or that of --via, it adds the logs and the output of",

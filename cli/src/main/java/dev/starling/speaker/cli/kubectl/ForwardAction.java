@@ -20,6 +20,7 @@ record ForwardAction(Command command) implements ClusterCommand.Action {
   @Override
   public void describe(CommandSpec spec) {
     command.describe(spec);
+    spec.remove(spec.findOption("--config"));
   }
 
   @Override

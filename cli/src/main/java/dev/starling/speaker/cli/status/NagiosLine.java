@@ -1,15 +1,20 @@
 package dev.starling.speaker.cli.status;
 
+import dev.starling.speaker.cli.bundle.Redactor;
 import dev.starling.speaker.status.cluster.Verdict;
 import java.io.PrintWriter;
-import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The output and the exit code of a monitoring plugin, as Nagios and Icinga read them. */
 public record NagiosLine(Level level, String text) {
   /** The value of {@code --output}. */
   public static final String FORMAT = "nagios";
+
+  /** Not {@code --service nagios} or {@code --node nagios}, which name something else. */
+  private static final Pattern REQUEST =
+      Pattern.compile("(?i)(?<!\\S)--?(?:(?:o|output|format|check)[ =]?)?" + FORMAT + "(?!\\S)");
 
   /** NRPE 2 transfers 1,024 bytes. */
   private static final int TEXT_MAX = 900;
@@ -41,7 +46,8 @@ public record NagiosLine(Level level, String text) {
             .filter(it -> !verdict.summary().contains(it.message()))
             .map(it -> " " + withNodes(it))
             .collect(Collectors.joining());
-    return new NagiosLine(level, verdict.summary() + findings);
+    // A monitor mails the line, and the URL that names a check may hold a secret.
+    return new NagiosLine(level, Redactor.urls(verdict.summary() + findings));
   }
 
   private static String withNodes(Verdict.Finding finding) {
@@ -49,11 +55,9 @@ public record NagiosLine(Level level, String text) {
     return (named ? "" : String.join(", ", finding.nodes()) + ": ") + finding.message();
   }
 
-  /** Whether a command line asks for this format. It need not be valid otherwise. */
+  /** Whether a command line asks for this format, or tries to. It need not be valid. */
   public static boolean isAskedBy(List<String> words) {
-    return words.stream().anyMatch(word -> word.matches("(-o=?|--output=)" + FORMAT))
-        || Collections.indexOfSubList(words, List.of("-o", FORMAT)) >= 0
-        || Collections.indexOfSubList(words, List.of("--output", FORMAT)) >= 0;
+    return REQUEST.matcher(String.join(" ", words)).find();
   }
 
   /** Prints the line, and returns the exit code. */
