@@ -15,8 +15,12 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 public final class RawSocket implements AutoCloseable {
   public static final int SOL_SOCKET = 1;
   private static final int NONBLOCK_CLOEXEC = 0x800 | 0x80000;
+  private static final int SO_SNDBUF = 7;
+  private static final int SO_RCVBUF = 8;
   private static final int SO_LINGER = 13;
   private static final int SO_ATTACH_FILTER = 26;
+  private static final int SO_SNDBUFFORCE = 32;
+  private static final int SO_RCVBUFFORCE = 33;
 
   private final int descriptor;
 
@@ -70,6 +74,18 @@ public final class RawSocket implements AutoCloseable {
   /** Sets an optional socket option, and ignores a failure. */
   public void prefer(int level, int name, int value) {
     Libc.setsockopt(descriptor, level, name, struct(4).putInt(value).array(), 4);
+  }
+
+  /** Sets the receive buffer. An unprivileged container gets at most {@code rmem_max}. */
+  public void growReceiveBuffer(int bytes) {
+    prefer(SOL_SOCKET, SO_RCVBUF, bytes);
+    prefer(SOL_SOCKET, SO_RCVBUFFORCE, bytes);
+  }
+
+  /** Sets the send buffer. An unprivileged container gets at most {@code wmem_max}. */
+  public void growSendBuffer(int bytes) {
+    prefer(SOL_SOCKET, SO_SNDBUF, bytes);
+    prefer(SOL_SOCKET, SO_SNDBUFFORCE, bytes);
   }
 
   public int[] option(int level, int name, int count) throws IOException {

@@ -19,7 +19,6 @@ public final class PathSocket implements AutoCloseable {
   private static final int SOCK_DGRAM = 2;
   private static final int ETH_P_ALL = 3;
   private static final int ETH_P_IP = 0x0800;
-  private static final int SO_RCVBUFFORCE = 33;
   private static final int BUFFER_BYTES = 8 << 20;
   private static final int READS_MAX = 16_384;
   private static final int IPV4_TTL = 8;
@@ -39,7 +38,7 @@ public final class PathSocket implements AutoCloseable {
     // Without a protocol the socket receives nothing until it is bound.
     socket = new RawSocket(AF_PACKET, SOCK_DGRAM, 0);
     try {
-      socket.prefer(RawSocket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES);
+      socket.growReceiveBuffer(BUFFER_BYTES);
       socket.filter(filter((int) (token >> 32)));
       socket.bind(address(ETH_P_ALL, 0, 0));
     } catch (IOException e) {

@@ -13,7 +13,6 @@ public final class ReplyCapture implements AutoCloseable {
   private static final short AF_PACKET = 17;
   private static final int SOCK_DGRAM = 2;
   private static final byte ETH_P_ALL = 3;
-  private static final int SO_RCVBUFFORCE = 33;
   private static final int SOL_PACKET = 263;
   private static final int PACKET_STATISTICS = 6;
   private static final int PACKET_IGNORE_OUTGOING = 23;
@@ -28,7 +27,7 @@ public final class ReplyCapture implements AutoCloseable {
     // Without a protocol the socket receives nothing until it is bound.
     socket = new RawSocket(AF_PACKET, SOCK_DGRAM, 0);
     try {
-      socket.prefer(RawSocket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES);
+      socket.growReceiveBuffer(BUFFER_BYTES);
       socket.prefer(SOL_PACKET, PACKET_IGNORE_OUTGOING, 1);
       socket.filter(ReplyFilter.of(ips, flows.mapToInt(Segments::clientPort)));
       socket.bind(RawSocket.struct(20).putShort(AF_PACKET).put(3, ETH_P_ALL).array());

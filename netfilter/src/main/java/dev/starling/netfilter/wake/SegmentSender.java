@@ -20,7 +20,6 @@ public final class SegmentSender implements AutoCloseable {
   private static final short AF_INET6 = 10;
   private static final int SOCK_RAW = 3;
   private static final int IPPROTO_RAW = 255;
-  private static final int SO_SNDBUFFORCE = 32;
   private static final int SOL_IP = 0;
   private static final int IP_TRANSPARENT = 19;
   private static final int SOL_IPV6 = 41;
@@ -76,7 +75,7 @@ public final class SegmentSender implements AutoCloseable {
     if (socket == null) {
       socket = new RawSocket(ipv6 ? AF_INET6 : AF_INET, SOCK_RAW, IPPROTO_RAW);
       byFamily.put(ipv6, socket);
-      socket.prefer(RawSocket.SOL_SOCKET, SO_SNDBUFFORCE, BUFFER_BYTES);
+      socket.growSendBuffer(BUFFER_BYTES);
       socket.prefer(ipv6 ? SOL_IPV6 : SOL_IP, ipv6 ? IPV6_TRANSPARENT : IP_TRANSPARENT, 1);
     }
     if (!ip.equals(bound)) {
