@@ -236,7 +236,7 @@ public enum ProblemCode {
   CONNECTIONS_NOT_ABORTED(Topic.CONNECTIONS, Severity.WARNING),
   /** Use OVN-Kubernetes' local gateway mode, or set `connections.drain: 0s`. */
   CONNECTIONS_OVN(Topic.CONNECTIONS, Severity.WARNING),
-  /** The kernel is too old, or another program changes Starling's nftables table. */
+  /** The kernel is too old or restricts this container, or another program changes the table. */
   CONNECTIONS_RULES_REFUSED(Topic.CONNECTIONS, Severity.WARNING),
   /** An eBPF proxy bypasses netfilter. Use kube-proxy, or turn `connections` off. */
   CONNECTIONS_EBPF(Topic.CONNECTIONS, Severity.WARNING),

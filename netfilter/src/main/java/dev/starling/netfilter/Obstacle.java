@@ -9,24 +9,30 @@ public enum Obstacle {
   NO_NF_TABLES(
       "connections_no_nf_tables",
       "the kernel has no nf_tables",
-      "run 'modprobe nf_tables' on the host"),
+      "run 'modprobe nf_tables' on the host, or for a container on its hypervisor"),
   NO_CONNTRACK(
       "connections_no_conntrack",
       "the kernel has no connection tracking",
-      "run 'modprobe -a nft_ct nf_conntrack_netlink' on the host"),
+      "run 'modprobe -a nft_ct nf_conntrack_netlink' on the host, or for a container on its"
+          + " hypervisor"),
   NO_DUP(
       "connections_no_dup",
       "the kernel's nf_tables has no dup statement",
-      "run 'modprobe -a nft_dup_ipv4 nft_dup_ipv6' on the host; where the kernel lacks them, as"
-          + " on Talos, set connections.drain: 0s"),
+      "run 'modprobe -a nft_dup_ipv4 nft_dup_ipv6' on the host, or for a container on its"
+          + " hypervisor; where the kernel lacks them, as on Talos, set connections.drain: 0s"),
   RULES_REFUSED(
       "connections_rules_refused",
       "the kernel's nf_tables refuses a rule of the forwarding table",
       "use a newer kernel, or set connections.drain: 0s"),
+  UNPRIVILEGED_CONTAINER(
+      "connections_rules_refused",
+      "this kernel lets no unprivileged container change a packet's header",
+      "on the hypervisor, use a virtual machine or a privileged container; or set"
+          + " connections.drain: 0s and remove balance"),
   NO_SOCKET_LIST(
       "connections_no_socket_list",
       "the kernel does not list its sockets, and conntrack alone may miss some",
-      "run 'modprobe tcp_diag' on the host"),
+      "run 'modprobe tcp_diag' on the host, or for a container on its hypervisor"),
   CILIUM(
       "connections_ebpf",
       "Cilium's kube-proxy replacement bypasses netfilter",
@@ -75,7 +81,10 @@ public enum Obstacle {
 
   /** Whether connections can still be listed, which is all that a reset needs. */
   public boolean allowsReset() {
-    return this == NO_DUP || this == RULES_REFUSED || !isCertain();
+    return this == NO_DUP
+        || this == RULES_REFUSED
+        || this == UNPRIVILEGED_CONTAINER
+        || !isCertain();
   }
 
   /** Whether forwarding is sure to be useless. Older releases of OVN-Kubernetes hide their mode. */

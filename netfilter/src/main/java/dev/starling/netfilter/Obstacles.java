@@ -42,11 +42,15 @@ public final class Obstacles {
       try {
         checkTables(netlink, families);
         return Optional.empty();
-      } catch (RefusedException _) {
+      } catch (RefusedException e) {
         checkRule(netlink, families, it -> it.state(Rule.CT_NEW));
         suspect = Obstacle.NO_DUP;
         checkRule(netlink, families, Rule::dupToSource);
-        return Optional.of(Obstacle.RULES_REFUSED);
+        // The speaker has NET_ADMIN, but recent kernels set a TTL only outside user namespaces.
+        return Optional.of(
+            e.errno == NetlinkException.EPERM
+                ? Obstacle.UNPRIVILEGED_CONTAINER
+                : Obstacle.RULES_REFUSED);
       }
     } catch (IOException e) {
       boolean denied =

@@ -29,9 +29,15 @@ public final class CapabilityCheck {
    * @param effective the bits of {@code CapEff}
    * @param realtimeLimit whether its {@code RLIMIT_RTPRIO} allows real-time priority
    * @param unit whether it runs in the systemd unit {@code starling.service}
+   * @param container whether it runs in an unprivileged container
    */
   public record Privileges(
-      boolean speaker, boolean root, long effective, boolean realtimeLimit, boolean unit) {}
+      boolean speaker,
+      boolean root,
+      long effective,
+      boolean realtimeLimit,
+      boolean unit,
+      boolean container) {}
 
   private enum Capability {
     NET_BIND_SERVICE(10),
@@ -74,6 +80,9 @@ public final class CapabilityCheck {
             : missing.keySet().stream()
                 .map(CapabilityCheck::inPod)
                 .collect(Collectors.joining(" "));
+    if (process.container()) {
+      remedy += " If this unprivileged container drops it, change lxc.cap.drop on the hypervisor.";
+    }
     Finding finding =
         OPTIONAL.containsAll(missing.values())
             ? Topic.CAPABILITIES.warning(lacks, remedy)
@@ -162,7 +171,8 @@ public final class CapabilityCheck {
     if (config.kubernetes() != null && config.kubernetes().ping()) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting ping");
     }
-    if (config.realtime() && !process.realtimeLimit()) {
+    // CAP_SYS_NICE has no effect in an unprivileged container; see ContainerCheck.
+    if (config.realtime() && !process.realtimeLimit() && !process.container()) {
       needed.put(Capability.SYS_NICE, "the setting realtime");
     }
     return needed;

@@ -101,9 +101,9 @@ public final class ConnectionCheck {
   }
 
   /** Warns of a conntrack table that is nearly full. An unknown number is negative. */
-  public static List<Finding> ofTable(long entries, long max) {
-    String fix = "sysctl -w net.netfilter.nf_conntrack_max=" + 2 * max;
-    return HostFaults.conntrackTable(entries, max).stream()
+  public static List<Finding> ofTable(long entries, long max, boolean container) {
+    String fix = container ? "" : "sysctl -w net.netfilter.nf_conntrack_max=" + 2 * max;
+    return HostFaults.conntrackTable(entries, max, container).stream()
         .map(it -> Topic.CONNECTIONS.warning(it.message(), it.remedy()).fixedBy(fix))
         .toList();
   }

@@ -13,6 +13,10 @@ public final class CpuCheck {
   /** Every start is throttled for a few periods, which does no harm. */
   private static final long THROTTLED_PERCENT_MAX = 1;
 
+  private static final String ON_HYPERVISOR =
+      "On the hypervisor, remove the CPU limit of the unprivileged container and raise its weight"
+          + " (Proxmox: cpulimit and cpuunits).";
+
   private CpuCheck() {}
 
   /**
@@ -27,17 +31,14 @@ public final class CpuCheck {
    *
    * @param quotas null if the speaker's cgroup cannot be read
    * @param pressure the share of the last minute in which a task waited for a CPU, in percent
+   * @param container whether this is an unprivileged container, whose own limit may be hidden
    */
-  public record Load(@Nullable List<Quota> quotas, @Nullable Double pressure) {}
+  public record Load(@Nullable List<Quota> quotas, @Nullable Double pressure, boolean container) {}
 
   /** Judges the kernel's figures, and what the speakers say about themselves. */
   public static List<Finding> judge(Load load, @Nullable SpeakerView view, boolean kubernetes) {
     List<Finding> found = new ArrayList<>();
-    // A Pod lacks CAP_SYS_NICE, and its cgroup may have no real-time budget.
-    String remedy =
-        kubernetes
-            ? "Raise resources.requests.cpu of the speaker's container."
-            : "Raise the speaker's CPU request or weight, or set 'realtime: true'.";
+    String remedy = remedy(kubernetes, load.container());
     List<String> good = new ArrayList<>();
     if (view != null) {
       List<String> strained =
@@ -55,8 +56,8 @@ public final class CpuCheck {
     if (load.quotas() != null) {
       load.quotas().stream()
           .filter(quota -> quota.throttled() * 100 > quota.periods() * THROTTLED_PERCENT_MAX)
-          .forEach(quota -> found.add(throttled(quota, kubernetes)));
-      good.add("No CPU limit throttles it.");
+          .forEach(quota -> found.add(throttled(quota, kubernetes, load.container())));
+      good.add("No CPU limit " + (load.container() ? "in the container " : "") + "throttles it.");
     }
     boolean realtime = view != null && view.report().scheduling().equals("realtime");
     if (load.pressure() != null && !realtime) {
@@ -72,7 +73,17 @@ public final class CpuCheck {
         : Topic.CPU.orPass(found, String.join(" ", good));
   }
 
-  private static Finding throttled(Quota quota, boolean kubernetes) {
+  private static String remedy(boolean kubernetes, boolean container) {
+    if (kubernetes) {
+      // A Pod lacks CAP_SYS_NICE, and its cgroup may have no real-time budget.
+      return "Raise resources.requests.cpu of the speaker's container.";
+    }
+    return container
+        ? ON_HYPERVISOR
+        : "Raise the speaker's CPU request or weight, or set 'realtime: true'.";
+  }
+
+  private static Finding throttled(Quota quota, boolean kubernetes, boolean container) {
     Path file = quota.file();
     String message =
         "The CPU limit in %s has paused the speaker in %s of %s periods."
@@ -83,10 +94,14 @@ public final class CpuCheck {
     }
     String group = String.valueOf(file.getName(Math.max(0, file.getNameCount() - 2)));
     String none = file.endsWith("cpu.max") ? "max" : "-1";
+    boolean unit = group.endsWith(".service") || group.endsWith(".slice");
+    if (container && !unit) {
+      return Topic.CPU.warning(message, ON_HYPERVISOR);
+    }
     return Topic.CPU
         .warning(message, "Remove the limit.")
         .fixedBy(
-            group.endsWith(".service") || group.endsWith(".slice")
+            unit
                 ? "systemctl set-property " + Phrases.quoted(group) + " CPUQuota="
                 : "echo " + none + " >" + Phrases.quoted(file.toString()));
   }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The findings of one run: by check, the worst of each first, and every check at least once. */
 public record Report(String node, List<Finding> findings) {
   private static final int PER_CHECK_MAX = 20;
+  private static final List<Topic> OPTIONAL =
+      List.of(Topic.CONNECTIONS, Topic.GATEWAY, Topic.CONTAINER);
 
   /**
    * Sorts and limits the findings.
@@ -27,7 +29,7 @@ public record Report(String node, List<Finding> findings) {
               .distinct()
               .sorted(Comparator.comparing(Finding::level))
               .collect(Collectors.toCollection(ArrayList::new));
-      if (own.isEmpty() && (topic == Topic.CONNECTIONS || topic == Topic.GATEWAY)) {
+      if (own.isEmpty() && OPTIONAL.contains(topic)) {
         continue;
       }
       if (own.isEmpty()) {

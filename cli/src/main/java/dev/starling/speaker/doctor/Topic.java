@@ -21,7 +21,9 @@ public enum Topic {
   /** Listed only where the setting is used, or the conntrack table is nearly full. */
   CONNECTIONS,
   /** Listed only where the setting would help. */
-  GATEWAY;
+  GATEWAY,
+  /** Listed only in an unprivileged container. */
+  CONTAINER;
 
   /** Returns the name of the check, such as {@code kernel-arp}. */
   public String word() {

@@ -7,6 +7,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.Obstacle;
+import dev.starling.speaker.Configs;
 import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.speaker.doctor.AnnouncerCheck.Members;
 import dev.starling.speaker.doctor.AnnouncerCheck.Question;
@@ -18,6 +19,7 @@ import dev.starling.speaker.status.cluster.IpPage;
 import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,7 +50,7 @@ class ChecksTest {
 
   @Test
   void aPodIsNotAdvisedToAskForRealTime() {
-    assertThat(CpuCheck.judge(new CpuCheck.Load(List.of(), 75.0), null, true))
+    assertThat(CpuCheck.judge(new CpuCheck.Load(List.of(), 75.0, false), null, true))
         .extracting(Finding::remedy)
         .containsExactly("Raise resources.requests.cpu of the speaker's container.");
   }
@@ -129,11 +131,34 @@ class ChecksTest {
 
   @Test
   void aConntrackTableThatIsNearlyFullIsAWarning() {
-    assertThat(ConnectionCheck.ofTable(799, 1_000)).isEmpty();
-    assertThat(ConnectionCheck.ofTable(-1, -1)).isEmpty();
-    assertThat(ConnectionCheck.ofTable(800, 1_000))
+    assertThat(ConnectionCheck.ofTable(799, 1_000, false)).isEmpty();
+    assertThat(ConnectionCheck.ofTable(-1, -1, false)).isEmpty();
+    assertThat(ConnectionCheck.ofTable(800, 1_000, false))
         .extracting(Finding::command)
         .containsExactly("sysctl -w net.netfilter.nf_conntrack_max=2000");
+  }
+
+  @Test
+  void anUnprivilegedContainerGetsNoCommandThatOnlyItsHypervisorCanRun() {
+    var quota = new CpuCheck.Quota(Path.of("/sys/fs/cgroup/cpu.max"), 100, 50);
+    var found = new ArrayList<>(ConnectionCheck.ofTable(800, 1_000, true));
+    found.addAll(CpuCheck.judge(new CpuCheck.Load(List.of(quota), 75.0, true), null, false));
+    assertThat(found)
+        .hasSize(3)
+        .allSatisfy(it -> assertThat(it.remedy()).contains("unprivileged container", "hypervisor"))
+        .allMatch(it -> it.command().isEmpty());
+  }
+
+  @Test
+  void aContainersLimitsMatterOnlyForTheSettingsThatReachThem() {
+    var plain = Configs.extended(Configs.THREE);
+    var demanding = Configs.extended(Configs.THREE + "realtime: true\nconnections: {reset: true}");
+    assertThat(levels(ContainerCheck.judge(plain, false, 212_992))).containsExactly("pass");
+    assertThat(levels(ContainerCheck.judge(demanding, true, 4 << 20))).containsExactly("pass");
+    assertThat(ContainerCheck.judge(demanding, false, 212_992))
+        .satisfiesExactly(
+            it -> assertThat(it.remedy()).contains("hypervisor", "lxc.prlimit.rtprio"),
+            it -> assertThat(it.remedy()).contains("hypervisor", "net.core.rmem_max"));
   }
 
   @Test
@@ -198,7 +223,7 @@ class ChecksTest {
 
   @Test
   void aLateSpeakerAndPressureAreWarnings() throws IOException {
-    CpuCheck.Load busy = new CpuCheck.Load(List.of(), 75.0);
+    CpuCheck.Load busy = new CpuCheck.Load(List.of(), 75.0, false);
     assertThat(CpuCheck.judge(busy, view("{'name':'n2','report':{'strained':true}}"), false))
         .allMatch(Finding::isBad)
         .extracting(Finding::message)
@@ -207,7 +232,7 @@ class ChecksTest {
             "Tasks waited for a CPU during 75% of the last minute.");
     SpeakerView realtime = view("{'self':true,'report':{'scheduling':'realtime'}}");
     assertThat(levels(CpuCheck.judge(busy, realtime, false))).containsExactly("pass");
-    assertThat(levels(CpuCheck.judge(new CpuCheck.Load(null, null), null, false)))
+    assertThat(levels(CpuCheck.judge(new CpuCheck.Load(null, null, false), null, false)))
         .containsExactly("skipped");
   }
 
@@ -264,7 +289,8 @@ class ChecksTest {
     Report report = Report.of("n1", found, "not run");
     assertThat(report.findings())
         .extracting(Finding::check)
-        .hasSameElementsAs(EnumSet.complementOf(EnumSet.of(Topic.CONNECTIONS, Topic.GATEWAY)));
+        .hasSameElementsAs(
+            EnumSet.complementOf(EnumSet.of(Topic.CONNECTIONS, Topic.GATEWAY, Topic.CONTAINER)));
     assertThat(report.count(Finding.Level.PASS)).isZero();
     assertThat(report.count(Finding.Level.FAILURE)).isEqualTo(20);
     assertThat(report.findings().getLast().message()).isEqualTo("5 more findings are not shown.");

@@ -1,5 +1,6 @@
 package dev.starling.speaker.realtime;
 
+import dev.starling.speaker.host.Container;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -148,6 +149,10 @@ public final class RealTime implements AutoCloseable {
   }
 
   private static String reason(int error) {
+    if (error == EPERM && Container.isUnprivileged()) {
+      return "this is an unprivileged container; on the hypervisor, set lxc.prlimit.rtprio to "
+          + PRIORITY;
+    }
     return error == EPERM
         ? "not permitted; it needs the capability CAP_SYS_NICE, or a limit RLIMIT_RTPRIO of "
             + PRIORITY

@@ -63,7 +63,8 @@ public final class ClientPathAudit {
     List<Problem> warnings = new ArrayList<>(audit.warnings.problems());
     HostFaults.conntrackTable(
             kernel.sysctls().read("netfilter/nf_conntrack_count"),
-            kernel.sysctls().read("netfilter/nf_conntrack_max"))
+            kernel.sysctls().read("netfilter/nf_conntrack_max"),
+            Container.isUnprivileged())
         .ifPresent(warnings::add);
     return new Result(List.copyOf(audit.problems), List.copyOf(warnings));
   }

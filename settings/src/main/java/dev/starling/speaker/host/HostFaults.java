@@ -52,7 +52,7 @@ public final class HostFaults {
   }
 
   /** Judges the conntrack table. An unknown number is negative. */
-  public static Optional<Problem> conntrackTable(long entries, long max) {
+  public static Optional<Problem> conntrackTable(long entries, long max, boolean container) {
     if (max <= 0 || entries * 100 < max * FULL_PERCENT) {
       return Optional.empty();
     }
@@ -60,6 +60,10 @@ public final class HostFaults {
         ProblemCode.CONNECTIONS_TABLE_FULL.of(
             "The conntrack table uses at least %s%% of its %s entries. A full table drops new connections."
                 .formatted(FULL_PERCENT, max),
-            "Raise net.netfilter.nf_conntrack_max on the host, and keep it in /etc/sysctl.d."));
+            container
+                ? "An unprivileged container cannot raise net.netfilter.nf_conntrack_max. Raise it"
+                    + " on the hypervisor, and keep it in /etc/sysctl.d there."
+                : "Raise net.netfilter.nf_conntrack_max on the host, and keep it in"
+                    + " /etc/sysctl.d."));
   }
 }

@@ -8,6 +8,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.doctor.ConnectionCheck;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.SpeakerView;
+import dev.starling.speaker.host.Container;
 import dev.starling.speaker.host.Sysctls;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -35,7 +36,7 @@ final class ConnectionProbe {
 
   /** A full table drops clients, whichever program has turned conntrack on. */
   static List<Finding> table() {
-    return ConnectionCheck.ofTable(sysctl("count"), sysctl("max"));
+    return ConnectionCheck.ofTable(sysctl("count"), sysctl("max"), Container.isUnprivileged());
   }
 
   private static Optional<Obstacle> obstacle(SpeakerSettings config) throws IOException {

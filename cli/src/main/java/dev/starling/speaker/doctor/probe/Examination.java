@@ -137,8 +137,9 @@ public final class Examination {
       return;
     }
     try {
-      ProcessProbe process = speaker == null ? ProcessProbe.SELF : speaker;
-      found.addAll(CapabilityCheck.judge(config, process.privileges()));
+      var privileges = (speaker == null ? ProcessProbe.SELF : speaker).privileges();
+      found.addAll(CapabilityCheck.judge(config, privileges));
+      found.addAll(ContainerProbe.findings(config, privileges));
     } catch (IOException e) {
       found.add(unfinished(Topic.CAPABILITIES, e));
     }

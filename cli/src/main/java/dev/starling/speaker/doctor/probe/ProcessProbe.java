@@ -2,6 +2,7 @@ package dev.starling.speaker.doctor.probe;
 
 import dev.starling.speaker.doctor.CapabilityCheck;
 import dev.starling.speaker.doctor.CpuCheck;
+import dev.starling.speaker.host.Container;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,8 @@ record ProcessProbe(Path process, Path cgroups) {
         KernelFiles.field(status, "Uid:").equals("0"),
         Long.parseUnsignedLong(effective, 16),
         realtime.equals("unlimited") || KernelFiles.number(realtime) > 0,
-        KernelFiles.text(process.resolve("cgroup")).contains("/starling.service"));
+        KernelFiles.text(process.resolve("cgroup")).contains("/starling.service"),
+        Container.isUnprivileged());
   }
 
   /** Returns the CPU limits of the process, and the pressure on its cgroup or else on the host. */
@@ -85,12 +87,15 @@ record ProcessProbe(Path process, Path cgroups) {
     }
     Double own = folders.isEmpty() ? null : pressure(folders.getFirst().resolve("cpu.pressure"));
     return new CpuCheck.Load(
-        folders.isEmpty() ? null : quotas, own == null ? hostLoad().pressure() : own);
+        folders.isEmpty() ? null : quotas,
+        own == null ? hostLoad().pressure() : own,
+        Container.isUnprivileged());
   }
 
   /** Returns what is known without a speaker's process. */
   static CpuCheck.Load hostLoad() {
-    return new CpuCheck.Load(null, pressure(PROC.resolve("pressure/cpu")));
+    return new CpuCheck.Load(
+        null, pressure(PROC.resolve("pressure/cpu")), Container.isUnprivileged());
   }
 
   private static @Nullable Double pressure(Path file) {

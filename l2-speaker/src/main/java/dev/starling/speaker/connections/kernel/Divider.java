@@ -105,8 +105,8 @@ final class Divider implements Upkeep.Keeper {
                     + table.name()
                     + ": "
                     + failure.getMessage(),
-                "run 'modprobe nft_hash' on the host, and see whether another program changes that"
-                    + " table: 'nft list ruleset'"));
+                "run 'modprobe nft_hash' on the host, or for a container on its hypervisor, and see"
+                    + " whether another program changes that table: 'nft list ruleset'"));
   }
 
   @Override
