@@ -37,10 +37,17 @@ final class DebianPair implements Machines, AutoCloseable {
   private final Map<String, SystemdHost> hosts = new TreeMap<>();
   private final Deque<Runnable> stops = new ArrayDeque<>();
   private final Path shared;
+  private final Map<String, String> variables = new TreeMap<>(Map.of("ROOT", root));
 
   /** The folder {@code shared} appears as /mnt. */
   DebianPair(Path shared) {
     this.shared = shared;
+  }
+
+  /** Makes the hosts unprivileged containers, which boot only once. */
+  DebianPair unprivileged() {
+    variables.put(SystemdHost.UNPRIVILEGED, "");
+    return this;
   }
 
   /** Boots and configures the hosts, without Starling. */
@@ -109,7 +116,7 @@ final class DebianPair implements Machines, AutoCloseable {
   }
 
   void boot(String node) throws IOException {
-    var variables = Map.of("ROOT", root, "MAC", "02:00:00:00:00:1" + Plan.number(node));
+    variables.put("MAC", "02:00:00:00:00:1" + Plan.number(node));
     hosts.put(node, new SystemdHost(home, lan, disks.resolve(node), shared, shared, variables));
   }
 

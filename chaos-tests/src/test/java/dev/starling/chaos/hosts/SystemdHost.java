@@ -12,6 +12,7 @@ import java.util.Map;
 
 /** A container with a real systemd and dpkg, without Java. It ends with its network namespace. */
 final class SystemdHost {
+  static final String UNPRIVILEGED = "UNPRIVILEGED";
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String PATH = "PATH=/usr/local/bin:/usr/sbin:/usr/bin";
 
@@ -29,7 +30,10 @@ final class SystemdHost {
     this(home, network, folder, shared, hidden, Map.of());
   }
 
-  /** Boots with the {@code variables} that chaos-tests/systemd-host describes. */
+  /**
+   * Boots with the {@code variables} that chaos-tests/systemd-host describes. {@link #UNPRIVILEGED}
+   * selects chaos-tests/unprivileged-host instead.
+   */
   SystemdHost(
       Path home,
       Namespace network,
@@ -40,9 +44,11 @@ final class SystemdHost {
       throws IOException {
     Files.createDirectories(folder);
     Files.deleteIfExists(folder.resolve("pid"));
+    boolean unprivileged = variables.containsKey(UNPRIVILEGED);
+    String script = unprivileged ? "unprivileged-host" : "systemd-host";
     ProcessBuilder builder =
         new ProcessBuilder(
-                home.resolve("chaos-tests/systemd-host").toString(),
+                home.resolve("chaos-tests/" + script).toString(),
                 network.name(),
                 folder.toString(),
                 shared.toString(),
@@ -59,6 +65,9 @@ final class SystemdHost {
         () -> outside.attempt("test -S /proc/$(cat pid)/root/run/systemd/private").code() == 0,
         () -> outside.attempt("cat log /proc/$(cat pid)/root/dev/console").output());
     List<String> enter = new ArrayList<>(List.of("nsenter", "--target", outside.run("cat pid")));
+    if (unprivileged) {
+      enter.add("--user");
+    }
     enter.addAll(
         List.of("--mount", "--pid", "--net", "--uts", "--ipc", "/usr/bin/env", "-i", PATH));
     shell = new Shell(folder, enter);

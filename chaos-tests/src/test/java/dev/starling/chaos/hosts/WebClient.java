@@ -44,8 +44,12 @@ final class WebClient implements AutoCloseable {
 
   /** Returns the name of the proxy that has served a request, or else what has happened. */
   static String get() {
+    return get("192.0.2.100");
+  }
+
+  static String get(String ip) {
     try (var socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(InetAddress.ofLiteral("192.0.2.100"), 80), LIMIT_MILLIS);
+      socket.connect(new InetSocketAddress(InetAddress.ofLiteral(ip), 80), LIMIT_MILLIS);
       socket.setSoTimeout(LIMIT_MILLIS);
       socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
