@@ -210,6 +210,7 @@ class ParsersTest {
           Map.entry("dev.starling.frr.driver.KernelTopology", "the kernel's table of routes"),
           Map.entry(SPEAKER + "serve.control.RingFile", "hands over to Json and HolderReport"),
           Map.entry(SPEAKER + "host.Account", "splits the lines of /etc/passwd"),
+          Map.entry(SPEAKER + "host.CommandLines", "one path in 256 bytes, by a pattern"),
           Map.entry(SPEAKER + "apps.exec.Descendants", "the kernel's numbers of processes"),
           Map.entry(SPEAKER + "apps.exec.Output", "only shows the text"),
           Map.entry(SPEAKER + "apps.health.TlsClient", "hands over to Pem"),

@@ -9,6 +9,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +76,16 @@ class ProgramAuditTest {
             each -> assertThat(each).startsWith("services[0].checks[1].exec: /no/such is missing"),
             each -> assertThat(each).contains("onClaim", "is not executable"),
             each -> assertThat(each).contains("onRelease", "others can change the program"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'#!/no/sh', true", "'#! /no/sh -e', true", "'#!/bin/sh -e', false", "true, false"})
+  void aScriptWithoutItsInterpreterIsWarnedOf(String line, boolean warned) throws IOException {
+    Path script = chmod(Files.writeString(folder.resolve("script"), line + "\n"), "755");
+    String warning =
+        "services[0].onClaim: " + script + " needs the interpreter /no/sh, which is missing";
+    assertThat(ProgramAudit.warnings(config(web("onClaim: " + script))))
+        .isEqualTo(warned ? List.of(warning) : List.of());
   }
 
   private static Path chmod(Path path, String mode) throws IOException {
