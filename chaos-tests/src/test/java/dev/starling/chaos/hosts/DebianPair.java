@@ -29,7 +29,6 @@ final class DebianPair implements Machines, AutoCloseable {
   static final List<String> NODES = List.of("n1", "n2");
 
   private final Path home = Needs.namespaces();
-  private final String root = Needs.install("chaos-tests/debian-root");
   private final String prefix = "stl" + ProcessHandle.current().pid();
   private final Remains remains = Remains.of(home, prefix);
   private final Path disks = remains.folder();
@@ -37,11 +36,14 @@ final class DebianPair implements Machines, AutoCloseable {
   private final Map<String, SystemdHost> hosts = new TreeMap<>();
   private final Deque<Runnable> stops = new ArrayDeque<>();
   private final Path shared;
-  private final Map<String, String> variables = new TreeMap<>(Map.of("ROOT", root));
+  private final Map<String, String> variables = new TreeMap<>();
+  private final String root;
 
-  /** The folder {@code shared} appears as /mnt. */
-  DebianPair(Path shared) {
+  /** The folder {@code shared} appears as /mnt. The options are those of debian-root. */
+  DebianPair(Path shared, String... options) {
     this.shared = shared;
+    root = Needs.install("chaos-tests/debian-root", options);
+    variables.put("ROOT", root);
   }
 
   /** Makes the hosts unprivileged containers, which boot only once. */
@@ -58,6 +60,10 @@ final class DebianPair implements Machines, AutoCloseable {
     } else {
       Shell.in(home).run("cp \"$1\"/starling_*.deb \"$2\"", given, shared);
     }
+    prepareWithoutPackage();
+  }
+
+  void prepareWithoutPackage() throws IOException {
     startServers();
     for (String node : NODES) {
       boot(node);

@@ -52,7 +52,7 @@ record YamlExample(String place, String text) {
     }
     boolean prometheus =
         first.containsKey("scrape_configs") && PROMETHEUS.containsAll(first.keySet());
-    return prometheus ? List.of() : List.of(text);
+    return prometheus || text.startsWith("# compose.yaml") ? List.of() : List.of(text);
   }
 
   static List<Map<?, ?>> documents(String yaml) {
