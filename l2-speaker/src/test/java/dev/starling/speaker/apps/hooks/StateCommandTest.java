@@ -115,14 +115,16 @@ class StateCommandTest {
   }
 
   @Test
-  void aReportNeitherHidesAFailedOnClaimNorCountsAsOne() {
+  void aReportHidesNoFailedOnClaimAndItsOwnFailureIsAWarning() {
     elect(config(web("onClaim: [/bin/false], onStateChange: [/bin/true]")), "n1");
     awaitSuccesses(1);
     assertThat(new ApplicationStatus(List.of(), runner.status()).failedCommands()).hasSize(1);
 
     elect(config(web("onStateChange: [/bin/false]")), "n2");
     await().atMost(LIMIT).until(() -> runner.status().getLast().failed());
-    assertThat(new ApplicationStatus(List.of(), runner.status()).failedCommands()).isEmpty();
+    assertThat(new ApplicationStatus(List.of(), runner.status()).failedCommands())
+        .singleElement()
+        .matches(problem -> problem.message().contains("onStateChange of web failed"));
   }
 
   /** Returns the manual's block that has {@code original}, with a stand-in for that. */

@@ -8,6 +8,7 @@ import dev.starling.speaker.status.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The state of all health checks and commands. */
 public record ApplicationStatus(
@@ -16,7 +17,7 @@ public record ApplicationStatus(
   /** The one command that is repeated, and has problems of its own. */
   public static final String ROUTE_COMMAND = "routeCommand";
 
-  /** The one command that gives the application no role. */
+  /** The command that reports each change of state. */
   public static final String ON_STATE_CHANGE = "onStateChange";
 
   /** The status of a speaker that has neither. */
@@ -31,7 +32,7 @@ public record ApplicationStatus(
     return down;
   }
 
-  /** Returns the services whose latest command failed, and so may be in the wrong role. */
+  /** Returns the failures of each service's latest claim or release, and of its latest report. */
   public List<Problem> failedCommands() {
     Map<String, Command> latest = new TreeMap<>();
     commands.stream()
@@ -41,16 +42,29 @@ public record ApplicationStatus(
             each ->
                 latest.merge(
                     each.service(), each, (a, b) -> b.sinceNanos() - a.sinceNanos() > 0 ? b : a));
-    return latest.values().stream()
+    return Stream.concat(
+            latest.values().stream(),
+            commands.stream().filter(each -> each.command().equals(ON_STATE_CHANGE)))
         .filter(each -> each.state().equals("failed"))
-        .map(
-            each ->
-                ProblemCode.COMMAND_FAILED.of(
-                    "The command %s of %s failed, so the application may be in the wrong role."
-                        .formatted(each.command(), each.service()),
-                    "`starling status` on that node shows the error. Correct it; a restart of the speaker"
-                        + " runs the command again."))
+        .map(ApplicationStatus::failure)
         .toList();
+  }
+
+  private static Problem failure(Command failed) {
+    boolean report = failed.command().equals(ON_STATE_CHANGE);
+    return ProblemCode.COMMAND_FAILED.of(
+        "The command %s of %s failed, so %s."
+            .formatted(
+                failed.command(),
+                failed.service(),
+                report
+                    ? "a change of state may have had no effect"
+                    : "the application may be in the wrong role"),
+        "`starling status` on that node shows the error. Correct it; "
+            + (report
+                ? "the next change runs the command again, and a restart of the speaker clears"
+                    + " this warning."
+                : "a restart of the speaker runs the command again."));
   }
 
   /**
