@@ -146,6 +146,17 @@ class MixedSimTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"primary", "standby"})
+  @Tag("exhaustive")
+  void aHostWithoutItsLinkReportsAFault(String host) {
+    String script = "hosts 2\nsimulate one-service\ncable " + host + " for 9s\nwait 9s\n";
+    MixedPlayer player = MixedScripts.players(Script.parse("cable", script), EXCUSES).getFirst();
+    player.run();
+    assertThat(player.cluster.story())
+        .containsSubsequence("== cable", "as faulty: link-lost", "as standby: link-returned");
+  }
+
   static List<ScriptFile> scripts() {
     return CHOICE.equals(ScriptFile.ALL)
         ? ScriptFile.select(HOME, CHOICE)

@@ -46,7 +46,12 @@ final class MixedStates {
       String service = report.service().name();
       StateChange change = report.change();
       cluster.say(
-          "%s reports %s as %s: %s".formatted(host, service, change.to().word(), change.reason()));
+          "%s reports %s as %s: %s %s"
+              .formatted(host, service, change.to().word(), change.reason(), change.peer())
+              .strip());
+      if (change.to() == HostState.OWNER && change.reason().matches("moved|failover")) {
+        assertThat(change.peer()).as("the previous owner on " + host).isNotEmpty();
+      }
       assertThat(change.from()).as("the old state on " + host).isEqualTo(get(service));
       if (change.from() == change.to()) {
         assertThat(change.reason()).as("a report of no change").isIn("flapping", "start");

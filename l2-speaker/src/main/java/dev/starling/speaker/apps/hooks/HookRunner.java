@@ -120,7 +120,7 @@ public final class HookRunner {
     stallGraceNanos = graceNanos;
   }
 
-  /** Sets what each {@code onClaim} waits for on its own thread. */
+  /** Sets what each command for a new owner waits for on its own thread. */
   public void beforeClaim(Runnable wait) {
     beforeClaim = wait;
   }
@@ -297,6 +297,9 @@ public final class HookRunner {
             node, name, ON_STATE_CHANGE, program, hooks.timeout(), run, change.to(), change);
     Runnable task =
         () -> {
+          if (change.to() == HostState.OWNER) {
+            beforeClaim.run();
+          }
           Exit exit = executor.apply(invocation, this::isReporting);
           // The next speaker repeats a report that a restart has killed.
           if (exit.kind() != Exit.Kind.WITHDRAWN) {

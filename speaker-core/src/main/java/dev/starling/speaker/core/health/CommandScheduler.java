@@ -281,9 +281,13 @@ public final class CommandScheduler<T> {
   public void ended(Start<T> start) {
     for (Entry entry : running.keySet()) {
       if (start.equals(running.get(entry)) && entry.states != null && !entry.withdrawn) {
-        entry.states.commandEnded(start.state);
-        if (!entry.removed && isKnown(entry, start.state)) {
-          entry.states.record(start.state, start.run.owned(), null);
+        // Without a link onRelease gets BACKUP, and its scripts rely on that.
+        boolean linkless = start.state == HostState.STANDBY && lacksLink(entry.service);
+        HostState state = linkless ? HostState.FAULTY : start.state;
+        entry.states.linkIs(!lacksLink(entry.service));
+        entry.states.commandEnded(state);
+        if (!entry.removed && isKnown(entry, state)) {
+          entry.states.record(state, start.run.owned(), null);
         }
       }
     }
@@ -352,13 +356,29 @@ public final class CommandScheduler<T> {
     if (owners != null && (draining || (!owned.isEmpty() && states.hasGivenUp()))) {
       // The tracker keeps an IP through its drain and a little longer, but the host is no owner.
       owned = owned.stream().filter(ip -> node.equals(owners.byIp().get(ip))).toList();
-      String peer = owners.byIp().getOrDefault(service.ips.getFirst(), "");
+      // The peer's file may lack some of the IPs.
+      String peer =
+          service.ips.stream()
+              .map(ip -> owners.byIp().get(ip))
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse("");
       drain = owned.isEmpty() ? new StateChanges.Drain(peer, service.hasOnRelease) : null;
     }
-    HostState state = HostState.of(!owned.isEmpty(), healthy.test(service.name));
+    boolean fit = healthy.test(service.name) && !lacksLink(service);
+    HostState state = HostState.of(!owned.isEmpty(), fit);
     if ((!owned.isEmpty() || drain != null || !owns.contains(null)) && isKnown(entry, state)) {
+      states.linkIs(!lacksLink(service));
+      if (fit && !service.hasCommands()) {
+        states.recover();
+      }
       states.observe(state, owned, drain, nowNanos);
     }
+  }
+
+  private boolean lacksLink(Service<T> service) {
+    Owners owners = observed.owners;
+    return owners != null && owners.unreachable().containsAll(service.ips);
   }
 
   /** A stop passes through other states, and a standby without results may yet be faulty. */

@@ -4,7 +4,7 @@ package dev.starling.speaker.core.health;
 public enum HostState {
   OWNER("owner", "MASTER"),
   STANDBY("standby", "BACKUP"),
-  /** The host owns no IP of the service, and a check fails. */
+  /** The host owns no IP of the service, and a check fails or it has no link for the IPs. */
   FAULTY("faulty", "FAULT"),
   STOPPED("stopped", "STOP");
 

@@ -86,6 +86,9 @@ public final class ServiceTracker {
       String owner = together ? shared : now.owners().get(ip);
       if (!node.equals(owner) && (drains || now.draining().contains(ip))) {
         doubtedNanos.remove(ip);
+        if (owner != null && now.settled()) {
+          lastOwners.put(ip, owner);
+        }
         continue;
       }
       boolean first = transitions.owns(ip) == null;
@@ -97,12 +100,13 @@ public final class ServiceTracker {
       if (now.silence() != null) {
         transitions.record(ip, new Change(false, now.silence(), ""));
       } else if (node.equals(owner)) {
-        transitions.record(ip, claim(lastOwners.get(ip), first, now.members()));
+        transitions.record(ip, claim(lastOwners.get(ip), now.members()));
       } else if (!first || (owner != null && now.settled()) || nowNanos - decidedNanos >= 0) {
         String reason = first ? START : !healthy ? UNHEALTHY : owner == null ? "silent" : "moved";
         transitions.record(ip, new Change(false, reason, owner == null ? "" : owner));
       }
-      if (owner != null) {
+      // A win without a permit is no ownership, and a starting speaker names false owners.
+      if (owner != null && (node.equals(owner) ? now.silence() == null : !first || now.settled())) {
         lastOwners.put(ip, owner);
       }
     }
@@ -114,8 +118,13 @@ public final class ServiceTracker {
     for (List<ServiceIp> unit : together ? List.of(ips) : ips.stream().map(List::of).toList()) {
       if (unit.stream().anyMatch(takenOver::contains)
           && unit.stream().noneMatch(draining::contains)) {
-        unit.forEach(
-            ip -> transitions.record(ip, new Change(false, START, owners.getOrDefault(ip, ""))));
+        for (ServiceIp ip : unit) {
+          String owner = owners.getOrDefault(ip, "");
+          transitions.record(ip, new Change(false, START, owner));
+          if (!owner.isEmpty() && !owner.equals(node)) {
+            lastOwners.put(ip, owner);
+          }
+        }
       }
     }
   }
@@ -159,8 +168,8 @@ public final class ServiceTracker {
     return other;
   }
 
-  private Change claim(@Nullable String previous, boolean first, Set<String> members) {
-    if (first || previous == null) {
+  private Change claim(@Nullable String previous, Set<String> members) {
+    if (previous == null) {
       return new Change(true, START, "");
     }
     if (previous.equals(node)) {

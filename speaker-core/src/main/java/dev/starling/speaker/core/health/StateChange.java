@@ -23,6 +23,11 @@ public record StateChange(
     return new StateChange(from, to, reason, peer, owned, true);
   }
 
+  /** Whether the host gains, loses or has the IPs. */
+  boolean concernsOwner() {
+    return from == HostState.OWNER || to == HostState.OWNER;
+  }
+
   /** Returns one change that stands for this one and {@code later}. */
   StateChange mergedWith(StateChange later) {
     String why = later.to == HostState.STOPPED ? later.reason : "flapping";

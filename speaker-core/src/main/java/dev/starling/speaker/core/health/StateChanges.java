@@ -14,7 +14,7 @@ final class StateChanges {
   /** The most changes that wait, and the most that are reported without a pause. */
   static final int BURST = 8;
 
-  /** The time between two reports after a burst. */
+  /** The time between two reports of a standby after a burst. */
   static final long PACE_NANOS = 10_000_000_000L;
 
   /** How long a change must last if the host may be about to take its IPs back. */
@@ -39,6 +39,14 @@ final class StateChanges {
   /** The state that {@code onClaim} or {@code onRelease} got, until the state has followed it. */
   private @Nullable HostState commanded;
 
+  /** The peer that got the IPs last, from which they may return during their drain. */
+  private String successor = "";
+
+  private boolean linked = true;
+
+  /** Whether the host has lacked its link since it became faulty. */
+  private boolean lostLink;
+
   private long heldUntilNanos = Instants.NEVER;
 
   /** When a whole burst is available again. */
@@ -62,6 +70,26 @@ final class StateChanges {
     commanded = given;
   }
 
+  /** Takes whether the host has a link for the service, which is a reason of the next change. */
+  void linkIs(boolean usable) {
+    linked = usable;
+  }
+
+  /**
+   * Ends a fault at once, even if the host has claimed the IPs already. Without other commands, a
+   * script for the standby may have to prepare what the one for the owner needs.
+   */
+  void recover() {
+    if (state == HostState.FAULTY) {
+      add(new StateChange(state, HostState.STANDBY, recovery(), "", List.of(), false));
+      state = HostState.STANDBY;
+    }
+  }
+
+  private String recovery() {
+    return lostLink ? "link-returned" : "recovered";
+  }
+
   /** Records the present state. A recovery, and a drain without a successor, must first last. */
   void observe(HostState next, List<ServiceIp> owned, @Nullable Drain drain, long nowNanos) {
     boolean recovers = state == HostState.FAULTY && next == HostState.STANDBY && cause == null;
@@ -78,9 +106,12 @@ final class StateChanges {
   void record(HostState next, List<ServiceIp> owned, @Nullable Drain drain) {
     if (next != state || (commanded != null && commanded != next)) {
       String peer = cause != null ? cause.peer() : drain != null ? drain.peer : "";
+      peer = cause == null && next == HostState.OWNER ? successor : peer;
       boolean handled = commanded == next || (drain != null && drain.released);
       add(new StateChange(state, next, reasonOf(next, peer), peer, owned, handled));
     }
+    successor = drain == null || drain.peer.isEmpty() ? successor : drain.peer;
+    lostLink = next == HostState.FAULTY && (!linked || (lostLink && state == next));
     state = next;
     cause = null;
     commanded = null;
@@ -91,12 +122,15 @@ final class StateChanges {
     if (state == HostState.STOPPED) {
       return ServiceTracker.START;
     }
+    if (next == HostState.FAULTY && !linked) {
+      return "link-lost";
+    }
     if (cause != null) {
       return cause.reason();
     }
     return switch (next) {
       case FAULTY -> ServiceTracker.UNHEALTHY;
-      case STANDBY -> state != HostState.OWNER ? "recovered" : peer.isEmpty() ? "silent" : "moved";
+      case STANDBY -> state != HostState.OWNER ? recovery() : peer.isEmpty() ? "silent" : "moved";
       // The IPs have returned during their drain.
       case OWNER, STOPPED -> "moved";
     };
@@ -134,15 +168,24 @@ final class StateChanges {
     return state == HostState.STOPPED && waiting.isEmpty();
   }
 
-  /** Takes the next change; null if there is none, or if it must wait for the pace. */
+  /**
+   * Takes the next change; null if there is none, or if it must wait for the pace. A move never
+   * waits, because its script may start the application.
+   */
   @Nullable StateChange poll(long nowNanos) {
     if (waiting.isEmpty()) {
       return null;
     }
     long debtNanos = restedNanos == Instants.NEVER ? 0 : Math.max(0, restedNanos - nowNanos);
     if (debtNanos > (BURST - 1) * PACE_NANOS && state != HostState.STOPPED) {
-      mergeDownTo(1);
-      return null;
+      while (waiting.size() > 1
+          && !waiting.getFirst().concernsOwner()
+          && !waiting.get(1).concernsOwner()) {
+        waiting.addFirst(waiting.removeFirst().mergedWith(waiting.removeFirst()));
+      }
+      if (waiting.stream().noneMatch(StateChange::concernsOwner)) {
+        return null;
+      }
     }
     restedNanos = nowNanos + Math.min(debtNanos + PACE_NANOS, BURST * PACE_NANOS);
     return waiting.removeFirst();

@@ -304,6 +304,19 @@ public final class OwnerTable {
     return linkless;
   }
 
+  /** Returns the IPs that a node may own, but has no usable link for. */
+  Set<ServiceIp> unreachableFrom(NodeFacts facts) {
+    Set<ServiceIp> ips = new HashSet<>();
+    rankings.forEach(
+        (ip, ranking) -> {
+          var terms = ranking.demand().eligibility().of(facts.node());
+          if (terms != null && Collections.disjoint(facts.usableLinks(), terms.links())) {
+            ips.add(ip);
+          }
+        });
+    return ips;
+  }
+
   /**
    * Whether {@code node} has lost the subnet of {@code ip}, or of an IP that must share its owner.
    */

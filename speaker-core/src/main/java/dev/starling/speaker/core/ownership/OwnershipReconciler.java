@@ -68,6 +68,7 @@ public final class OwnershipReconciler implements ElectionPart {
   private Set<ServiceIp> takenOverAtElection = Set.of();
   private long takenOverDueNanos = Instants.NEVER;
   private SortedSet<ServiceIp> linkless = new TreeSet<>();
+  private Set<ServiceIp> unreachable = Set.of();
   private @Nullable Owners owners;
 
   public OwnershipReconciler(
@@ -255,6 +256,7 @@ public final class OwnershipReconciler implements ElectionPart {
     takenOverAtElection = Set.copyOf(takenOver);
     SortedSet<ServiceIp> without = table.linkless(inputs.facts());
     linkless = without.equals(linkless) ? linkless : without;
+    followOwnLinks(inputs.self());
     claims.resume(inputs.resuming());
     ViewChange view = step.viewChange();
     Claims.Outcome outcome = claims.compare(before, table, inputs.facts(), view.leavers(), trigger);
@@ -306,6 +308,14 @@ public final class OwnershipReconciler implements ElectionPart {
     }
   }
 
+  /** A speaker that settles may not have opened its links yet, so it can only regain them. */
+  private void followOwnLinks(@Nullable NodeFacts self) {
+    if (self != null && (self.settled() || !unreachable.isEmpty())) {
+      Set<ServiceIp> next = table.unreachableFrom(self);
+      unreachable = next.equals(unreachable) ? unreachable : next;
+    }
+  }
+
   /*
    * Updates the snapshot of the owners. This runs in every step, so the large collections must stay
    * the same objects while unchanged.
@@ -317,7 +327,8 @@ public final class OwnershipReconciler implements ElectionPart {
             linkless,
             Objects.requireNonNull(step.plan()),
             new TreeSet<>(members.names(members.members())),
-            own.effective().settled() && members.isOldest(table.stale()));
+            own.effective().settled() && members.isOldest(table.stale()),
+            unreachable);
     owners = next.equals(owners) ? owners : next;
   }
 

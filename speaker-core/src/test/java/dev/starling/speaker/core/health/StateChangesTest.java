@@ -35,6 +35,7 @@ class StateChangesTest {
   private boolean commandsHang;
   private String owner = "b";
   private Set<ServiceIp> draining = Set.of();
+  private Set<ServiceIp> unreachable = Set.of();
   private long nowNanos;
   private CommandScheduler<String> scheduler = newScheduler();
 
@@ -145,12 +146,66 @@ class StateChangesTest {
     configure("web", false);
     List<String> all = new ArrayList<>();
     for (int second = 0; second < 600; second++) {
-      owner = second % 2 == 0 ? "b" : "a";
+      healthy = second % 2 == 0;
       all.addAll(pass(1));
     }
     all.addAll(pass(10));
     assertThat(all).hasSizeBetween(60, 70).anyMatch(it -> it.endsWith("flapping"));
-    assertThat(stored).isEqualTo(HostState.OWNER);
+    assertThat(stored).isEqualTo(HostState.FAULTY);
+  }
+
+  @Test
+  void aMoveIsNeitherPacedNorMerged() {
+    configure("web", false);
+    for (int second = 0; second <= 30; second++) {
+      healthy = second % 2 == 0;
+      pass(1);
+    }
+    for (int round = 0; round < 10; round++) {
+      owner = "a";
+      assertThat(pass(1)).endsWith("standby owner moved");
+      owner = "b";
+      assertThat(pass(1)).containsExactly("owner standby moved");
+    }
+  }
+
+  @Test
+  void withoutOtherCommandsARecoveryPrecedesTheClaim() {
+    healthy = false;
+    configure("web", false);
+    pass(1);
+    healthy = true;
+    owner = "a";
+    assertThat(pass(1)).containsExactly("faulty standby recovered", "standby owner moved");
+  }
+
+  @Test
+  void aLostLinkIsAFaultButOnReleaseGetsBackup() {
+    owner = "a";
+    configure("web", true);
+    pass(1);
+    owner = "b";
+    unreachable = Set.of(IP);
+    assertThat(pass(1)).containsExactly("BACKUP", "owner faulty link-lost handled");
+    unreachable = Set.of();
+    assertThat(pass(3)).containsExactly("faulty standby link-returned");
+    unreachable = Set.of(IP);
+    assertThat(pass(1)).containsExactly("standby faulty link-lost");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void ipsThatReturnDuringTheirDrainNameThePeer(boolean inherited) {
+    owner = "a";
+    configure("web", false);
+    pass(inherited ? 0 : 1);
+    owner = "b";
+    draining = Set.of(IP);
+    pass(1);
+    owner = "a";
+    reportsHang = true;
+    assertThat(pass(1)).containsExactly("standby owner moved");
+    assertThat(slowReports.getFirst().change().peer()).isEqualTo("b");
   }
 
   @Test
@@ -246,7 +301,12 @@ class StateChangesTest {
     SortedSet<String> nodes = Cast.setOf("a", "b");
     var owners =
         new Owners(
-            new TreeMap<>(Map.of(IP, owner)), new TreeSet<>(), Cast.plan(nodes), nodes, false);
+            new TreeMap<>(Map.of(IP, owner)),
+            new TreeSet<>(),
+            Cast.plan(nodes),
+            nodes,
+            false,
+            unreachable);
     Election election = Election.NONE.next(owners, true, false, draining, Set.of());
     for (long end = nowNanos + seconds * 1_000_000_000L; nowNanos < end; ) {
       nowNanos += CommandScheduler.TICK_NANOS;
