@@ -32,11 +32,11 @@ class KeepalivedSwitchIT {
   /** Longer than keepalived's timeout, and than a speaker's repeated announcements. */
   private static final int QUIET_MILLIS = 5_000;
 
-  /** An imported {@code notify} would add {@code onClaim}, which needs the router as a witness. */
-  private static final String STATE_COMMAND =
+  /** The old state and the reason are empty under keepalived. */
+  private static final String NOTIFY =
       """
-          onStateChange:
-            [sh, -c, "echo $STARLING_OLD_STATE $STARLING_NEW_STATE $STARLING_REASON >>/root/states"]
+      #!/bin/sh
+      echo "$@" $STARLING_OLD_STATE $STARLING_REASON >>/root/states
       """;
 
   private DebianPair pair;
@@ -48,12 +48,14 @@ class KeepalivedSwitchIT {
     pair = new DebianPair(shared);
     pair.prepare();
     guide = new Guide("keepalived.md", pair);
+    Files.writeString(shared.resolve("notify"), NOTIFY);
     for (String node : NODES.reversed()) {
       Files.writeString(shared.resolve(node + ".conf"), keepalivedConf(Plan.number(node)));
       pair.on(node)
           .run(
               """
           ufw allow proto vrrp from 192.0.2.0/24
+          install -m 755 /mnt/notify /etc/keepalived/notify
           install -m 644 /mnt/$(hostname).conf /etc/keepalived/keepalived.conf
           systemctl enable --now keepalived
           """);
@@ -83,6 +85,7 @@ class KeepalivedSwitchIT {
           track_script {
             proxy
           }
+          notify /etc/keepalived/notify
         }
         """
         .formatted(110 - number, number, 3 - number);
@@ -104,6 +107,7 @@ class KeepalivedSwitchIT {
               """
           dpkg --install /mnt/starling_*.deb
           starling import keepalived n1=/mnt/n1.conf n2=/mnt/n2.conf >/etc/starling/starling.yaml
+          : >/root/states
           umask 077; echo the-key-of-this-pair-of-hosts >/etc/starling/key
           """);
     }
@@ -127,22 +131,17 @@ class KeepalivedSwitchIT {
   @Test
   @Order(3)
   void theStateCommandShowsEachChangeOfTheStandby() {
-    for (String node : NODES) {
-      pair.on(node)
-          .run(
-              "echo \"$1\" >>/etc/starling/starling.yaml; systemctl reload starling",
-              STATE_COMMAND);
-    }
-    assertReported("n2", "stopped owner start");
-    assertReported("n1", "stopped standby start");
+    // Each keepalived has reported its stop, with its own priority.
+    assertReported("n2", "MASTER 109 stopped start", "STOP 108");
+    assertReported("n1", "STOP 109", "BACKUP 109 stopped start");
     pair.on("n1").run("systemctl stop haproxy");
-    assertReported("n1", "standby faulty unhealthy");
+    assertReported("n1", "FAULT 109 standby unhealthy");
     pair.on("n1").run("systemctl start haproxy");
-    assertReported("n1", "faulty standby recovered");
+    assertReported("n1", "BACKUP 109 faulty recovered");
     pair.on("n1").run("systemctl stop starling");
-    assertReported("n1", "standby stopped stop");
+    assertReported("n1", "STOP 109 standby stop");
     pair.on("n1").run("systemctl start starling");
-    assertReported("n1", "stopped standby start");
+    assertReported("n1", "BACKUP 109 stopped start");
 
     assertServedOnlyBy("n2");
     assertThat(pair.on("n2").run("cat /root/states")).isEmpty();
@@ -160,13 +159,13 @@ class KeepalivedSwitchIT {
     pair.awaitServedBy("n1");
     var _ = client.take();
     assertServedOnlyBy("n1");
-    assertReported("n1", "standby owner failover");
+    assertReported("n1", "MASTER 109 standby failover");
 
     pair.lan().ip("address add 192.0.2.1/24 dev lan\n");
     assertServedOnlyBy("n1");
     pair.boot("n2");
     pair.await("n1", "starling status --check", "2 of 2 nodes are up");
-    assertReported("n2", "stopped standby start");
+    assertReported("n2", "BACKUP 109 stopped start");
     assertServedOnlyBy("n1");
     assertThat(pair.on("n1").run("cat /root/states")).isEmpty();
   }
@@ -183,12 +182,12 @@ class KeepalivedSwitchIT {
     pair.awaitServedBy("n2");
   }
 
-  /** Asserts the one change that a host has reported since the last call. */
-  private void assertReported(String node, String change) {
+  /** Asserts what the notify script of a host has got since the last call. */
+  private void assertReported(String node, String... changes) {
     pair.host(node).await("test -s /root/states");
     assertThat(pair.on(node).run("cat /root/states; : >/root/states"))
         .as(pair::logs)
-        .isEqualTo(change);
+        .isEqualTo("INSTANCE web " + String.join("\nINSTANCE web ", changes));
   }
 
   private void assertServedOnlyBy(String node) {

@@ -11,151 +11,158 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the commands of a service. A {@code notify} script may promote or demote, so a move runs
- * it from {@code onClaim} or {@code onRelease}. {@code onStateChange} runs it for a standby's
- * changes.
+ * Writes the {@code onStateChange} of a service, which runs all its scripts and sends its mail.
+ * {@code onClaim} would keep a lone standby from serving where keepalived serves.
  */
 final class HooksWriter {
-  private static final List<String> RELEASED = List.of("BACKUP", "FAULT", "STOP");
+  private static final List<String> STATES = List.of("MASTER", "BACKUP", "FAULT", "STOP");
 
-  private static final String FAULT_IS_BACKUP =
-      "[ $STARLING_STATE = FAULT ] && STARLING_STATE=BACKUP";
+  /** In keepalived a weighted check demotes a master, and changes no state of a backup. */
+  private static final String ONLY_A_LINK_IS_A_FAULT =
+      "case $STARLING_REASON:$STARLING_OLD_STATE:$STARLING_STATE in link-*) ;;"
+          + " *:standby:FAULT|*:faulty:BACKUP) exit 0;; *:FAULT) STARLING_STATE=BACKUP;; esac";
+
+  private static final String FAILED_OWNER_IS_BACKUP =
+      "[ $STARLING_OLD_STATE:$STARLING_STATE = owner:FAULT ] && STARLING_STATE=BACKUP";
 
   private final Service service;
   private final boolean demotes;
   private final boolean excludes;
+  private final boolean balanced;
   private final Report report;
-  private final List<String> onStateChange = new ArrayList<>();
+  private final List<Notification> all;
 
-  /** The flags say whether the service has a check with that {@code onFailure}. */
-  HooksWriter(Service service, boolean demotes, boolean excludes, Report report) {
+  /** The first two flags say whether the service has a check with that {@code onFailure}. */
+  HooksWriter(Service service, boolean demotes, boolean excludes, boolean balanced, Report report) {
     this.service = service;
     this.demotes = demotes;
     this.excludes = excludes;
+    this.balanced = balanced;
     this.report = report;
+    all = service.members().stream().flatMap(member -> of(member).stream()).toList();
   }
 
   /** Returns the lines, relative to the service's keys. {@code mail} is a shell command. */
   List<String> lines(@Nullable String mail) {
-    List<String> lines = new ArrayList<>();
-    hook("onClaim", List.of("MASTER"), lines);
-    hook("onRelease", RELEASED, lines);
-    List<Notification> all = service.members().stream().flatMap(m -> of(m).stream()).toList();
-    all.forEach(this::reportTiming);
-    if (mail != null) {
-      onStateChange.add(mail);
+    if (all.isEmpty() && mail == null) {
+      return List.of();
     }
-    if (!onStateChange.isEmpty()) {
-      String argv = Text.yaml(shell(onStateChange));
-      if (Validator.faultOf("onStateChange", argv) != null) {
-        report.missing(
-            service.lead().block(), "its scripts and mail are too long; fill in onStateChange");
-        argv = Text.yaml(List.of(Script.PLACEHOLDER));
-      }
-      lines.add("onStateChange: " + argv);
+    List<String> lines = new ArrayList<>(List.of("onStateChange: " + Text.yaml(command(mail))));
+    if (all.isEmpty()) {
+      return lines;
+    }
+    all.forEach(this::reportDifferences);
+    lines.add("commandTimeout: 10m  # keepalived had no limit");
+    if (!balanced) {
+      lines.add("probePorts: []  # the scripts may stop the application on a standby");
     }
     Set<String> users = new HashSet<>();
     all.forEach(notification -> users.add(Objects.toString(notification.script().user(), "")));
     if (users.size() > 1) {
       note(Kind.MISSING, all, "the scripts run as different users; fill in one for all");
       lines.add("commandUser: " + Text.placeholder("user"));
-    } else if (!all.isEmpty() && !users.contains("")) {
+    } else if (!users.contains("")) {
       lines.add("commandUser: " + Text.yaml(users.iterator().next()));
     }
     return lines;
   }
 
-  private void reportTiming(Notification notification) {
+  private void reportDifferences(Notification notification) {
     Place place = notification.directive().place();
-    report.add(
-        Kind.CHANGED,
-        place,
-        "the scripts of a move now run one at a time, and each script is killed after 30 s; raise"
-            + " commandTimeout if one takes longer");
-    if (!"MASTER".equals(notification.state())) {
+    if (notification.state() == null || "MASTER".equals(notification.state())) {
       report.add(
           Kind.CHANGED,
           place,
-          "a lost link gives BACKUP, and a host that recovers and claims at once skips BACKUP; make"
-              + " sure that FAULT and BACKUP each demote the application");
+          "if the script promotes something, such as a database or DRBD, move that to onClaim and"
+              + " the demotion to onRelease; a lone standby then promotes only while its witness"
+              + " answers, so the service stays down if the owner and the router fail together;"
+              + " see docs/guides/keepalived.md#scripts");
+    }
+    report.add(
+        Kind.CHANGED,
+        place,
+        "the scripts of a service now run one at a time, so each must end; commandTimeout kills"
+            + " one that does not");
+    if (notification.state() == null && notification.type().equals("INSTANCE")) {
+      report.changed(
+          notification.directive(), "its last argument, the priority, is now a constant");
     }
   }
 
-  private void hook(String key, List<String> states, List<String> lines) {
-    List<List<Notification>> byHost = new ArrayList<>();
-    for (Member member : service.ranked()) {
-      List<Notification> own =
-          of(member).stream().filter(n -> n.state() == null || states.contains(n.state())).toList();
-      if (!own.isEmpty()) {
-        byHost.add(own);
-      }
+  private List<String> command(@Nullable String mail) {
+    List<String> steps = all.isEmpty() ? List.of() : scripts();
+    if (steps.contains(Script.PLACEHOLDER)) {
+      return List.of(Script.PLACEHOLDER);
     }
-    if (byHost.isEmpty()) {
-      return;
+    String text = String.join("; ", steps);
+    if (mail != null) {
+      // The mail keeps Starling's state, and a server that hangs must not hold up the next script.
+      text = steps.isEmpty() ? mail : "(%s); s=$?; %s -m 10 && exit $s".formatted(text, mail);
     }
-    List<Notification> all = byHost.stream().flatMap(List::stream).toList();
-    boolean faultIsBackup = states.equals(RELEASED) && faultIsBackup(all);
-    List<String> argv = argv(byHost.getFirst(), states, faultIsBackup);
-    if (byHost.stream().map(HooksWriter::commands).distinct().count() > 1) {
-      note(
-          Kind.MISSING,
-          all,
-          "the scripts differ between the hosts; fill in " + key + " with one that suits all");
-      argv = List.of(Script.PLACEHOLDER);
-    } else if (Validator.faultOf(key, Text.yaml(argv)) != null) {
-      note(Kind.MISSING, all, "it does not fit into one command; fill in " + key);
-      argv = List.of(Script.PLACEHOLDER);
-    } else if (byHost.size() < service.members().size()) {
-      note(Kind.CHANGED, all, "only some hosts have it; it now runs on all, so install it there");
+    List<String> argv = List.of("/bin/sh", "-c", text);
+    if (Validator.faultOf("onStateChange", Text.yaml(argv)) != null) {
+      report.missing(
+          service.lead().block(), "its scripts and mail are too long; fill in onStateChange");
+      return List.of(Script.PLACEHOLDER);
     }
-    for (Notification each : all) {
-      if (each.state() == null && each.type().equals("INSTANCE")) {
-        report.changed(each.directive(), "its last argument, the priority, is now a constant");
-      }
-    }
-    lines.add(key + ": " + Text.yaml(argv));
-    if (states.equals(RELEASED) && argv.equals(List.of(Script.PLACEHOLDER))) {
-      note(Kind.MISSING, all, "to run it for a standby's changes too, add it to onStateChange");
-    } else if (states.equals(RELEASED)) {
-      // If FAULT counts as BACKUP, a standby's check changes no state.
-      addStandbyScripts(byHost.getFirst(), faultIsBackup ? List.of("STOP") : RELEASED);
-    }
+    return argv;
   }
 
-  private void addStandbyScripts(List<Notification> notifications, List<String> states) {
-    List<String> steps = steps(notifications, states);
-    if (!steps.isEmpty()) {
-      String unhandled = states.stream().map(it -> "false:" + it).collect(Collectors.joining("|"));
-      onStateChange.add(
-          "case $STARLING_HANDLED:$STARLING_STATE in %s) %s;; esac"
-              .formatted(unhandled, String.join("; ", steps)));
+  /** Returns the shell commands for the scripts of all hosts, or a placeholder. */
+  private List<String> scripts() {
+    List<Notification> chosen = new ArrayList<>();
+    boolean usable = true;
+    for (String state : Stream.concat(STATES.stream(), Stream.of((String) null)).toList()) {
+      List<List<Notification>> byHost =
+          service.ranked().stream()
+              .map(it -> of(it).stream().filter(n -> Objects.equals(state, n.state())).toList())
+              .filter(own -> !own.isEmpty())
+              .toList();
+      List<Notification> same = byHost.stream().flatMap(List::stream).toList();
+      if (byHost.stream().map(HooksWriter::commands).distinct().count() > 1) {
+        note(
+            Kind.MISSING,
+            same,
+            "the scripts differ between the hosts; fill in onStateChange with one that suits all");
+        usable = false;
+      } else if (byHost.size() < service.members().size()) {
+        note(
+            Kind.CHANGED, same, "only some hosts have it; it now runs on all, so install it there");
+      }
+      byHost.stream().findFirst().ifPresent(chosen::addAll);
     }
+    List<String> steps = new ArrayList<>(faultRule());
+    steps.addAll(steps(chosen));
+    usable &= chosen.stream().noneMatch(each -> each.script().isPlaceholder());
+    return usable ? steps : List.of(Script.PLACEHOLDER);
   }
 
   /** Starling's state is FAULT after any failed check, keepalived's BACKUP after a weighted one. */
-  private boolean faultIsBackup(List<Notification> all) {
-    if (!demotes && !excludes) {
-      return false;
+  private List<String> faultRule() {
+    if (!excludes) {
+      return demotes ? List.of(ONLY_A_LINK_IS_A_FAULT) : List.of();
     }
-    List<Notification> onFault = all.stream().filter(n -> "FAULT".equals(n.state())).toList();
-    List<Notification> generic = all.stream().filter(n -> n.state() == null).toList();
-    if (excludes && !(onFault.isEmpty() && generic.isEmpty())) {
+    if (all.stream().anyMatch(each -> each.state() == null || "FAULT".equals(each.state()))) {
       if (demotes) {
-        note(Kind.CHANGED, all, "a failed weighted check now gives the state FAULT, not BACKUP");
+        List<Notification> affected =
+            all.stream()
+                .filter(n -> n.state() == null || n.state().matches("FAULT|BACKUP"))
+                .toList();
+        note(
+            Kind.CHANGED,
+            affected,
+            "a failed weighted check now gives the state FAULT, not BACKUP");
       }
-      return false;
+      return List.of();
     }
-    if (excludes) {
-      // Until its recovery the host would otherwise stay a primary beside its successor.
-      List<Notification> onBackup = all.stream().filter(n -> "BACKUP".equals(n.state())).toList();
-      note(Kind.CHANGED, onBackup, "it now runs when the owner's check fails, not on recovery");
-      return !onBackup.isEmpty();
-    }
-    note(Kind.MISSING, onFault, "all checks have weights, so a failure runs notify_backup instead");
-    return true;
+    // Until its recovery the host would otherwise stay a primary beside its successor.
+    List<Notification> onBackup = all.stream().filter(n -> "BACKUP".equals(n.state())).toList();
+    note(Kind.CHANGED, onBackup, "it now also runs when the owner fails, not only on recovery");
+    return onBackup.isEmpty() ? List.of() : List.of(FAILED_OWNER_IS_BACKUP);
   }
 
   private static List<Notification> of(Member member) {
@@ -168,36 +175,10 @@ final class HooksWriter {
         .collect(Collectors.toSet());
   }
 
-  /** One program where that is enough, else a shell that selects by the state. */
-  private static List<String> argv(
-      List<Notification> notifications, List<String> states, boolean faultIsBackup) {
-    if (notifications.stream().anyMatch(each -> each.script().isPlaceholder())) {
-      return List.of(Script.PLACEHOLDER);
-    }
-    if (states.size() == 1 && notifications.size() == 1) {
-      Notification only = notifications.getFirst();
-      if (only.state() != null) {
-        return only.script().argv();
-      }
-      if (!isShell(only)) {
-        List<String> argv = new ArrayList<>(only.script().argv());
-        argv.addAll(List.of(only.type(), only.name(), "MASTER", String.valueOf(only.priority())));
-        return argv;
-      }
-    }
-    List<String> steps = new ArrayList<>(faultIsBackup ? List.of(FAULT_IS_BACKUP) : List.of());
-    steps.addAll(steps(notifications, states));
-    return shell(steps);
-  }
-
-  private static List<String> shell(List<String> steps) {
-    return List.of("/bin/sh", "-c", String.join("; ", steps));
-  }
-
-  /** Returns the shell commands that run the scripts for each of {@code states}. */
-  private static List<String> steps(List<Notification> notifications, List<String> states) {
+  /** Returns the shell commands that run the scripts for the present state. */
+  private static List<String> steps(List<Notification> notifications) {
     Map<String, List<String>> statesByCommands = new LinkedHashMap<>();
-    for (String state : states) {
+    for (String state : STATES) {
       String commands =
           notifications.stream()
               .filter(each -> state.equals(each.state()))

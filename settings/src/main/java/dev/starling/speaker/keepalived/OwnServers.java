@@ -206,7 +206,7 @@ final class OwnServers {
                   report.missing(
                       each.directive(),
                       "a failed real server gave the state STOP, and now gives FAULT;"
-                          + " make sure that onRelease demotes the application then"));
+                          + " make sure that a script demotes the application then"));
     }
     return new Result(checks, stops);
   }

@@ -168,8 +168,10 @@ final class SettingsWriter {
     List<String> lines = draft.lines;
     boolean followsKeepalived = draft.checks.addAll(keepalivedCheck(service, directors));
     lines.addAll(ChecksWriter.section(draft.checks));
+    boolean balanced = lines.stream().anyMatch(line -> line.startsWith("balance:"));
     lines.addAll(
-        new HooksWriter(service, draft.demotes || followsKeepalived, draft.excludes, report)
+        new HooksWriter(
+                service, draft.demotes || followsKeepalived, draft.excludes, balanced, report)
             .lines(new MailWriter(files, report).command(service)));
     String origin =
         service.members().getFirst().instances().stream()

@@ -8,9 +8,6 @@ import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.keepalived.KeepalivedImport.Result;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -175,46 +172,8 @@ class ConversionTest {
         ImportCheck.hosts(
             instance("notify_backup \"/bin/follow b\""),
             instance("notify_backup \"/bin/follow a\""));
-    assertThat(result.settings()).contains("onRelease: [\"<FILL-IN-command>\"]");
+    assertThat(result.settings()).contains("onStateChange: [\"<FILL-IN-command>\"]");
     assertThat(report(result)).contains("a:2, b:2: notify_backup: the scripts differ");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "MASTER, 0, it's up/any INSTANCE i MASTER 100",
-    "BACKUP, 0, DOWN/any INSTANCE i BACKUP 100",
-    "FAULT, 0, a;b/any INSTANCE i FAULT 100",
-    "FAULT, -50, DOWN/any INSTANCE i BACKUP 100",
-    "STOP, -50, any INSTANCE i STOP 100"
-  })
-  @Tag("timed")
-  void theCommandsRunWhatKeepalivedRan(String state, int weight, String output)
-      throws IOException, InterruptedException {
-    String file =
-        """
-        vrrp_instance i {
-          virtual_ipaddress { 192.0.2.9 }
-          notify "echo any"
-          notify_master "echo \\"it's\\" up"
-          notify_backup "echo down | tr a-z A-Z"
-          notify_fault "echo 'a;b'"
-          track_script { s }
-        }
-        vrrp_script s {
-          script /bin/s
-        """
-            + "weight "
-            + weight
-            + "\n}";
-    var hooks = options(ImportCheck.hosts(file)).hooks();
-    var program =
-        Objects.requireNonNull(state.equals("MASTER") ? hooks.onClaim() : hooks.onRelease());
-    ProcessBuilder builder = new ProcessBuilder(program.argv()).redirectErrorStream(true);
-    builder.environment().put("STARLING_STATE", state);
-    Process process = builder.start();
-    assertThat(process.waitFor(Duration.ofSeconds(20))).isTrue();
-    assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .isEqualTo(output.replace('/', '\n') + "\n");
   }
 
   @Test
@@ -240,7 +199,7 @@ class ConversionTest {
         .contains("name: g\n    ips:\n      - {ip: 192.0.2.9, interfaces: [eth0]}")
         .contains("{ip: \"198.51.100.9/24\", interfaces: [eth1]}\n    together: true")
         .contains("address: link", "net/eth0/operstate", "net/eth1/operstate")
-        .contains("onClaim: [/bin/n, GROUP, g, MASTER, \"0\"]")
+        .contains("onStateChange: [/bin/sh, -c, \"/bin/n GROUP g $STARLING_STATE 0\"]")
         .doesNotContain("[/bin/s]");
     assertThat(report(result)).contains("a:7, b:7: s: keepalived ignores a weighted check");
   }
@@ -352,7 +311,7 @@ class ConversionTest {
             "peers[1].address",
             "services[0].ips[0]",
             "services[0].interfaces[0]",
-            "services[0].onClaim[0]");
+            "services[0].onStateChange[0]");
   }
 
   @Test

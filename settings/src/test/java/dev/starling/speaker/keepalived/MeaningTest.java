@@ -11,13 +11,10 @@ import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.keepalived.KeepalivedImport.Result;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -130,11 +127,10 @@ class MeaningTest {
 
   @ParameterizedTest
   @CsvSource({
-    "notify_master /bin/n, raise commandTimeout, true",
-    "notify_master /bin/n, a lost link gives BACKUP, false",
-    "notify_fault /bin/n, a lost link gives BACKUP, true",
-    "notify_stop /bin/n, a lost link gives BACKUP, true",
-    "notify /bin/n, a lost link gives BACKUP, true",
+    "notify_master /bin/n, one at a time, true",
+    "notify_master /bin/n, move that to onClaim, true",
+    "notify /bin/n, move that to onClaim, true",
+    "notify_fault /bin/n, move that to onClaim, false",
     "track_script { s }, one pass is now enough, true"
   })
   void anotherTimingIsReported(String line, String note, boolean reported) {
@@ -194,22 +190,6 @@ class MeaningTest {
 
     assertThat(report(ImportCheck.hosts(use + definition))).contains("after its use");
     assertThat(report(ImportCheck.hosts(definition + use))).doesNotContain("after its use");
-  }
-
-  @Test
-  @Tag("timed")
-  void aFailedOwnerWithoutAFaultScriptIsDemoted() throws IOException, InterruptedException {
-    Result result =
-        ImportCheck.hosts(
-            script("s", "/bin/s", "0") + instance("track_script { s }; notify_backup \"exit 7\""));
-    var builder =
-        new ProcessBuilder(Objects.requireNonNull(options(result).hooks().onRelease()).argv());
-    builder.environment().put("STARLING_STATE", "FAULT");
-    Process process = builder.start();
-
-    assertThat(process.waitFor(Duration.ofSeconds(20))).isTrue();
-    assertThat(process.exitValue()).isEqualTo(7);
-    assertThat(report(result)).contains("notify_backup: it now runs when the owner's check fails");
   }
 
   @Test

@@ -44,7 +44,7 @@ class OwnServersTest {
           unicast_src_ip      | #            | address: 192.0.2.2 | peers has its address
           192.0.2.<N> 3306    | 127.0.0.1    | onFailure: exclude | the host's address in peers
           server 192.0.2.9    | server 192.0.2.99 | onFailure: exclude | it became a check
-          priority 10<N>      | notify_stop /demote | onRelease   | gave the state STOP
+          priority 10<N>      | notify_stop /demote | onStateChange | gave the state STOP
           """)
   void theServerBecomesACheck(String from, String to, String setting, String note) {
     Result result = pair(FILE.replace(from, to));

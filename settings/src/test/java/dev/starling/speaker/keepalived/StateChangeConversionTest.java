@@ -32,28 +32,74 @@ class StateChangeConversionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0, BACKUP, false, down/any INSTANCE i BACKUP 100/",
-    "0, FAULT, false, any INSTANCE i FAULT 100/",
-    "0, STOP, false, end/any INSTANCE i STOP 100/",
-    "0, FAULT, true, ''",
-    "0, MASTER, true, ''",
-    "0, MASTER, false, ''",
-    "-50, FAULT, false, ''",
-    "-50, BACKUP, false, ''",
-    "-50, STOP, false, end/any INSTANCE i STOP 100/"
+    "0, standby, MASTER, moved, it's up/any INSTANCE i MASTER 100/",
+    "0, owner, BACKUP, moved, DOWN/any INSTANCE i BACKUP 100/",
+    "0, standby, FAULT, unhealthy, a;b/any INSTANCE i FAULT 100/",
+    "0, faulty, BACKUP, recovered, DOWN/any INSTANCE i BACKUP 100/",
+    "0, owner, STOP, stop, end/any INSTANCE i STOP 100/",
+    "-50, owner, FAULT, unhealthy, DOWN/any INSTANCE i BACKUP 100/",
+    "-50, stopped, FAULT, start, DOWN/any INSTANCE i BACKUP 100/",
+    "-50, standby, FAULT, unhealthy, ''",
+    "-50, faulty, BACKUP, recovered, ''",
+    "-50, standby, FAULT, link-lost, a;b/any INSTANCE i FAULT 100/",
+    "-50, faulty, BACKUP, link-returned, DOWN/any INSTANCE i BACKUP 100/",
+    "-50, faulty, STOP, stop, end/any INSTANCE i STOP 100/"
   })
-  void aStandbyRunsWhatKeepalivedRanAndNoScriptRunsTwice(
-      int weight, String state, boolean handled, String output)
+  void eachChangeRunsWhatKeepalivedRan(
+      int weight, String old, String state, String reason, String output)
       throws IOException, InterruptedException {
+    String file =
+        """
+        vrrp_script s {
+          script /bin/s
+          weight %s
+        }
+        vrrp_instance i {
+          virtual_ipaddress { 192.0.2.9 }
+          notify "echo any"
+          notify_master "echo \\"it's\\" up"
+          notify_backup "echo down | tr a-z A-Z"
+          notify_fault "echo 'a;b'"
+          notify_stop "echo end"
+          track_script { s }
+        }
+        """
+            .formatted(weight);
+    Result result = ImportCheck.hosts(file);
+
+    assertThat(outputOf(start(result, old, state, reason))).isEqualTo(output.replace('/', '\n'));
+  }
+
+  @Test
+  void scriptsNeedNoProofAndGetTimeButNoProbes() {
+    var service =
+        options(ImportCheck.hosts(instance("notify_master /bin/m; notify_backup /bin/b")));
+
+    assertThat(service.hooks().isEmpty()).isTrue();
+    assertThat(service.hooks().timeout()).hasMinutes(10);
+    assertThat(service.probePorts()).isEmpty();
+  }
+
+  @Test
+  void aFailedOwnerWithoutAFaultScriptIsDemoted() throws IOException, InterruptedException {
     Result result =
         ImportCheck.hosts(
-            "vrrp_script s {\nscript /bin/s\nweight %s\n}\n".formatted(weight)
-                + instance(
-                    "notify \"echo any\"; notify_master \"echo up\"; notify_backup \"echo down\";"
-                        + " notify_stop \"echo end\"; track_script { s }"));
+            "vrrp_script s {\nscript /bin/s\n}\n"
+                + instance("track_script { s }; notify_backup \"echo down\""));
 
-    assertThat(outputOf(start(result, state, handled))).isEqualTo(output.replace('/', '\n'));
-    assertThat(options(result).hooks().onClaim()).isNotNull();
+    assertThat(outputOf(start(result, "owner", "FAULT", "unhealthy"))).isEqualTo("down\n");
+    assertThat(outputOf(start(result, "standby", "FAULT", "unhealthy"))).isEmpty();
+    assertThat(outputOf(start(result, "faulty", "BACKUP", "recovered"))).isEqualTo("down\n");
+    assertThat(report(result)).contains("notify_backup: it now also runs when the owner fails");
+  }
+
+  @Test
+  void mailHidesNoFailureOfAScript() throws IOException, InterruptedException {
+    Result result = convert(MAIL + "; no_email_faults", "smtp_alert; notify_fault \"exit 7\"");
+    Process process = start(result, "owner", "FAULT", "link-lost");
+
+    assertThat(process.waitFor(Duration.ofSeconds(20))).isTrue();
+    assertThat(process.exitValue()).isEqualTo(7);
   }
 
   @Test
@@ -69,9 +115,9 @@ class StateChangeConversionTest {
               "smtp_alert");
       assertThat(options(result).hooks().isEmpty()).isTrue();
       assertThat(report(result)).doesNotContain("Not carried over");
-      assertThat(outputOf(start(result, "FAULT", false))).isEmpty();
+      assertThat(outputOf(start(result, "standby", "FAULT", "unhealthy"))).isEmpty();
 
-      Process process = start(result, "MASTER", true);
+      Process process = start(result, "standby", "MASTER", "moved");
       assertThat(receive(server))
           .containsSubsequence(
               "EHLO lb",
@@ -124,7 +170,8 @@ class StateChangeConversionTest {
     return ImportCheck.hosts(globals(globals) + instance(own));
   }
 
-  private static Process start(Result result, String state, boolean handled) throws IOException {
+  private static Process start(Result result, String old, String state, String reason)
+      throws IOException {
     var program = Objects.requireNonNull(options(result).hooks().onStateChange());
     var builder = new ProcessBuilder(program.argv()).redirectErrorStream(true);
     builder
@@ -132,9 +179,8 @@ class StateChangeConversionTest {
         .putAll(
             Map.of(
                 "STARLING_STATE", state,
-                "STARLING_HANDLED", String.valueOf(handled),
-                "STARLING_OLD_STATE", "standby",
-                "STARLING_REASON", "moved",
+                "STARLING_OLD_STATE", old,
+                "STARLING_REASON", reason,
                 "STARLING_SERVICE", "i",
                 "STARLING_NODE", "a"));
     return builder.start();
