@@ -110,7 +110,11 @@ final class StateChanges {
       boolean handled = commanded == next || (drain != null && drain.released);
       add(new StateChange(state, next, reasonOf(next, peer), peer, owned, handled));
     }
-    successor = drain == null || drain.peer.isEmpty() ? successor : drain.peer;
+    if (next == HostState.OWNER) {
+      successor = "";
+    } else if (drain != null && !drain.peer.isEmpty()) {
+      successor = drain.peer;
+    }
     lostLink = next == HostState.FAULTY && (!linked || (lostLink && state == next));
     state = next;
     cause = null;
@@ -132,7 +136,7 @@ final class StateChanges {
       case FAULTY -> ServiceTracker.UNHEALTHY;
       case STANDBY -> state != HostState.OWNER ? recovery() : peer.isEmpty() ? "silent" : "moved";
       // The IPs have returned during their drain.
-      case OWNER, STOPPED -> "moved";
+      case OWNER, STOPPED -> peer.isEmpty() ? "resumed" : "moved";
     };
   }
 
