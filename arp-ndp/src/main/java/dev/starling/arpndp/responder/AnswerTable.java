@@ -157,6 +157,11 @@ public final class AnswerTable {
     return isOwned(index.find(ip));
   }
 
+  /** Whether {@code ip} is a service IP or a witness. */
+  boolean names(InetAddress ip) {
+    return index.find(ip) != AddressIndex.ABSENT;
+  }
+
   long macValue() {
     return macValue;
   }

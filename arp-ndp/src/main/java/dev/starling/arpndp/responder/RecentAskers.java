@@ -10,9 +10,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 
 /**
- * The machines that have sent a request on a link, as candidates for a probe. Each MAC address maps
- * to one slot, so a flood from one machine displaces at most one other. The capture thread adds
- * without a lock or an allocation. A slot that is read meanwhile only wastes a probe.
+ * The machines that have sent a request on a link, or that the kernel has resolved there, as
+ * candidates for a probe. Each MAC address maps to one slot, so a flood from one machine displaces
+ * at most one other. The capture thread adds without a lock or an allocation. A slot that is read
+ * meanwhile only wastes a probe.
  */
 final class RecentAskers {
   /** A prime, so that every byte of a MAC address selects the slot. */
@@ -33,11 +34,28 @@ final class RecentAskers {
   }
 
   void add(long mac, long high, long low) {
+    newest = store(mac, high, low);
+  }
+
+  /** Adds a machine that may have left, so it does not displace the newest. */
+  void addKnown(InetAddress address, MacAddress mac) {
+    byte[] ip = address.getAddress();
+    if (mac.value() % CAPACITY != newest || macs.get(newest) == 0) {
+      boolean ipv4 = ip.length == 4;
+      var _ =
+          store(
+              mac.value(),
+              ipv4 ? 0 : Octets.i64(ip, 0),
+              ipv4 ? IPV4_MAPPED | Integer.toUnsignedLong(Octets.i32(ip, 0)) : Octets.i64(ip, 8));
+    }
+  }
+
+  private int store(long mac, long high, long low) {
     int slot = (int) (mac % CAPACITY);
     highs.set(slot, high);
     lows.set(slot, low);
     macs.set(slot, mac);
-    newest = slot;
+    return slot;
   }
 
   /** Passes on the newest machine, and the next few in turn. For one thread. */

@@ -124,6 +124,14 @@ public final class Responder {
     askers.nextTurn(probe);
   }
 
+  /** Adds a neighbour that the kernel has resolved to those of {@link #nextAskers}. */
+  @Internal
+  public void addNeighbour(InetAddress address, MacAddress mac) {
+    if (mac.isUnicast() && !published.names(address)) {
+      askers.addKnown(address, mac);
+    }
+  }
+
   /**
    * Begins or ends a survey, which lasts a second at most. Meanwhile a reply to this link about an
    * owned IP goes to {@link Radar#probeAnswered}, and is no claim.

@@ -50,6 +50,23 @@ class RecentAskersTest {
     assertThat(probed).isEqualTo(kept ? List.of(source) : List.of());
   }
 
+  @ParameterizedTest
+  @CsvSource({"192.0.2.50, true", "2001:db8::50, true", "192.0.2.1, false", "192.0.2.100, false"})
+  void aNeighbourOfTheKernelIsKeptUnlessItIsAWitnessOrAServiceIp(String ip, boolean kept) {
+    var responder =
+        new Responder(() -> 0, () -> Long.MAX_VALUE, Radar.DEAF, Responder.answerLimit());
+    responder.publish(
+        AnswerTable.of(
+            ReferenceTable.OWN,
+            List.of(InetAddress.ofLiteral("192.0.2.100")),
+            List.of(InetAddress.ofLiteral("192.0.2.1"))));
+    responder.addNeighbour(InetAddress.ofLiteral(ip), new MacAddress(MAC));
+
+    List<InetAddress> probed = new ArrayList<>();
+    responder.nextAskers((each, _) -> probed.add(each));
+    assertThat(probed).isEqualTo(kept ? List.of(InetAddress.ofLiteral(ip)) : List.of());
+  }
+
   @Test
   void aFloodFromOneMachineDisplacesNoOther() {
     askers.add(MAC, 1);

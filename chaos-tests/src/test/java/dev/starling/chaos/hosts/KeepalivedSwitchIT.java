@@ -150,10 +150,8 @@ class KeepalivedSwitchIT {
   @Test
   @Order(4)
   void theStandbyServesWhenTheOwnerIsLostWithTheRouter() throws IOException {
-    // The standby learns of a client from its broadcast, and this one has sent none since n1 began.
-    pair.lan().ip("neighbour flush to 192.0.2.100\n");
-    assertServedOnlyBy("n2");
-
+    // The client never asks again, so only the standby's announcement can redirect it.
+    pair.lan().ip("ntable change name arp_cache dev lan base_reachable 3600000\n");
     pair.lan().ip("address delete 192.0.2.1/24 dev lan\n");
     pair.cutPower("n2");
     pair.awaitServedBy("n1");

@@ -6,12 +6,16 @@ import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkSocket;
 import dev.starling.arpndp.netlink.Reply;
 import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the kernel's routes and neighbours where a packet would go. For one thread. */
@@ -106,23 +110,41 @@ public final class NextHops implements AutoCloseable {
 
   /** Returns up to {@code limit} neighbours on a link whose replies the kernel awaits. */
   public List<ServiceIp> unresolved(int link, int limit) throws IOException {
-    List<ServiceIp> found = new ArrayList<>();
+    return List.copyOf(neighbours(link, limit, it -> it.state() == NUD_INCOMPLETE).keySet());
+  }
+
+  /** Returns up to {@code limit} neighbours on a link whose MAC addresses the kernel knows. */
+  public Map<ServiceIp, MacAddress> resolved(int link, int limit) throws IOException {
+    Map<ServiceIp, MacAddress> found = new LinkedHashMap<>();
+    neighbours(link, limit, it -> it.address() != null && it.address().length == MacAddress.LENGTH)
+        .forEach(
+            (ip, it) -> found.put(ip, MacAddress.read(Objects.requireNonNull(it.address()), 0)));
+    return found;
+  }
+
+  private Map<ServiceIp, Neighbour> neighbours(int link, int limit, Predicate<Neighbour> wanted)
+      throws IOException {
+    Map<ServiceIp, Neighbour> found = new LinkedHashMap<>();
     kernel.attempt(
         new Request().message(RTM_GETNEIGH, Request.DUMP, Request.struct(ENTRY_BYTES)),
         in -> {
-          ServiceIp ip = awaited(in);
-          if (ip != null && in.hostInt(BODY, 4) == link && found.size() < limit) {
-            found.add(ip);
+          ServiceIp ip = ipOf(in);
+          Neighbour each = Neighbour.of(in);
+          if (ip != null
+              && in.hostInt(BODY, 4) == link
+              && found.size() < limit
+              && wanted.test(each)) {
+            found.put(ip, each);
           }
           return true;
         });
     return found;
   }
 
-  /** Returns the address of a neighbour whose reply the kernel awaits, or null for any other. */
-  static @Nullable ServiceIp awaited(Reply in) throws IOException {
+  /** Returns the IP address of a neighbour, or null if the entry has none. */
+  static @Nullable ServiceIp ipOf(Reply in) throws IOException {
     int ip = in.findAfter(ENTRY_BYTES, DESTINATION);
-    return ip == Reply.ABSENT || in.hostShort(BODY, 8) != NUD_INCOMPLETE
+    return ip == Reply.ABSENT
         ? null
         : ServiceIp.ofBytes(in.bytes(ip, 0, in.length(ip) == 4 ? 4 : 16));
   }

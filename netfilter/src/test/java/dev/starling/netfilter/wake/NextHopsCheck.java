@@ -22,9 +22,9 @@ public final class NextHopsCheck {
 
   public static Reply.Reader neighbour(String datagram) {
     return message -> {
-      ServiceIp awaited = NextHops.awaited(message);
-      if (awaited != null) {
-        assertThat(datagram).contains(new String(awaited.address().getAddress(), ISO_8859_1));
+      ServiceIp ip = NextHops.ipOf(message);
+      if (ip != null) {
+        assertThat(datagram).contains(new String(ip.address().getAddress(), ISO_8859_1));
       }
       byte[] address = NextHops.Neighbour.of(message).address();
       if (address != null) {

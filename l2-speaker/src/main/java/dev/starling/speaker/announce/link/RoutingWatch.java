@@ -36,6 +36,7 @@ final class RoutingWatch implements Ports.Inspector {
 
   private static final int BOND_PORTS_MAX = 16;
   private static final int NEIGHBOURS_MAX = 256;
+  private static final long NEIGHBOURS_NANOS = 60_000_000_000L;
   private static final Logger LOG = LoggerFactory.getLogger(RoutingWatch.class);
 
   private final HostRouting kernel;
@@ -58,6 +59,8 @@ final class RoutingWatch implements Ports.Inspector {
      * reported without waiting for {@link #CONFIRM_NANOS}.
      */
     boolean inService;
+
+    long neighboursReadNanos;
   }
 
   RoutingWatch(HostRouting kernel, Consumer<Event> core) {
@@ -108,6 +111,17 @@ final class RoutingWatch implements Ports.Inspector {
     }
   }
 
+  /** A lone speaker probes these, because clients with a cached MAC address send it no request. */
+  private void readNeighbours(Port port) {
+    try (neighbours) {
+      neighbours
+          .resolved(port.info().index(), NEIGHBOURS_MAX)
+          .forEach((ip, mac) -> port.responder().addNeighbour(ip.address(), mac));
+    } catch (IOException e) {
+      LOG.debug("cannot list the neighbours of {}: {}", port.name(), e.getMessage());
+    }
+  }
+
   private void readCards() throws IOException {
     cards = kernel.cards();
     tentative = null;
@@ -139,6 +153,10 @@ final class RoutingWatch implements Ports.Inspector {
     if (card == null || !port.info().usable() || ips.isEmpty() || own.isEmpty()) {
       history.inService = false;
       return ReplyPath.DIRECT;
+    }
+    if (!history.inService || nowNanos - history.neighboursReadNanos >= NEIGHBOURS_NANOS) {
+      history.neighboursReadNanos = nowNanos;
+      readNeighbours(port);
     }
     var lookup = new ReplyLookup(kernel, cards, card);
     Map<Subnet, ReplyPath.Route> routes = lookup.routes(own, ips, history.withGateway);
