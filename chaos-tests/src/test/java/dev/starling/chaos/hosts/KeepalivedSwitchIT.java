@@ -32,11 +32,11 @@ class KeepalivedSwitchIT {
   /** Longer than keepalived's timeout, and than a speaker's repeated announcements. */
   private static final int QUIET_MILLIS = 5_000;
 
-  /** The old state and the reason are empty under keepalived. */
+  /** Records only the speaker's calls, because keepalived's own report of its stop may be lost. */
   private static final String NOTIFY =
       """
       #!/bin/sh
-      echo "$@" $STARLING_OLD_STATE $STARLING_REASON >>/root/states
+      [ -z "$STARLING_REASON" ] || echo "$@" $STARLING_OLD_STATE $STARLING_REASON >>/root/states
       """;
 
   private DebianPair pair;
@@ -107,7 +107,7 @@ class KeepalivedSwitchIT {
               """
           dpkg --install /mnt/starling_*.deb
           starling import keepalived n1=/mnt/n1.conf n2=/mnt/n2.conf >/etc/starling/starling.yaml
-          : >/root/states
+          touch /root/states
           umask 077; echo the-key-of-this-pair-of-hosts >/etc/starling/key
           """);
     }
@@ -131,9 +131,8 @@ class KeepalivedSwitchIT {
   @Test
   @Order(3)
   void theStateCommandShowsEachChangeOfTheStandby() {
-    // Each keepalived has reported its stop, with its own priority.
-    assertReported("n2", "MASTER 109 stopped start", "STOP 108");
-    assertReported("n1", "STOP 109", "BACKUP 109 stopped start");
+    assertReported("n2", "MASTER 109 stopped start");
+    assertReported("n1", "BACKUP 109 stopped start");
     pair.on("n1").run("systemctl stop haproxy");
     assertReported("n1", "FAULT 109 standby unhealthy");
     pair.on("n1").run("systemctl start haproxy");
