@@ -3,8 +3,11 @@ package dev.starling.chaos.kube;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,11 +33,15 @@ public final class KubeCluster implements AutoCloseable {
       conntrack --flush
       ip neighbour flush all
       ip link delete flannel.1 || true
+      ip link delete vxlan.calico || true
       ip route flush root 10.244.0.0/16
       ip -6 route flush root fd24::/48
       """;
 
+  private static final Duration TUNNEL_LIMIT = Duration.ofMinutes(1);
+
   private final KubeFolder folder;
+  private final PodNetwork pods;
   private final Plan plan;
   private final Network network;
   private final @Nullable StackedPlane stacked;
@@ -44,6 +51,7 @@ public final class KubeCluster implements AutoCloseable {
   private KubeCluster(
       KubeClusterSetup setup, KubeFolder folder, int controlNodes, PodNetwork pods) {
     this.folder = folder;
+    this.pods = pods;
     this.plan = Plan.of(setup.nodes());
     // Written before they are made: the sweeper then knows them whatever happens.
     folder.write("namespaces", names(plan, setup.prefix()));
@@ -65,7 +73,11 @@ public final class KubeCluster implements AutoCloseable {
     SortedMap<String, KubeNode> all = new TreeMap<>();
     for (String node : plan.nodes()) {
       all.put(node, new KubeNode(plane, nodeSetup(network, node, true, images)));
-      folder.write(node + "/pod-network", pods.script(plan, node));
+      folder.write(node + "/pod-network", pods.script(setup.plane().tools(), plan, node));
+      if (pods == PodNetwork.CALICO) {
+        // Its first boot also begins without routes to the Pods.
+        forget(node);
+      }
     }
     this.nodes = Collections.unmodifiableSortedMap(all);
   }
@@ -78,11 +90,25 @@ public final class KubeCluster implements AutoCloseable {
   /** The same with the control plane on so many nodes, beginning with the service IPs' owner. */
   @Internal
   public static KubeCluster start(KubeClusterSetup setup, int controlNodes, PodNetwork pods) {
+    return start(setup, controlNodes, pods, List.of());
+  }
+
+  /** The same without the nodes {@code later}, which are unknown until they {@link #join}. */
+  @Internal
+  public static KubeCluster start(
+      KubeClusterSetup setup, int controlNodes, PodNetwork pods, List<String> later) {
     KubeFolder folder = KubeFolder.make(setup.plane().tools());
     try {
       KubeCluster cluster = new KubeCluster(setup, folder, controlNodes, pods);
-      cluster.nodes.values().forEach(KubeNode::boot);
-      cluster.nodes.values().forEach(KubeNode::awaitReady);
+      later.forEach(cluster::powerOff);
+      List<KubeNode> first =
+          cluster.nodes.values().stream().filter(it -> !later.contains(it.name())).toList();
+      first.forEach(KubeNode::boot);
+      first.forEach(KubeNode::awaitReady);
+      if (pods == PodNetwork.CALICO) {
+        first.forEach(it -> cluster.reportPlugin(it.name(), /* up= */ true));
+        first.forEach(it -> cluster.awaitTunnel(it.name()));
+      }
       return cluster;
     } catch (RuntimeException e) {
       folder.close();
@@ -110,6 +136,12 @@ public final class KubeCluster implements AutoCloseable {
     return nodes;
   }
 
+  /** Returns the names of the nodes that have power. */
+  @Internal
+  public List<String> running() {
+    return nodes.values().stream().filter(KubeNode::isRunning).map(KubeNode::name).toList();
+  }
+
   /** A node. */
   public KubeNode node(String name) {
     KubeNode node = nodes.get(name);
@@ -121,7 +153,7 @@ public final class KubeCluster implements AutoCloseable {
 
   /** Gives the Pods most of the CPU time, for a timed test. Repeat it after a node has booted. */
   public void favourPods() {
-    CpuWeights.favourPods(plane(), nodes().keySet());
+    CpuWeights.favourPods(plane(), running());
   }
 
   /** Takes the power from a node and its cable from the switch; returns the moment before. */
@@ -138,12 +170,61 @@ public final class KubeCluster implements AutoCloseable {
 
   /** Gives a node its cable and power back; returns the moment before. */
   public long boot(String name) {
-    Command.run(network.node(name).command(List.of("sh", "-e")), FORGET);
+    forget(name);
     network.onSwitch(Network.join(name));
     if (stacked != null) {
       stacked.boot(name);
     }
     return node(name).boot();
+  }
+
+  /**
+   * Boots a node of a {@link PodNetwork#CALICO} cluster. Its tunnel stays down until {@code
+   * beforeTunnel} has run, which begins once the node is ready.
+   */
+  @Internal
+  public void join(String name, Runnable beforeTunnel) {
+    if (pods != PodNetwork.CALICO) {
+      throw new IllegalStateException("the Pod network " + pods + " has no late tunnel");
+    }
+    Path hold = folder.write(name + "/" + PodNetwork.HOLD, "");
+    try {
+      boot(name);
+      node(name).awaitReady();
+      // Calico's start-up can report this before its routes exist.
+      reportPlugin(name, /* up= */ true);
+      beforeTunnel.run();
+    } finally {
+      Command.run(List.of("rm", hold.toString()));
+    }
+    awaitTunnel(name);
+  }
+
+  /** Sets {@code NetworkUnavailable} as Calico's Pod does when it starts or stops. */
+  @Internal
+  public void reportPlugin(String name, boolean up) {
+    String patch =
+        """
+        {"status": {"conditions": [{"type": "NetworkUnavailable", "status": "%s", "reason": "%s",
+          "lastTransitionTime": "%3$s", "lastHeartbeatTime": "%3$s"}]}}
+        """
+            .formatted(up ? "False" : "True", up ? "CalicoIsUp" : "CalicoIsDown", Instant.now());
+    plane.kubectl().run("patch", "node", name, "--subresource=status", "--patch=" + patch);
+  }
+
+  private void awaitTunnel(String name) {
+    List<String> routes = network.node(name).command(List.of("ip", "-6", "route"));
+    Patience.await(
+        "the routes through the tunnel of " + name,
+        TUNNEL_LIMIT,
+        () ->
+            Command.run(routes).lines().filter(it -> it.contains(" via fd24::")).count()
+                == nodes.size() - 1,
+        () -> Server.lastLines(folder.file(name + "/node.log")));
+  }
+
+  private void forget(String name) {
+    Command.run(network.node(name).command(List.of("sh", "-e")), FORGET);
   }
 
   /** Ends everything and removes it. */

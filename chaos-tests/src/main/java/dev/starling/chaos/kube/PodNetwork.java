@@ -10,10 +10,22 @@ public enum PodNetwork {
   /** By routes to the nodes' addresses. */
   ROUTED,
   /** Through a tunnel, as with Flannel. */
-  VXLAN;
+  VXLAN,
+  /**
+   * An imitation of Calico, by the script {@code calico}: a firewall with policies, and a tunnel
+   * that comes up after the kubelet has begun to start Pods.
+   */
+  CALICO;
+
+  /** While a node's folder has this file, its {@link #CALICO} tunnel does not come up. */
+  static final String HOLD = "hold-tunnel";
 
   /** Returns the script that a node runs late in each boot, as a network plugin would. */
-  String script(Plan plan, String node) {
+  String script(KubeTools tools, Plan plan, String node) {
+    List<String> others = plan.nodes().stream().filter(it -> !it.equals(node)).toList();
+    if (this == CALICO) {
+      return calico(tools.script("calico"), node, others);
+    }
     StringBuilder lines = new StringBuilder();
     if (this == VXLAN) {
       lines.append(
@@ -24,7 +36,7 @@ public enum PodNetwork {
           """
               .formatted(Plan.ipv4Of(node), Plan.number(node)));
     }
-    for (String other : plan.nodes().stream().filter(it -> !it.equals(node)).toList()) {
+    for (String other : others) {
       if (this == VXLAN) {
         lines.append(
             "bridge fdb append 00:00:00:00:00:00 dev flannel.1 dst %s%n"
@@ -33,6 +45,24 @@ public enum PodNetwork {
       routesTo(other).lines().forEach(route -> lines.append("ip ").append(route).append('\n'));
     }
     return lines.toString();
+  }
+
+  private static String calico(String program, String node, List<String> others) {
+    return """
+        '%1$s' rules %2$s %3$s
+        {
+          sleep 10
+          while [ -e "${0%%/*}/%4$s" ]; do sleep 0.2; done
+          '%1$s' tunnel %5$s %6$s
+        } &
+        """
+        .formatted(
+            program,
+            Plan.CLIENT_IPV4,
+            Plan.ipv6Of(Plan.CLIENT),
+            HOLD,
+            Plan.number(node),
+            String.join(" ", others.stream().map(it -> "" + Plan.number(it)).toList()));
   }
 
   /** Returns the lines for {@code ip -batch}. */
