@@ -78,6 +78,14 @@ public record NodeStatus(
     }
   }
 
+  static String settingsLoadedAt(String text) {
+    try {
+      return MAPPER.readTree(text).path("config").path("loadedAt").asText("");
+    } catch (JsonProcessingException e) {
+      return "";
+    }
+  }
+
   private static Key newestKey(JsonNode keys) {
     for (JsonNode key : keys) {
       if (key.path("newest").asBoolean()) {

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Reads a speaker's status page from inside its namespace, again and again: a long page less often,
@@ -28,6 +29,7 @@ public final class StatusPage implements AutoCloseable {
   private final int periodMillis;
   private final Thread reader;
   private int pageBytes;
+  private volatile String lastText = "";
   private volatile boolean open = true;
   private volatile Optional<NodeStatus> last = Optional.empty();
 
@@ -46,6 +48,12 @@ public final class StatusPage implements AutoCloseable {
   /** The newest status; empty while the speaker does not answer. */
   public Optional<NodeStatus> last() {
     return last;
+  }
+
+  /** Returns when the speaker last applied its settings file, or empty before its first answer. */
+  @Internal
+  public String settingsLoadedAt() {
+    return NodeStatus.settingsLoadedAt(lastText);
   }
 
   /** Stops reading. */
@@ -80,7 +88,11 @@ public final class StatusPage implements AutoCloseable {
       pageBytes = bytes.length;
       String answer = new String(bytes, StandardCharsets.UTF_8);
       int body = answer.indexOf("\r\n\r\n");
-      return body < 0 ? Optional.empty() : NodeStatus.parse(answer.substring(body + 4));
+      if (body < 0) {
+        return Optional.empty();
+      }
+      lastText = answer.substring(body + 4);
+      return NodeStatus.parse(lastText);
     } catch (IOException e) {
       return Optional.empty();
     }

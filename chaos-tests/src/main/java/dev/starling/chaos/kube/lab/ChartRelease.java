@@ -85,7 +85,22 @@ final class ChartRelease {
 
   /** Changes the Pod template, as a new image does, which starts a rollout. */
   void upgrade() {
-    run("upgrade", List.of("--reuse-values", "--set-string=podAnnotations.at=" + Instant.now()));
+    upgrade("--set-string=podAnnotations.at=" + Instant.now());
+  }
+
+  /** Changes the values that the flags name, and throws if the chart refuses them. */
+  void upgrade(String... flags) {
+    run("upgrade", Stream.concat(Stream.of("--reuse-values"), Stream.of(flags)).toList());
+  }
+
+  /** Makes a node's kubelet deliver a changed ConfigMap now, and not within a minute or two. */
+  void refresh(String node) {
+    kubectl(
+        "annotate",
+        "pods",
+        "--field-selector=spec.nodeName=" + node,
+        "--overwrite",
+        "refreshed=" + Instant.now());
   }
 
   void awaitRollout() {

@@ -57,8 +57,10 @@ final class PlannedRecorder implements AutoCloseable {
     extra = ask(ips);
   }
 
-  void step(String text) {
+  /** Notes a step, and returns its time in the phase. */
+  double step(String text) {
     steps.add(new PlannedPhase.Step(Millis.between(sinceNanos, System.nanoTime()), text));
+    return steps.getLast().millis();
   }
 
   /** Ends a phase and begins the next, so that every request belongs to one. */

@@ -47,7 +47,7 @@ final class PlannedWork implements AutoCloseable {
   private final Kubectl kubectl;
   private final ChartRelease release;
   private final WebApplication application;
-  private final List<StatusPage> pages = new ArrayList<>();
+  private final Map<String, StatusPage> pages = new LinkedHashMap<>();
   private final Map<String, String> policies = new LinkedHashMap<>();
   private final boolean bgp;
   private @Nullable PlannedRouter router;
@@ -55,21 +55,41 @@ final class PlannedWork implements AutoCloseable {
 
   /** Starts the cluster. With {@code bgp} the client will be behind a router. */
   PlannedWork(KubeLabSetup setup, Path helm, boolean bgp) {
+    this(start(setup, bgp), helm, bgp);
+  }
+
+  /** Works on a started cluster, and closes it at the end. */
+  PlannedWork(KubeCluster cluster, Path helm, boolean bgp) {
     this.bgp = bgp;
-    List<Path> images = bgp ? List.of(setup.image(), setup.frrImage()) : List.of(setup.image());
-    cluster =
-        KubeCluster.start(
-            KubeClusterSetup.withDefaultTimers(KubeLabSetup.NODES, setup.tools(), images));
+    this.cluster = cluster;
     kubectl = cluster.plane().kubectl();
     release = new ChartRelease(cluster.plane(), helm);
     application = new WebApplication(kubectl);
     for (String node : cluster.plan().nodes()) {
-      pages.add(new StatusPage(cluster.network().node(node), STATUS_PERIOD_MILLIS));
+      pages.put(node, new StatusPage(cluster.network().node(node), STATUS_PERIOD_MILLIS));
     }
+  }
+
+  private static KubeCluster start(KubeLabSetup setup, boolean bgp) {
+    List<Path> images = bgp ? List.of(setup.image(), setup.frrImage()) : List.of(setup.image());
+    return KubeCluster.start(
+        KubeClusterSetup.withDefaultTimers(KubeLabSetup.NODES, setup.tools(), images));
   }
 
   KubeCluster cluster() {
     return cluster;
+  }
+
+  ChartRelease release() {
+    return release;
+  }
+
+  WebApplication application() {
+    return application;
+  }
+
+  StatusPage page(String node) {
+    return Objects.requireNonNull(pages.get(node));
   }
 
   /** Installs the speakers and the application, starts the client, and returns the values. */
@@ -77,8 +97,17 @@ final class PlannedWork implements AutoCloseable {
     router = bgp ? new PlannedRouter(cluster) : null;
     List<String> values = bgp ? release.installWithBgp() : release.install(POOL);
     application.deploy();
-    for (String policy : WebApplication.POLICIES) {
-      application.awaitIps(policy).forEach(ip -> policies.put(ip, policy));
+    startClient();
+    return values;
+  }
+
+  /** Points a new client at the present IPs of all Services, and waits until it is served. */
+  void startClient() {
+    Optional.ofNullable(recorder).ifPresent(PlannedRecorder::close);
+    recorder = null;
+    policies.clear();
+    for (String service : application.services()) {
+      application.awaitIps(service).forEach(ip -> policies.put(ip, service));
     }
     application.awaitNodes();
     cluster.favourPods();
@@ -94,7 +123,6 @@ final class PlannedWork implements AutoCloseable {
           return last[0].failures().isEmpty() && last[0].moves().isEmpty();
         },
         () -> last[0].describe());
-    return values;
   }
 
   /** Replaces each Pod of the application. */
@@ -249,7 +277,7 @@ final class PlannedWork implements AutoCloseable {
     return recorder().end(name, release::log);
   }
 
-  private void awaitSpeakers() {
+  void awaitSpeakers() {
     Patience.await("one view, and one owner of each IP", LIMIT, this::agree, this::describe);
     if (router != null) {
       router.awaitSessions();
@@ -263,8 +291,9 @@ final class PlannedWork implements AutoCloseable {
 
   private boolean agree() {
     List<NodeStatus> all = statuses();
-    return all.size() == pages.size()
-        && all.stream().allMatch(it -> it.isServing() && it.members().size() == pages.size())
+    int nodes = cluster.running().size();
+    return all.size() == nodes
+        && all.stream().allMatch(it -> it.isServing() && it.members().size() == nodes)
         && (bgp || haveOneOwner(all));
   }
 
@@ -278,14 +307,14 @@ final class PlannedWork implements AutoCloseable {
 
   /** Returns the status of each speaker that answers. */
   List<NodeStatus> statuses() {
-    return pages.stream().map(StatusPage::last).flatMap(Optional::stream).toList();
+    return pages.values().stream().map(StatusPage::last).flatMap(Optional::stream).toList();
   }
 
   private String describe() {
     return statuses().toString();
   }
 
-  private PlannedRecorder recorder() {
+  PlannedRecorder recorder() {
     return Objects.requireNonNull(recorder, "nothing is installed");
   }
 
@@ -294,7 +323,7 @@ final class PlannedWork implements AutoCloseable {
     try {
       Optional.ofNullable(recorder).ifPresent(PlannedRecorder::close);
       Optional.ofNullable(router).ifPresent(PlannedRouter::close);
-      pages.forEach(StatusPage::close);
+      pages.values().forEach(StatusPage::close);
     } finally {
       cluster.close();
     }

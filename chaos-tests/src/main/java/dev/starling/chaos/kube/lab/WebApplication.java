@@ -2,9 +2,12 @@ package dev.starling.chaos.kube.lab;
 
 import dev.starling.chaos.kube.Kubectl;
 import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.SequencedMap;
 import java.util.stream.Stream;
 
 /**
@@ -19,11 +22,17 @@ final class WebApplication {
   /** Names the Service of {@link #exposeOnePod}, as a policy names the others. */
   static final String SINGLE = "Single";
 
+  /** Names the Service of {@link #exposeToClientOnly}. */
+  static final String RESTRICTED = "Restricted";
+
   private static final int REPLICAS = 2;
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final long POLL_MILLIS = 500;
 
   private final Kubectl kubectl;
+
+  /** The YAML of each Service by its name, oldest first. */
+  private final SequencedMap<String, String> services = new LinkedHashMap<>();
 
   WebApplication(Kubectl kubectl) {
     this.kubectl = kubectl;
@@ -31,9 +40,8 @@ final class WebApplication {
 
   void deploy() {
     Stream<String> pods = Stream.of(Workload.echoClass(), deploymentYaml());
-    Stream<String> services =
-        POLICIES.stream().map(policy -> serviceYaml(policy, policy, "app: web"));
-    kubectl.apply(String.join("---\n", Stream.concat(pods, services).toList()));
+    POLICIES.forEach(policy -> services.put(policy, serviceYaml(policy, policy, "app: web")));
+    kubectl.apply(String.join("---\n", Stream.concat(pods, services.values().stream()).toList()));
   }
 
   private static String deploymentYaml() {
@@ -93,8 +101,40 @@ final class WebApplication {
   String exposeOnePod() {
     String pod = kubectl.run("get", "pods", "--output=jsonpath={.items[0].metadata.name}");
     kubectl.run("label", "pod", pod, "single=" + pod);
-    kubectl.apply(serviceYaml(SINGLE, "Local", "single: " + pod));
+    expose(SINGLE, serviceYaml(SINGLE, "Local", "single: " + pod));
     return kubectl.run("get", "pod", pod, "--output=jsonpath={.spec.nodeName}");
+  }
+
+  /** Adds a {@code Cluster} Service whose source ranges keep the speakers from probing it. */
+  void exposeToClientOnly() {
+    String ranges =
+        "  loadBalancerSourceRanges: [%s/32, '%s/128']\n"
+            .formatted(Plan.CLIENT_IPV4, Plan.ipv6Of(Plan.CLIENT));
+    expose(RESTRICTED, serviceYaml(RESTRICTED, "Cluster", "app: web") + ranges);
+  }
+
+  private void expose(String name, String yaml) {
+    services.put(name, yaml);
+    kubectl.apply(yaml);
+  }
+
+  /** Returns the names of the Services, oldest first. */
+  List<String> services() {
+    return List.copyOf(services.keySet());
+  }
+
+  void deleteServices() {
+    kubectl.run(List.of("delete", "-f", "-"), String.join("---\n", services.values()));
+  }
+
+  void createServicesInReverse() {
+    kubectl.run(
+        List.of("create", "--validate=false", "-f", "-"),
+        String.join("---\n", services.reversed().values()));
+  }
+
+  void prefer(String name, String node) {
+    kubectl.run("annotate", "service", service(name), "starling.dev/prefer=" + node);
   }
 
   /** Waits until the Service of a policy has both IPs, and returns them. */
