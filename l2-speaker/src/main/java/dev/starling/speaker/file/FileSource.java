@@ -250,8 +250,7 @@ public final class FileSource {
     return switch (content) {
       case null -> false;
       case WatchedFile.Content.Unreadable(String why) -> {
-        keyUnreadable =
-            path + ": cannot be read: " + why + "; 'starling keygen' prints a key to put there";
+        keyUnreadable = path + ": cannot be read: " + why + "; " + SettingsFiles.keyAdvice(why);
         yield true;
       }
       case WatchedFile.Content.Bytes found -> {

@@ -284,7 +284,7 @@ class FileSourceTest {
                   .isEqualTo(
                       List.of(
                           key
-                              + ": cannot be read: no such file; 'starling keygen' prints a key to put there"));
+                              + ": cannot be read: no such file; copy a peer's key there, or make the first with 'starling keygen'"));
             });
   }
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the files of a speaker from the disk. */
@@ -104,6 +105,16 @@ public final class SettingsFiles {
   /** The fault of a path that the locale's encoding cannot spell. */
   public static String fault(InvalidPathException e) {
     return e.getInput() + ": not a path in this locale; use ASCII, or set LANG=C.UTF-8";
+  }
+
+  /**
+   * Advises on a key file that is unreadable for this {@link #reason}. A new key splits a cluster.
+   */
+  @Internal
+  public static String keyAdvice(String reason) {
+    return reason.equals(reason(new NoSuchFileException("")))
+        ? "copy a peer's key there, or make the first with 'starling keygen'"
+        : "make it a file that belongs to the speaker's user";
   }
 
   /** Why a file could not be read, in few words. */

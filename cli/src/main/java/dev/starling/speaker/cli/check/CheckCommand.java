@@ -261,7 +261,8 @@ public final class CheckCommand implements Command {
           + file
           + ": "
           + SettingsFiles.reason(e)
-          + "; 'starling keygen' prints a key to put there";
+          + "; "
+          + SettingsFiles.keyAdvice(SettingsFiles.reason(e));
     }
   }
 
