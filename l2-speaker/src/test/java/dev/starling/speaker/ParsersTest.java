@@ -165,6 +165,7 @@ class ParsersTest {
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
           Map.entry(SPEAKER + "apps.probe.ProbedHost", "compares twelve bytes with two constants"),
+          Map.entry(ARP_NDP + "responder.RecentAskers", "splits an IP address into numbers"),
           Map.entry("dev.starling.netfilter.GatewayLayout", "masks an IPv4 address"),
           Map.entry("dev.starling.arpndp.link.LinkSettings", "masks an IPv4 address"),
           Map.entry(MEMBERSHIP + "ProblemCode", "looks a word up in a map"),
