@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Allocator {
 
   private final boolean probing;
+  private final boolean remembering;
   private final Calls calls = new Calls();
   private Responsibility responsibility;
   private Role role = Role.NONE;
@@ -41,6 +42,15 @@ public final class Allocator {
    * @param probing whether to ask the segment for each address before it is assigned
    */
   public Allocator(List<String> classes, boolean probing) {
+    this(classes, probing, /* remembering= */ true);
+  }
+
+  /**
+   * Without {@code remembering}, a released IP is free and a conflict of partners is settled at
+   * once. Only then can long histories be compared with MetalLB's.
+   */
+  public Allocator(List<String> classes, boolean probing, boolean remembering) {
+    this.remembering = remembering;
     this.probing = probing;
     responsibility = new Responsibility(classes, Map.of(), false);
   }
@@ -93,7 +103,7 @@ public final class Allocator {
 
   private void listed(List<Service> services) {
     if (term == null) {
-      term = new Term(responsibility, probing, services, calls, () -> nowNanos);
+      term = new Term(responsibility, probing, remembering, services, calls, () -> nowNanos);
       reconfigured = true;
     } else {
       term.listed(services);

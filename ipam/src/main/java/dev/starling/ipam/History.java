@@ -11,10 +11,10 @@ final class History {
   private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
   private static final long RETRY_NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
-  /** Two undone writes within this time stop the allocator for as long. */
+  /** Two writes that are replaced within this time stop the allocator for as long. */
   static final Duration CONTEST = Duration.ofMinutes(10);
 
-  /** So many removals of the annotations, each soon after their write, are a program's work. */
+  /** So many removals of the annotations or IPs, each soon after a write, are a program's work. */
   private static final int REMOVALS_MAX = 5;
 
   private static final long REMOVAL_GAP_NANOS = Duration.ofSeconds(30).toNanos();
@@ -25,6 +25,7 @@ final class History {
   private int undone;
   private long undoneNanos;
   private int removals;
+  private int emptied;
   private long writtenNanos;
   private boolean stripped;
 
@@ -63,6 +64,7 @@ final class History {
     if (!intent(before).equals(intent(after))) {
       written = null;
       undone = 0;
+      emptied = 0;
       settled();
     }
   }
@@ -80,8 +82,15 @@ final class History {
     Decision.Write last = written;
     if (last != null && !last.ips().equals(service.ips())) {
       written = null;
-      undone++;
-      undoneNanos = nowNanos;
+      if (service.ips().isEmpty()) {
+        // An empty status shows no other allocator, and a Service that is left alone is down.
+        emptied = nowNanos - writtenNanos < REMOVAL_GAP_NANOS ? emptied + 1 : 0;
+      }
+      if (!service.ips().isEmpty() || emptied >= REMOVALS_MAX) {
+        undone = service.ips().isEmpty() ? 2 : undone + 1;
+        undoneNanos = nowNanos;
+        emptied = 0;
+      }
     }
     return undone < 2 ? null : undoneNanos + CONTEST.toNanos();
   }

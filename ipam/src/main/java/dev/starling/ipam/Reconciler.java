@@ -7,13 +7,12 @@ import dev.starling.ipam.claims.Outcome;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Finding.Cause;
-import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.AddressBook;
-import dev.starling.ipam.rules.Adoption;
 import dev.starling.ipam.rules.Decision;
+import dev.starling.ipam.rules.Finalizers;
 import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.ipam.rules.Rules;
 import java.time.Duration;
@@ -38,11 +37,14 @@ final class Reconciler {
   /** The kubelets bring a changed ConfigMap to their nodes within about two minutes. */
   static final Duration SETTINGS_GRACE = Duration.ofMinutes(3);
 
+  /** Services that share an IP are edited one after the other, and disagree in between. */
+  static final Duration SHARING_GRACE = Duration.ofSeconds(30);
+
   private static final Decision.Refuse CONTESTED =
       new Decision.Refuse(
           Cause.CONTESTED,
           "OtherAllocator",
-          "Another writer has twice changed the IPs that Starling set."
+          "Another writer keeps changing the IPs that Starling set."
               + " Starling leaves the Service alone for "
               + History.CONTEST.toMinutes()
               + " minutes, or until it is edited");
@@ -134,8 +136,9 @@ final class Reconciler {
 
   private void reconcile(Service service) {
     ServiceKey key = service.key();
-    if (leader && new Adoption(rules.get()).hasOrphanedFinalizer(service)) {
-      removeFinalizer(service);
+    List<String> orphaned = Finalizers.orphaned(service, rules.get());
+    if (leader && !orphaned.isEmpty()) {
+      removeFinalizers(service, orphaned);
       return;
     }
     if (leader && rules.get().manages(service)) {
@@ -165,12 +168,10 @@ final class Reconciler {
     }
   }
 
-  private void removeFinalizer(Service service) {
+  private void removeFinalizers(Service service, List<String> orphaned) {
     ServiceKey key = service.key();
     List<String> others =
-        service.leftovers().finalizers().stream()
-            .filter(each -> !each.equals(Leftovers.FINALIZER))
-            .toList();
+        service.leftovers().finalizers().stream().filter(each -> !orphaned.contains(each)).toList();
     long pauseNanos = Math.max(historyOf(key).attempted(), FAILURE_NANOS);
     writing.add(key);
     api.call(
@@ -205,11 +206,13 @@ final class Reconciler {
     long now = clock.getAsLong();
     History history = historyOf(service.key());
     Decision.Withdrawal withdrawal = write.withdrawal();
+    Duration grace = withdrawal == null ? Duration.ZERO : grace(service, withdrawal);
     Long contestedUntil = history.contestedUntil(service, now);
     Long strippedUntil = history.strippedUntil(service, write, now);
     long due = now;
     if (contestedUntil != null) {
       due = contestedUntil;
+      restores.prolong(service.key(), due);
       report(service, CONTESTED);
     } else if (strippedUntil != null) {
       due = strippedUntil;
@@ -217,8 +220,7 @@ final class Reconciler {
     } else if (!leader) {
       long since = history.waitingSince(now);
       due = (since - progressNanos > 0 ? since : progressNanos) + STANDBY_NANOS;
-    } else if (withdrawal != null && withdrawal.byPools()) {
-      Duration grace = rules.get().table().pools().fromSettings() ? SETTINGS_GRACE : OBJECTS_GRACE;
+    } else if (withdrawal != null && grace.isPositive()) {
       due = history.waitingSince(now) + grace.toNanos();
       String text =
           "The Service loses %s after %s s unless this changes: %s"
@@ -229,6 +231,17 @@ final class Reconciler {
       agenda.at(service.key(), due);
     }
     return due - now <= 0;
+  }
+
+  private Duration grace(Service service, Decision.Withdrawal withdrawal) {
+    if (withdrawal.byPools()) {
+      return rules.get().table().pools().fromSettings() ? SETTINGS_GRACE : OBJECTS_GRACE;
+    }
+    Service rival = withdrawal.rival() == null ? null : book.get(withdrawal.rival());
+    // Without any key, the two have the IP by accident.
+    boolean shared =
+        rival != null && !(service.sharingKey().isEmpty() && rival.sharingKey().isEmpty());
+    return shared && restores.isRemembering() ? SHARING_GRACE : Duration.ZERO;
   }
 
   /* The IPs need no annotation, so the Service is as good as one that needs no write. */

@@ -9,11 +9,14 @@ import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.rules.AddressBook;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes obsolete entries from claims. This is housekeeping: an assignment that meets such an
@@ -29,6 +32,7 @@ final class Releases {
   private final LongSupplier clock;
   private final Set<ServiceIp> queue = new LinkedHashSet<>();
   private final Set<ServiceIp> running = new HashSet<>();
+  private final Map<ServiceIp, Claim.Holder> unrecorded = new HashMap<>();
   private boolean sweepIsDue;
   private long sweepNanos = Long.MAX_VALUE;
 
@@ -44,6 +48,16 @@ final class Releases {
       queue.add(ip);
     } else {
       sweepLater();
+    }
+  }
+
+  /**
+   * Has the claim of a held IP name its last Service. An IP that another allocator gave has no
+   * claim yet, and the next leader would not know of it.
+   */
+  void record(ServiceIp ip, Claim.Holder last) {
+    if (queue.contains(ip)) {
+      unrecorded.put(ip, last);
     }
   }
 
@@ -74,11 +88,20 @@ final class Releases {
       ServiceIp ip = each.next();
       if (book.holds().has(ip)) {
         each.remove(); // The end of the hold queues it again.
+        create(ip, unrecorded.remove(ip));
       } else if (locks.tryLock(List.of(ip))) {
         each.remove();
+        unrecorded.remove(ip);
         running.add(ip);
         new Claims(api).release(ip, entry -> explains(ip, entry), outcome -> ended(ip, outcome));
       }
+    }
+  }
+
+  /* The entry is obsolete from the start, so it allows no write. A conflict is the usual reply. */
+  private void create(ServiceIp ip, Claim.@Nullable Holder last) {
+    if (last != null && book.users(ip).isEmpty() && locks.tryLock(List.of(ip))) {
+      api.call(new Request.CreateClaim(ip, List.of(last)), _ -> locks.unlock(List.of(ip)));
     }
   }
 

@@ -21,22 +21,33 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Matches Services and claims that a backup brings back, in either order. A restored Service has a
- * new uid and no status, so only its name links it to its claim. Nothing here bears on safety.
+ * Keeps an IP for a Service's name, so that the Service gets it back when it is created again,
+ * restored from a backup, or has lost its status. The claims carry this memory to the next leader.
+ * Nothing here bears on safety.
  */
 final class Restores {
-  /** How long a claim waits for its Service. */
+  /** How long an IP waits for its Service. */
   static final Duration HOLD = Duration.ofMinutes(10);
 
   /** How long a Service waits for its claim, if it records a pool but not its IPs. */
   static final Duration WAIT = Duration.ofSeconds(30);
 
   private static final long LIST_GAP_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final int LIST_TRIES = 5;
   private static final int HOLDS_MAX = 20_000;
 
   /** A Service that appeared with an allocator's annotation and without IPs. */
   private record Arrival(long nanos, long listsBefore, boolean told) {}
 
+  private record Hold(ServiceKey key, ServiceIp ip) implements Comparable<Hold> {
+    @Override
+    public int compareTo(Hold other) {
+      int byKey = key.compareTo(other.key);
+      return byKey != 0 ? byKey : ip.compareTo(other.ip);
+    }
+  }
+
+  private final boolean remembering;
   private final AddressBook book;
   private final Agenda agenda;
   private final Releases releases;
@@ -44,10 +55,10 @@ final class Restores {
   private final LongSupplier clock;
   private final Map<ServiceKey, Arrival> arrivals = new HashMap<>();
   private final Set<ServiceKey> waiting = new TreeSet<>();
-  private final Timers<ServiceKey> holds = new Timers<>();
+  private final Timers<Hold> holds = new Timers<>();
 
-  /** The Services that were deleted, or whose holds have ended; the latest last. */
-  private final SequencedSet<ServiceKey> ended = new LinkedHashSet<>();
+  /** The holds that have ended; the latest last. */
+  private final SequencedSet<Hold> ended = new LinkedHashSet<>();
 
   /** Whether there may be claims to hold that no list has shown. */
   private boolean unlisted = true;
@@ -55,16 +66,27 @@ final class Restores {
   private long listsBegun;
   private long newestList;
   private int openLists;
+  private int failedLists;
   private long nextListNanos;
 
   Restores(
-      AddressBook book, Agenda agenda, Releases releases, Reports reports, LongSupplier clock) {
+      boolean remembering,
+      AddressBook book,
+      Agenda agenda,
+      Releases releases,
+      Reports reports,
+      LongSupplier clock) {
+    this.remembering = remembering;
     this.book = book;
     this.agenda = agenda;
     this.releases = releases;
     this.reports = reports;
     this.clock = clock;
     nextListNanos = clock.getAsLong();
+  }
+
+  boolean isRemembering() {
+    return remembering;
   }
 
   void appeared(Service service) {
@@ -76,34 +98,59 @@ final class Restores {
   void changed(Service service) {
     if (!service.ips().isEmpty()) {
       forget(service.key());
-      endHold(service.key(), service.ips());
+    }
+    for (ServiceIp ip : service.ips()) {
+      // The IP now belongs to this name. Only a partner may still come back to it.
+      List<ServiceKey> names =
+          service.sharingKey().isEmpty() ? book.holds().on(ip) : List.of(service.key());
+      names.forEach(name -> endHold(new Hold(name, ip)));
     }
   }
 
-  void removed(ServiceKey key) {
-    forget(key);
-    recordEnd(key);
+  /** {@code before} has given up {@code ip}. Only an IP of the pools is worth a claim. */
+  void released(Service before, ServiceIp ip, boolean inPool) {
+    if (!remembering) {
+      recordEnd(new Hold(before.key(), ip));
+    } else if (beginHold(Claim.Holder.of(before), ip) && inPool) {
+      releases.record(ip, Claim.Holder.of(before));
+    }
   }
 
-  private void recordEnd(ServiceKey key) {
-    ended.addLast(key);
+  /** Keeps the IPs of a Service that the allocator leaves alone until {@code untilNanos}. */
+  void prolong(ServiceKey key, long untilNanos) {
+    for (ServiceIp ip : book.holds().of(key)) {
+      holds.set(new Hold(key, ip), untilNanos + WAIT.toNanos());
+    }
+  }
+
+  private void recordEnd(Hold hold) {
+    ended.addLast(hold);
     if (ended.size() > HOLDS_MAX) {
       ended.removeFirst();
     }
   }
 
-  private void forget(ServiceKey key) {
+  void forget(ServiceKey key) {
     arrivals.remove(key);
     waiting.remove(key);
   }
 
-  private void endHold(ServiceKey key, List<ServiceIp> kept) {
-    holds.cancel(key);
-    for (ServiceIp ip : book.holds().remove(key)) {
-      recordEnd(key);
+  private boolean beginHold(Claim.Holder holder, ServiceIp ip) {
+    if (book.holds().size() >= HOLDS_MAX) {
+      return false;
+    }
+    book.holds().add(holder.key(), ip, holder.version());
+    holds.set(new Hold(holder.key(), ip), clock.getAsLong() + HOLD.toNanos());
+    return true;
+  }
+
+  private void endHold(Hold hold) {
+    holds.cancel(hold);
+    if (book.holds().remove(hold.key, hold.ip)) {
+      recordEnd(hold);
       // The hold has also kept the obsolete entries of other Services.
-      releases.vacated(ip);
-      if (!kept.contains(ip)) {
+      releases.vacated(hold.ip);
+      if (book.holders(hold.ip).isEmpty()) {
         agenda.addressesChanged();
       }
     }
@@ -152,10 +199,11 @@ final class Restores {
     return ++listsBegun;
   }
 
-  /* A list that fails stops only the Services that look restored. */
+  /* A list that keeps failing stops only the Services that look restored. */
   void listed(long number, Reply reply) {
     openLists--;
-    unlisted = false;
+    failedLists = reply instanceof Reply.Claims ? 0 : Math.min(failedLists + 1, LIST_TRIES);
+    unlisted &= failedLists > 0 && failedLists < LIST_TRIES;
     nextListNanos = clock.getAsLong() + LIST_GAP_NANOS;
     if (reply instanceof Reply.Claims(List<Claim> claims)) {
       newestList = Math.max(newestList, number);
@@ -174,28 +222,20 @@ final class Restores {
     boolean begun = false;
     for (Claim.Holder entry : claim.holders()) {
       Service service = book.get(entry.key());
-      boolean awaited = service == null || isRestored(service, entry);
+      // Even a current entry counts: an allocator may have renewed it, and ended before the status.
+      boolean awaited = service == null || service.isPending();
       // A claim that shows up after its release has been restored.
-      boolean leftOver = ended.contains(entry.key()) && releases.isDue(claim.ip());
-      if (awaited
-          && !leftOver
-          && book.holds().size() < HOLDS_MAX
-          && book.holds().add(entry.key(), claim.ip())) {
-        holds.set(entry.key(), clock.getAsLong() + HOLD.toNanos());
-        begun = true;
+      boolean leftOver =
+          ended.contains(new Hold(entry.key(), claim.ip())) && releases.isDue(claim.ip());
+      if (awaited && !leftOver && !book.holds().has(entry.key(), claim.ip())) {
+        begun |= beginHold(entry, claim.ip());
       }
     }
     return begun;
   }
 
-  /* An allocator may have renewed the entry, and ended before it wrote the status. */
-  private static boolean isRestored(Service service, Claim.Holder entry) {
-    return service.isPending()
-        && (!service.uid().equals(entry.uid()) || !service.recordedPool().isEmpty());
-  }
-
   void expire() {
-    holds.fire(clock.getAsLong(), key -> endHold(key, List.of()));
+    holds.fire(clock.getAsLong(), this::endHold);
   }
 
   void run(Calls calls, Api api) {

@@ -43,6 +43,7 @@ final class Term {
   Term(
       Responsibility responsibility,
       boolean probing,
+      boolean remembering,
       List<Service> services,
       Calls calls,
       LongSupplier clock) {
@@ -52,7 +53,7 @@ final class Term {
     var locks = new IpLocks(agenda::now);
     poolReports = new PoolReports(clock);
     releases = new Releases(book, this::call, locks, clock);
-    restores = new Restores(book, agenda, releases, reports, clock);
+    restores = new Restores(remembering, book, agenda, releases, reports, clock);
     services.forEach(restores::appeared);
     probes = new Probes(probing, agenda, () -> rules, clock);
     reconciler =
@@ -116,14 +117,14 @@ final class Term {
       restores.appeared(service);
     } else {
       reconciler.edited(old, service);
-      old.ips().stream().filter(ip -> !service.ips().contains(ip)).forEach(probes::released);
+      released(old, service.ips());
     }
     if (old != null && !old.ips().containsAll(service.ips())) {
       reconciler.sawProgress(key);
     }
     if (!service.ips().isEmpty()) {
       poolReports.addressesChanged();
-      if (!service.sharingKey().isEmpty() || Origin.of(service) != null) {
+      if (!service.sharingKey().isEmpty() || Origin.of(service) != null || service.isDeleted()) {
         agenda.addressesChanged();
       }
     }
@@ -133,12 +134,21 @@ final class Term {
 
   void removed(ServiceKey key) {
     Service old = book.get(key);
-    if (old != null) {
-      old.ips().forEach(probes::released);
-    }
     book.remove(key);
+    if (old != null) {
+      released(old, List.of());
+    }
     reconciler.forget(key);
-    restores.removed(key);
+    restores.forget(key);
+  }
+
+  private void released(Service old, List<ServiceIp> kept) {
+    for (ServiceIp ip : old.ips()) {
+      if (!kept.contains(ip)) {
+        probes.released(ip);
+        restores.released(old, ip, rules.table().having(List.of(ip)) != null);
+      }
+    }
   }
 
   private void vacated(ServiceIp ip) {

@@ -3,16 +3,23 @@ package dev.starling.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.seeds.Seeds;
+import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code -Dseed=N} replays one history, and {@code -Dseeds=N} runs more. */
@@ -84,6 +91,54 @@ class AllocatorSimTest {
     }
   }
 
+  /** Three allocators race, lag and crash while Services vanish, return and lose their status. */
+  @Test
+  void everyNameKeepsItsIpsThroughAForcedSync() {
+    int returned = 0;
+    for (long seed : seeds()) {
+      var simulation = new Simulation(seed, Shortcut.NONE, true);
+      ApiServerModel server = simulation.server;
+      server.delete(Draft.service("s0").key());
+      server.pools(TestPools.pool("lan", "10.0.0.1-10.0.0.16", "fd00::1-fd00::16"));
+      IntStream.range(0, 6).forEach(i -> server.create(synced(i)));
+      new Watcher(server, Role.LEADER, 0).runUntil(0, 1, server::serve);
+      Map<ServiceKey, List<ServiceIp>> own =
+          server.list().stream().collect(Collectors.toMap(Service::key, Service::ips));
+      var random = new SplittableRandom(seed);
+      simulation.run(() -> sync(server, random));
+      simulation.settle(false);
+      for (Service service : server.list()) {
+        if (own.containsKey(service.key())) {
+          returned++;
+          assertThat(service.ips())
+              .as("-Dseed=%s: %s", seed, service.key())
+              .isEqualTo(own.get(service.key()));
+        }
+      }
+    }
+    assertThat(returned).isGreaterThanOrEqualTo(seeds().length / 2);
+  }
+
+  private static Draft synced(int number) {
+    Draft service = Draft.service("s" + number);
+    return number % 2 == 0
+        ? service
+        : service.stack(Service.FamilyPolicy.REQUIRE_DUAL_STACK, Family.IPV4, Family.IPV6);
+  }
+
+  private static void sync(ApiServerModel server, SplittableRandom random) {
+    Draft fresh = synced(random.nextInt(9));
+    Draft service = server.services.get(fresh.key());
+    if (service == null) {
+      server.create(fresh);
+    } else if (random.nextInt(4) > 0) {
+      server.delete(service.key());
+    } else {
+      service.annotations.clear();
+      server.touch(service.with(it -> it.ips = List.of()));
+    }
+  }
+
   private static void assertNothingIsLeftToDo(ApiServerModel server) {
     List<Service> before = server.list();
     new Watcher(server, Role.LEADER, 0).runUntil(0, 60_000_000_000L, server::serve);
@@ -130,8 +185,12 @@ class AllocatorSimTest {
     assertThat(successor.allocator.status().pools()).isEqualTo(leader.allocator.status().pools());
   }
 
+  static Stream<Shortcut> shortcutsWithASeed() {
+    return Stream.of(Shortcut.values()).filter(each -> each.seed > 0);
+  }
+
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @MethodSource("shortcutsWithASeed")
   void eachShortcutBreaksAPromise(Shortcut shortcut) {
     boolean calm = shortcut == Shortcut.POOLS_READ_FROM_THE_CACHE;
     String breach = "none";

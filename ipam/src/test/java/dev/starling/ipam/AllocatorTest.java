@@ -74,8 +74,9 @@ class AllocatorTest {
 
     server.delete(web.key());
     run(1_000);
-    assertThat(server.claims).isEmpty();
     assertThat(server.usage).containsEntry("lan", new Usage(0, 0, 3, 0));
+    run(Restores.HOLD.toMillis());
+    assertThat(server.claims).isEmpty();
   }
 
   @Test
@@ -117,7 +118,7 @@ class AllocatorTest {
     run(0);
     assertThat(both).extracting(service -> service.ips).containsOnly(ips("10.0.0.1"));
     server.delete(both.getFirst().key());
-    run(0);
+    run(Restores.HOLD.toMillis());
     assertThat(server.claims.firstEntry().getValue().holders())
         .extracting(Claim.Holder::key)
         .containsExactly(both.getLast().key());
@@ -232,20 +233,22 @@ class AllocatorTest {
     assertThat(web.ips).isEqualTo(ips("10.0.0.3"));
   }
 
-  @Test
-  void twoUndoneWritesStopTheAllocatorUntilTheServiceIsEdited() {
-    Draft web = create(service("web"));
-    for (int i = 0; i < 2; i++) {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undoneWritesStopTheAllocatorUntilTheServiceIsEdited(boolean emptied) {
+    Draft web = create(service("web").requesting("10.0.0.1"));
+    List<ServiceIp> foreign = emptied ? List.of() : ips("10.0.0.2");
+    for (int i = 0; i < (emptied ? 5 : 2); i++) {
       run(1_000);
-      assertThat(web.ips).isNotEmpty();
-      server.touch(web.with(s -> s.ips = List.of()));
+      assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
+      server.touch(web.with(s -> s.ips = foreign));
     }
     run(500_000);
-    assertThat(web.ips).isEmpty();
+    assertThat(web.ips).isEqualTo(foreign);
     assertThat(causes()).containsExactly(Finding.Cause.CONTESTED);
     server.touch(web.fromPool("lan"));
     run(0);
-    assertThat(web.ips).isNotEmpty();
+    assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
   }
 
   @Test
@@ -284,7 +287,7 @@ class AllocatorTest {
     Claim.Holder entry = Claim.Holder.of(stuck.build());
     ServiceIp ip = ServiceIp.of("10.0.0.1");
     server.serve(new Request.CreateClaim(ip, List.of(entry)));
-    Draft web = create(service("web"));
+    Draft web = create(service("web").requesting(ip.text()));
     run(0);
     assertThat(web.ips).containsExactly(ip);
     assertThat(server.serve(new Request.WriteStatus(entry, List.of(ip), "lan", false, "")))

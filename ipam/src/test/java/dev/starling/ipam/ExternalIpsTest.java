@@ -170,7 +170,7 @@ class ExternalIpsTest {
         assertThat(findings.stream().noneMatch(it -> it.service().equals(service.key())))
             .as("%s: %s", history, service)
             .isEqualTo(served);
-        announced += Collections.disjoint(service.ips(), service.spec().externalIps()) ? 0 : 1;
+        announced += service.ips().size() > 1 ? 1 : 0;
       }
     }
     int histories = Seeds.of(200).length;

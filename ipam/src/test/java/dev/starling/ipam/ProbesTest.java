@@ -93,7 +93,7 @@ class ProbesTest {
     server.delete(web.key());
     server.delete(tls.key());
 
-    assertThat(assign(service("next")).ips).isEqualTo(web.ips);
+    assertThat(assign(service("web")).ips).isEqualTo(web.ips);
     assertThat(warnings()).isEmpty();
   }
 

@@ -143,15 +143,11 @@ class RestoreTest {
   }
 
   @Test
-  void aDeletedServicesIpIsFreeAtOnceUntilItsClaimIsRestored() {
-    Draft old = create(service("a"));
+  void aClaimThatIsRestoredAfterItsReleaseHoldsItsIpAgain() {
+    Draft old = create(service("b"));
     run(0);
     server.delete(old.key());
-    Draft next = create(service("b"));
-    run(0);
-    assertThat(next.ips).isEqualTo(ips("10.0.0.1"));
-    server.delete(next.key());
-    run(0);
+    run(Restores.HOLD.toMillis());
     claim(server, "10.0.0.1", "b");
     Draft fresh = create(service("new"));
     run(0);

@@ -16,20 +16,23 @@ import java.util.stream.Stream;
  */
 enum Shortcut {
   NONE(0),
-  NO_CLAIM(29),
+  NO_CLAIM(33),
   NO_CLAIM_FOR_THE_SECOND_FAMILY(1053),
-  RELEASE_WITHOUT_THE_VERSION_TEST(641),
-  REUSE_OF_THE_OWN_ENTRY_AT_ANOTHER_VERSION(888),
-  OVERWRITE_OF_THE_OWN_ENTRY_WITHOUT_A_READ(5030),
-  HOLDERS_READ_FROM_THE_CACHE(5030),
-  SHARING_WITHOUT_A_CHECK_OF_THE_HOLDERS(270),
-  UNCONDITIONAL_UPDATE_OF_THE_CLAIM(497),
-  UNCONDITIONAL_DELETE_OF_THE_CLAIM(1220),
+  RELEASE_WITHOUT_THE_VERSION_TEST(1021),
+  REUSE_OF_THE_OWN_ENTRY_AT_ANOTHER_VERSION(0),
+  OVERWRITE_OF_THE_OWN_ENTRY_WITHOUT_A_READ(0),
+  HOLDERS_READ_FROM_THE_CACHE(0),
+  SHARING_WITHOUT_A_CHECK_OF_THE_HOLDERS(35),
+  UNCONDITIONAL_UPDATE_OF_THE_CLAIM(935),
+  UNCONDITIONAL_DELETE_OF_THE_CLAIM(0),
   UNCONDITIONAL_WRITE_OF_THE_STATUS(6),
   INCOMPLETE_LIST(31),
-  POOLS_READ_FROM_THE_CACHE(63);
+  POOLS_READ_FROM_THE_CACHE(281);
 
-  /** A seed that shows the breach. If a change spoils it, the search goes on from there. */
+  /**
+   * A seed that shows the breach. If a change spoils it, the search goes on from there. It is 0 if
+   * random histories seldom do, and {@link ShortcutTest} has a script.
+   */
   final int seed;
 
   Shortcut(int seed) {

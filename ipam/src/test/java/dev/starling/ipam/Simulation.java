@@ -113,7 +113,9 @@ final class Simulation {
   }
 
   private Watcher start() {
-    var speaker = new Watcher(server, random.nextInt(4) == 0 ? Role.STANDBY : Role.LEADER, now);
+    Role role = random.nextInt(4) == 0 ? Role.STANDBY : Role.LEADER;
+    // Allocators that reuse an IP at once race more often, and so expose a shortcut sooner.
+    var speaker = new Watcher(server, role, now, /* remembering= */ shortcut == Shortcut.NONE);
     if (shortcut == Shortcut.INCOMPLETE_LIST) {
       speaker.list(server.list().stream().filter(_ -> random.nextBoolean()).toList(), now);
     }

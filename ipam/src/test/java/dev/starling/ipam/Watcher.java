@@ -23,8 +23,12 @@ final class Watcher {
   final Map<ServiceKey, Service> cache = new HashMap<>();
 
   Watcher(ApiServerModel server, Role role, long now) {
+    this(server, role, now, /* remembering= */ true);
+  }
+
+  Watcher(ApiServerModel server, Role role, long now, boolean remembering) {
     this.server = server;
-    allocator = new Allocator(List.of("", "second"), server.hasSegment);
+    allocator = new Allocator(List.of("", "second"), server.hasSegment, remembering);
     allocator.accept(new Input.RoleChanged(role), now);
     allocator.accept(new Input.NamespacesChanged(Map.of("default", new TreeMap<>())), now);
     allocator.accept(new Input.ReservedChanged(Set.of()), now);

@@ -309,7 +309,7 @@ public enum ProblemCode {
   /** A pool gives out no IP, or has [a likely mistake](settings.md#pools). */
   POOL_FAULTY(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
   ASSIGN_SETTINGS(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
-  /** A Service keeps its IP although the pools do not allow it, or its request is malformed. */
+  /** A Service keeps its IP although the rules forbid it, it is deleted, or its request is bad. */
   IP_KEPT(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
   REQUEST_INVALID(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
   /**

@@ -74,7 +74,7 @@ public final class Claims {
               .map(Holder::of)
               .toList()
               .forEach(entries::add);
-          new Review(ip, claim, service, entries, List.of(), then).next();
+          new Review(ip, claim, service, entries, List.of(), _ -> false, then).next();
         });
   }
 
@@ -94,7 +94,7 @@ public final class Claims {
           }
           List<Holder> kept = claim.holders().stream().filter(explained).toList();
           List<Holder> open = claim.holders().stream().filter(e -> !kept.contains(e)).toList();
-          new Review(ip, claim, null, open, kept, then).next();
+          new Review(ip, claim, null, open, kept, explained, then).next();
         });
   }
 
@@ -117,6 +117,7 @@ public final class Claims {
     private final @Nullable Service joiner;
     private final Deque<Holder> open;
     private final List<Holder> kept;
+    private final Predicate<Holder> explained;
     private final Consumer<Outcome> then;
 
     Review(
@@ -125,12 +126,14 @@ public final class Claims {
         @Nullable Service joiner,
         List<Holder> open,
         List<Holder> kept,
+        Predicate<Holder> explained,
         Consumer<Outcome> then) {
       this.ip = ip;
       this.claim = claim;
       this.joiner = joiner;
       this.open = new ArrayDeque<>(open);
       this.kept = new ArrayList<>(kept);
+      this.explained = explained;
       this.then = then;
     }
 
@@ -148,6 +151,11 @@ public final class Claims {
           new Request.ReadService(entry.key()),
           reply -> {
             switch (reply) {
+              // The reply has updated a cache that was behind, and the IP may now be held.
+              case Reply.Found _, Reply.NotFound _ when explained.test(entry) -> {
+                kept.add(entry);
+                next();
+              }
               case Reply.Found(Service service) -> judge(entry, service, fenced);
               case Reply.NotFound _ -> next();
               default -> then.accept(Outcome.of(reply));

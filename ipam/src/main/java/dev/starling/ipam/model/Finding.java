@@ -20,9 +20,11 @@ public record Finding(ServiceKey service, Cause cause, boolean pending, String t
     FAMILY_MISSING("familyMissing"),
     /** The rules do not allow the Service's IP, but the allocator does not take it away. */
     KEPT("kept"),
+    /** The Service is deleted, and waits for the finalizer of a cloud controller. */
+    DELETION_BLOCKED("deletionBlocked"),
     /** Another allocator manages the Service. */
     FOREIGN("foreign"),
-    /** Another writer has undone two assignments. */
+    /** Another writer keeps undoing the assignment. */
     CONTESTED("contested"),
     /** A pool has an address of {@code spec.externalIPs}, but the Service does not get it. */
     EXTERNAL_IP("externalIP"),

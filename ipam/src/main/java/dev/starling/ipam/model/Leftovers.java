@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What kube-vip and Cilium leave on a Service, besides labels and annotations.
+ * What other load balancers leave on a Service, besides labels and annotations.
  *
  * @param conditions those of {@link #CONDITIONS} that the status has
  * @param finalizers all of them if the Service is being deleted, otherwise none
@@ -27,6 +27,9 @@ public record Leftovers(List<String> conditions, List<String> finalizers) {
 
   /** Every cloud provider sets this finalizer, and so does kube-vip's. */
   public static final String FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
+
+  /** The finalizer that ServiceLB set before it became a part of k3s's cloud provider. */
+  public static final String K3S_FINALIZER = "svccontroller.k3s.cattle.io/daemonset";
 
   /** Returns whether kube-vip's cloud provider has labelled a Service. */
   public static boolean hasLabel(Map<String, String> labels) {

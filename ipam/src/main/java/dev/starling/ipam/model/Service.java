@@ -69,6 +69,11 @@ public record Service(
     return spec.loadBalancer && ips.isEmpty();
   }
 
+  /** Returns whether the Service is deleted, and stays only for its finalizers. */
+  public boolean isDeleted() {
+    return !leftovers.finalizers().isEmpty();
+  }
+
   /** Returns whether the Service requests IPs, well-formed or not. */
   public boolean requestsIps() {
     return !requestedIps().isEmpty() || !spec.loadBalancerIp.isEmpty();

@@ -30,6 +30,7 @@ public final class AddressBook {
   private final SortedMap<ServiceIp, SortedSet<ServiceKey>> users = new TreeMap<>();
   private final Map<String, Set<ServiceKey>> bySharingKey = new HashMap<>();
   private final Map<ServiceIp, SortedSet<ServiceKey>> byExternalIp = new HashMap<>();
+  private final SortedSet<ServiceKey> deleted = new TreeSet<>();
   private final Holds holds = new Holds(this::searchAgainFrom);
   private final Set<ServiceIp> blocked = new HashSet<>();
   private final SortedMap<ServiceIp, String> inUse = new TreeMap<>();
@@ -101,6 +102,11 @@ public final class AddressBook {
 
   private void replace(ServiceKey key, @Nullable Entry next) {
     Entry old = next == null ? entries.remove(key) : entries.put(key, next);
+    if (next != null && next.service.isDeleted()) {
+      deleted.add(key);
+    } else {
+      deleted.remove(key);
+    }
     if (old != null) {
       old.ips().forEach(ip -> unindex(users, ip, key));
       unindex(bySharingKey, old.service.sharingKey(), key);
@@ -197,6 +203,11 @@ public final class AddressBook {
     return byExternalIp.getOrDefault(ip, Collections.emptySortedSet()).stream()
         .map(key -> entry(key).service)
         .toList();
+  }
+
+  /** Returns the Services that stay only for their finalizers, by name. */
+  Stream<Service> deleted() {
+    return deleted.stream().map(key -> entry(key).service);
   }
 
   boolean isBlocked(ServiceIp ip) {

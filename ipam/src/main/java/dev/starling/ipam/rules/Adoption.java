@@ -2,7 +2,6 @@ package dev.starling.ipam.rules;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.rules.Decision.Withdrawal;
@@ -72,15 +71,5 @@ public record Adoption(Rules rules) {
                 .filter(other -> Sharing.needsKubeVipRule(service, other))
                 .anyMatch(rules.responsibility()::covers);
     return keyless ? Origin.KUBE_VIP : own;
-  }
-
-  /**
-   * Returns whether a deleted Service waits for kube-vip's cloud provider, which is gone. Without
-   * the label, the finalizer may be another provider's, with something to clean up.
-   */
-  public boolean hasOrphanedFinalizer(Service service) {
-    return service.leftovers().finalizers().contains(Leftovers.FINALIZER)
-        && Leftovers.hasLabel(service.labels())
-        && rules.manages(service);
   }
 }

@@ -25,8 +25,12 @@ final class Chooser {
   private final AddressBook book;
   private final List<ServiceIp> ipsOfPartners;
 
-  /** What the Service gets if it can: its IPs before a restore, and its external IPs. */
+  private final List<ServiceIp> external;
+
+  /** What the Service gets if it can: the IPs that it had, and its external IPs. */
   private final List<ServiceIp> preferred;
+
+  private final List<ServiceIp> held;
 
   Chooser(Service service, Rules rules) {
     this.service = service;
@@ -35,7 +39,9 @@ final class Chooser {
     namespaces = rules.namespaces();
     book = rules.book();
     ipsOfPartners = book.ipsOfPartners(service);
-    preferred = Stream.concat(former(), new ExternalIps(rules).wanted(service).stream()).toList();
+    held = book.holds().of(service.key());
+    external = new ExternalIps(rules).wanted(service);
+    preferred = Stream.concat(former(), external.stream()).toList();
   }
 
   /* A claim outranks the annotation, which an older release does not update. */
@@ -43,13 +49,12 @@ final class Chooser {
     if (!service.ips().isEmpty()) {
       return Stream.empty();
     }
-    List<ServiceIp> claimed = book.holds().of(service.key());
     List<ServiceIp> recorded =
         RequestedIps.split(service.recordedIps()).stream()
             .flatMap(text -> Stream.ofNullable(ServiceIp.parse(text)))
             .toList();
-    return Stream.concat(recorded.stream(), claimed.stream())
-        .sorted(Comparator.comparing(ip -> !claimed.contains(ip)));
+    return Stream.concat(recorded.stream(), held.stream())
+        .sorted(Comparator.comparing(ip -> !held.contains(ip)));
   }
 
   Decision choose(List<ServiceIp> requested) {
@@ -66,7 +71,7 @@ final class Chooser {
     if (!cleared.isEmpty() && requestedIps(cleared) instanceof Decision.Write write) {
       return write;
     }
-    if (book.holds().of(service.key()).stream().anyMatch(this::isUnsettled)) {
+    if (service.ips().isEmpty() && held.stream().anyMatch(this::isUnsettled)) {
       return new Decision.Wait();
     }
     if (!service.requestedPool().isEmpty()) {
@@ -80,7 +85,9 @@ final class Chooser {
   private boolean isUnsettled(ServiceIp ip) {
     return book.holders(ip).isEmpty()
         && (book.isBlocked(ip)
-            || book.users(ip).stream().anyMatch(other -> book.holds().excludes(other.key(), ip)));
+            || book.users(ip).stream()
+                .filter(other -> !other.requestsIps() && !other.spec().externalIps().contains(ip))
+                .anyMatch(other -> book.holds().excludes(other.key(), ip)));
   }
 
   /** A preferred IP selects its pool, as a requested one does. */
@@ -98,7 +105,7 @@ final class Chooser {
   private Decision requestedIps(List<ServiceIp> ips) {
     List<Family> families = service.spec().families();
     boolean fits =
-        ips.size() == families.size()
+        (ips.size() == families.size() || Rules.requestsOneFamily(service, ips))
             && families.containsAll(ips.stream().map(Family::of).toList());
     if (!fits && !RequestedIps.isFreeForm(service)) {
       return invalid("the Service requests " + ips + ", but its IP families are " + families);
@@ -126,7 +133,18 @@ final class Chooser {
     }
     return ips.stream().anyMatch(book::isBlocked)
         ? new Decision.Wait()
-        : new Decision.Write(ips, pool.name(), null);
+        : new Decision.Write(withOtherFamily(ips, pool), pool.name(), null);
+  }
+
+  /** A request for one family gets no new IP of the other, but costs none that the Service had. */
+  private List<ServiceIp> withOtherFamily(List<ServiceIp> requested, Pool pool) {
+    if (!Rules.requestsOneFamily(service, requested)) {
+      return requested;
+    }
+    Family other = requested.getFirst().isIpv6() ? Family.IPV4 : Family.IPV6;
+    List<ServiceIp> own = Stream.concat(service.ips().stream(), former()).toList();
+    return Stream.concat(requested.stream(), Stream.ofNullable(firstUsable(own, pool, other)))
+        .toList();
   }
 
   private String avoidance(List<ServiceIp> ips) {
@@ -195,15 +213,37 @@ final class Chooser {
       families.forEach(family -> options.add(List.of(family)));
     }
     for (List<Family> option : options) {
-      for (Pool pool : ordered) {
-        List<ServiceIp> ips =
-            option.stream().flatMap(family -> Stream.ofNullable(pick(pool, family))).toList();
-        if (ips.size() == option.size()) {
-          return new Decision.Write(ips, pool.name(), null);
-        }
+      Decision.Write write = firstWith(option, ordered);
+      if (write != null) {
+        return write;
       }
     }
     return null;
+  }
+
+  /** Among pools of one rank, an IP that is held for another Service is the last resort. */
+  private Decision.@Nullable Write firstWith(List<Family> families, List<Pool> pools) {
+    Decision.Write lastResort = null;
+    long rank = 0;
+    for (Pool pool : pools) {
+      if (lastResort != null && rank(pool) > rank) {
+        continue;
+      }
+      List<ServiceIp> ips =
+          families.stream().flatMap(family -> Stream.ofNullable(pick(pool, family))).toList();
+      if (ips.size() < families.size()) {
+        continue;
+      }
+      var write = new Decision.Write(ips, pool.name(), null);
+      if (ips.stream().noneMatch(this::isHeldForAnother)) {
+        return write;
+      }
+      if (lastResort == null) {
+        lastResort = write;
+        rank = rank(pool);
+      }
+    }
+    return lastResort;
   }
 
   private boolean hasPartner(Pool pool) {
@@ -212,13 +252,13 @@ final class Chooser {
   }
 
   /**
-   * Returns an address of a pool, or null. The Service's own comes first, then a preferred one,
-   * then that of an earlier attempt, whose claim may exist, then a sharing partner's, then the
-   * first free one. One that is held for a restore comes last.
+   * Returns an address of a pool, or null. The Service's own comes first, then a preferred or
+   * former one, then that of an earlier attempt, whose claim may exist, then a sharing partner's,
+   * then the first free one. One that is held for another Service comes last.
    */
   @Nullable ServiceIp pick(Pool pool, Family family) {
     for (List<ServiceIp> ips :
-        List.of(service.ips(), preferred, book.planned(service.key()), ipsOfPartners)) {
+        List.of(service.ips(), preferred, held, book.planned(service.key()), ipsOfPartners)) {
       ServiceIp ip = firstUsable(ips, pool, family);
       if (ip != null) {
         return ip;
@@ -257,7 +297,9 @@ final class Chooser {
   }
 
   private boolean isHeldForAnother(ServiceIp ip) {
-    return book.holds().excludes(service.key(), ip) && book.holders(ip).isEmpty();
+    return book.holds().excludes(service.key(), ip)
+        && book.holders(ip).isEmpty()
+        && !external.contains(ip);
   }
 
   /** Returns why the Service cannot have {@code ip} of {@code pool}, or null if it can. */
@@ -270,7 +312,7 @@ final class Chooser {
     if (isInUse(ip)) {
       return "another host answers for it: " + book.otherHost(ip);
     }
-    return book.isBlocked(ip) || isHeldForAnother(ip) ? "its claim names another Service" : null;
+    return book.isBlocked(ip) ? "its claim names another Service" : null;
   }
 
   private @Nullable String obstacle(ServiceIp ip) {
@@ -282,7 +324,8 @@ final class Chooser {
     for (Service other : others) {
       String conflict = Sharing.conflict(service, other, responsibility);
       if (conflict != null) {
-        return "Service " + other.key() + " has " + ip + ", and " + conflict;
+        String why = other.isDeleted() ? Finalizers.waits(other) : conflict;
+        return "Service " + other.key() + " has " + ip + ", and " + why;
       }
     }
     for (Service other : book.naming(ip)) {
@@ -320,7 +363,17 @@ final class Chooser {
           .forEach(family -> reasons.add(shortage(pool, family)));
     }
     reasons.addAll(closed);
-    return Refuse.failed(Cause.NO_ADDRESS, joined(reasons, "; "));
+    String deleted =
+        book.deleted()
+            .filter(
+                other -> open.stream().anyMatch(p -> other.ips().stream().anyMatch(p::contains)))
+            .findFirst()
+            .map(
+                it ->
+                    "; Service %s has %s, and %s"
+                        .formatted(it.key(), it.ips(), Finalizers.waits(it)))
+            .orElse("");
+    return Refuse.failed(Cause.NO_ADDRESS, joined(reasons, "; ") + deleted);
   }
 
   String shortage(Pool pool, Family family) {

@@ -3,49 +3,71 @@ package dev.starling.ipam.rules;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.ServiceKey;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The IPs whose claims name a Service that a restore may be about to bring back. Another Service
- * gets one only on request, or if its pool has no other.
+ * The IPs that are remembered for a Service's name: it has given them up, or their claims name it.
+ * Another Service gets one only on request, or if it can have no other.
  */
 public final class Holds {
-  private final SortedMap<ServiceIp, Set<ServiceKey>> byIp = new TreeMap<>();
-  private final Map<ServiceKey, SortedSet<ServiceIp>> byService = new HashMap<>();
+  /** The IP with the oldest hold comes first. */
+  private final SequencedMap<ServiceIp, Set<ServiceKey>> byIp = new LinkedHashMap<>();
+
+  private final Map<ServiceKey, SortedMap<ServiceIp, Long>> byService = new HashMap<>();
   private final Consumer<ServiceIp> ended;
+  private int size;
 
   Holds(Consumer<ServiceIp> ended) {
     this.ended = ended;
   }
 
-  /** Returns whether the hold is new. */
-  public boolean add(ServiceKey key, ServiceIp ip) {
-    byIp.computeIfAbsent(ip, _ -> new TreeSet<>()).add(key);
-    return byService.computeIfAbsent(key, _ -> new TreeSet<>()).add(ip);
+  /** Adds or renews a hold. {@code version} is one at which the Service had or got the IP. */
+  public void add(ServiceKey key, ServiceIp ip, long version) {
+    Set<ServiceKey> keys = byIp.getOrDefault(ip, new TreeSet<>());
+    size += keys.add(key) ? 1 : 0;
+    byIp.putLast(ip, keys);
+    byService.computeIfAbsent(key, _ -> new TreeMap<>()).put(ip, version);
   }
 
-  /** Ends the holds of a Service, and returns their IPs. */
-  public List<ServiceIp> remove(ServiceKey key) {
-    List<ServiceIp> ips = of(key);
-    byService.remove(key);
-    for (ServiceIp ip : ips) {
-      byIp.computeIfPresent(ip, (_, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
-      ended.accept(ip);
+  /** Returns whether the hold existed. */
+  public boolean remove(ServiceKey key, ServiceIp ip) {
+    if (!has(key, ip)) {
+      return false;
     }
-    return ips;
+    size--;
+    byIp.computeIfPresent(ip, (_, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
+    byService.computeIfPresent(
+        key, (_, ips) -> ips.remove(ip) != null && ips.isEmpty() ? null : ips);
+    ended.accept(ip);
+    return true;
   }
 
+  /** Returns the IPs that are held for a Service, the latest first. */
   public List<ServiceIp> of(ServiceKey key) {
-    return List.copyOf(byService.getOrDefault(key, Collections.emptySortedSet()));
+    return byService.getOrDefault(key, Collections.emptySortedMap()).entrySet().stream()
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns the Services for which {@code ip} is held. */
+  public List<ServiceKey> on(ServiceIp ip) {
+    return List.copyOf(byIp.getOrDefault(ip, Set.of()));
+  }
+
+  public boolean has(ServiceKey key, ServiceIp ip) {
+    return byIp.getOrDefault(ip, Set.of()).contains(key);
   }
 
   public boolean has(ServiceIp ip) {
@@ -53,7 +75,7 @@ public final class Holds {
   }
 
   public int size() {
-    return Math.max(byIp.size(), byService.size());
+    return size;
   }
 
   /** Returns whether {@code ip} is held, and not for this Service. */
@@ -62,6 +84,7 @@ public final class Holds {
     return keys != null && !keys.contains(key);
   }
 
+  /** Returns the held IPs, the one that was given up first at the front. */
   Stream<ServiceIp> ips() {
     return byIp.keySet().stream();
   }

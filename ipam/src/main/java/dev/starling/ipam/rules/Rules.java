@@ -10,7 +10,6 @@ import dev.starling.ipam.model.Service;
 import dev.starling.ipam.rules.Decision.Refuse;
 import dev.starling.ipam.rules.Decision.Withdrawal;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +27,10 @@ public record Rules(
     if (!responsibility.coversClass(service)) {
       return otherClass(service);
     }
+    return Finalizers.explain(service, decideInClass(service));
+  }
+
+  private Decision decideInClass(Service service) {
     if (!responsibility.isKnown(service)) {
       return new Decision.Wait();
     }
@@ -208,7 +211,7 @@ public record Rules(
         && !held.equals(families)
         && !(held.size() == 1 && prefersDualStack(service))) {
       why = "the Service's IP families are " + families;
-    } else if (!requested.isEmpty() && !Set.copyOf(requested).equals(Set.copyOf(own))) {
+    } else if (!requested.isEmpty() && !meets(service, own, requested)) {
       why = "the Service requests " + requested;
     } else if (!wanted.isEmpty()
         && !wanted.equals(service.recordedPool())
@@ -218,6 +221,16 @@ public record Rules(
       return null;
     }
     return new Withdrawal(why, false, null);
+  }
+
+  private static boolean meets(Service service, List<ServiceIp> own, List<ServiceIp> requested) {
+    return own.containsAll(requested)
+        && (requested.containsAll(own) || requestsOneFamily(service, requested));
+  }
+
+  /** Returns whether the request leaves the other family open. */
+  static boolean requestsOneFamily(Service service, List<ServiceIp> requested) {
+    return requested.size() == 1 && prefersDualStack(service) && !RequestedIps.isFreeForm(service);
   }
 
   @Nullable Withdrawal sharingConflict(Service service, Predicate<Service> counts) {

@@ -16,10 +16,10 @@ enum Departure {
   /** MetalLB sorts the IPs of a Service that requests them. */
   STATUS_NOT_REORDERED,
   /**
-   * A Service that requests its one IP keeps it when it starts to prefer dual stack. MetalLB adds
-   * the other family, finds that the request does not match, and takes both IPs away.
+   * A Service that prefers dual stack and requests one IP gets or keeps it, beside any that it had
+   * of the other family. MetalLB finds that the request does not match, and gives it no IP.
    */
-  REQUESTED_IP_KEPT_UNDER_PREFER,
+  ONE_REQUESTED_IP_UNDER_PREFER,
   /** Starling does not write to a Service that has stopped being a LoadBalancer. */
   ANNOTATION_STAYS_ON_OTHER_TYPE;
 
@@ -44,11 +44,10 @@ enum Departure {
               && onlyOurs.isEmpty()
               && Set.copyOf(ours.request().addresses()).equals(Set.copyOf(now.ips()))
               && now.ips().equals(ours.gained() ? ours.request().addresses() : old.ips());
-      case REQUESTED_IP_KEPT_UNDER_PREFER ->
+      case ONE_REQUESTED_IP_UNDER_PREFER ->
           ours.hasPolicy(ServiceDraft.PREFER)
-              && now.equals(old)
-              && now.ips().size() == 1
-              && now.ips().equals(ours.request().addresses())
+              && ours.request().addresses().size() == 1
+              && now.ips().containsAll(ours.request().addresses())
               && theirs.equals(Assignment.NONE);
       case ANNOTATION_STAYS_ON_OTHER_TYPE ->
           ours.service().kind() == Kind.CLUSTER_IP

@@ -18,6 +18,8 @@ import java.util.Random;
  *   <li>PreferDualStack with one cluster IP: the API server has both families.
  *   <li>A Service with a class that becomes ClusterIP: it loses the class, so MetalLB ignores it
  *       and never frees its IP.
+ *   <li>A released IP goes back to its Service's name and to others last, and partners may disagree
+ *       for a while: the allocator runs without that memory, or most choices would differ.
  *   <li>Faulty pools, and no pool at all: see {@link Drafts#POOLS} and {@link Side}'s barrier.
  * </ul>
  *

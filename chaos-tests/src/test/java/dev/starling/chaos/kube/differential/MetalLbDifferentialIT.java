@@ -137,7 +137,9 @@ class MetalLbDifferentialIT {
     KubeTimes times = Side.TIMES;
     String home = PoolDraft.NAMESPACE;
     var api = open(new ApiConnection(new KubeAccess.Kubeconfig(plane.kubeconfig()), times));
-    var options = new AssignOptions("n1", home, home, List.of(managedClass), true, times);
+    var options =
+        new AssignOptions(
+            "n1", home, home, List.of(managedClass), true, times, /* remembering= */ false);
     var settings = new KubeSettings(home, home, "app=none", new TreeSet<>(), times);
     var started = new CompletableFuture<Assigner>();
     Consumer<Snapshot> feed = snapshot -> started.join().setCluster(ClusterFacts.of(snapshot));

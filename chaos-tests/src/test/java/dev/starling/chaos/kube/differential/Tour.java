@@ -90,6 +90,7 @@ final class Tour {
     delete(service("k"));
     put(service("l").with(specIp("10.3.1.2")));
     put(service("l").with(specIp("10.3.1.2")).with(PREFERS));
+    put(service("l2").with(specIp("10.3.1.2")).with(PREFERS));
     put(service("d").with(pool("p3")));
     put(service("d").with(pool("p3")).with(Kind.CLUSTER_IP));
   }

@@ -11,6 +11,7 @@ import java.util.List;
  * @param metallbNamespace of the IPAddressPools
  * @param loadBalancerClasses with an empty text for Services without a class
  * @param events whether to post Events
+ * @param remembering whether an IP stays with its Service's name; a speaker always sets it
  */
 public record AssignOptions(
     String node,
@@ -18,7 +19,18 @@ public record AssignOptions(
     String metallbNamespace,
     List<String> loadBalancerClasses,
     boolean events,
-    KubeTimes times) {
+    KubeTimes times,
+    boolean remembering) {
+
+  public AssignOptions(
+      String node,
+      String namespace,
+      String metallbNamespace,
+      List<String> loadBalancerClasses,
+      boolean events,
+      KubeTimes times) {
+    this(node, namespace, metallbNamespace, loadBalancerClasses, events, times, true);
+  }
 
   String metallbPath(String resource) {
     return "/apis/metallb.io/v1beta1/namespaces/%s/%s"

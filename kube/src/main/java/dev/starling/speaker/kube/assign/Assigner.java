@@ -186,7 +186,8 @@ public final class Assigner implements AutoCloseable {
 
   /** The state of one allocator, which is replaced after an exception. */
   private final class Session {
-    private final Allocator allocator = new Allocator(options.loadBalancerClasses(), probing);
+    private final Allocator allocator =
+        new Allocator(options.loadBalancerClasses(), probing, options.remembering());
     private final OpenCalls calls = new OpenCalls(sender, log, wakeUps::release);
 
     /** The previous session's status, whose counters this session continues. */

@@ -234,7 +234,6 @@ class AssignerIT {
     cluster.awaitIps("clash", "192.0.2.4");
     cluster.server.patch(
         SERVICES + "/clash", "{'spec':{'type':'ClusterIP','allocateLoadBalancerNodePorts':null}}");
-    await().until(() -> cluster.claims().size() == 1);
     await().until(() -> cluster.get(POOLS).contains("\"assignedIPv4\":1,\"assignedIPv6\":0"));
 
     var last = new AtomicReference<>(speaker.requests());

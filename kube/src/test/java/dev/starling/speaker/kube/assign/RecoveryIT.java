@@ -116,18 +116,18 @@ class RecoveryIT {
 
     cluster.server.patch(SERVICES + "/gateway", "{'spec':{'externalIPs':null}}");
     cluster.awaitIps("gateway", "192.0.2.11");
-    assigned("next", "192.0.2.12");
+    assigned("next", "192.0.2.14");
   }
 
   @Test
-  void restoredServicesGetTheirIpsWhetherTheirClaimsComeFirstLastOrNever() {
+  void restoredServicesGetTheirIpsWhetherTheirClaimsComeFirstLastOrNever() throws IOException {
     assigned("early", "192.0.2.10");
     assigned("late", "192.0.2.11");
     assigned("alone", "192.0.2.12");
     List<Claim> claims = cluster.claims();
     String recorded = cluster.service("alone").recordedIps();
-    cluster.server.delete(SERVICES);
-    await().until(() -> cluster.claims().isEmpty());
+    clear();
+    startSpeaker();
 
     String pool = "'metallb.io/ip-allocated-from-pool':'own'";
     restore(claims.getFirst());
@@ -166,6 +166,25 @@ class RecoveryIT {
                     .extracting(claim -> claim.ip().text())
                     .containsExactly("192.0.2.10", "192.0.2.11"));
     assertThat(cluster.service("stays")).isEqualTo(before);
+  }
+
+  @Test
+  void recreatedServicesGetTheirIpsFromTheNextLeader() throws IOException {
+    assigned("first", "192.0.2.10");
+    speaker.close();
+    cluster.createService("adopted");
+    setStatus("adopted", "192.0.2.11");
+    startSpeaker();
+    await().until(() -> !cluster.service("adopted").recordedPool().isEmpty());
+    cluster.server.delete(SERVICES);
+    await().until(() -> cluster.claims().size() == 2);
+    speaker.close();
+
+    startSpeaker();
+
+    assigned("new", "192.0.2.12");
+    assigned("adopted", "192.0.2.11");
+    assigned("first", "192.0.2.10");
   }
 
   private static void setStatus(String name, String ip) {

@@ -44,6 +44,10 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
         ProblemCode.IP_KEPT,
         "has an IP that the pools do not allow",
         "Restore the pool, or request another pool or IP on the Service."),
+    DELETED(
+        ProblemCode.IP_KEPT,
+        "keeps its IP after its deletion",
+        KubernetesReasons.finding(Finding.Cause.DELETION_BLOCKED.word()).remedy()),
     UNMET(
         ProblemCode.REQUEST_INVALID,
         "keeps its IP, but its request is invalid",
@@ -118,6 +122,7 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
       case REQUEST_FAILED -> Kind.FAILING;
       case CONTESTED -> Kind.CONTESTED;
       case KEPT -> Kind.KEPT;
+      case DELETION_BLOCKED -> Kind.DELETED;
       case EXTERNAL_IP -> Kind.EXTERNAL;
       case FAMILY_MISSING, FOREIGN, EXTERNAL_IP_OUTSIDE_POOLS -> null;
     };

@@ -73,6 +73,7 @@ class AssignmentProblemsTest {
     "REQUEST_FAILED, true, assign_failing",
     "CONTESTED, true, assign_contested",
     "KEPT, false, ip_kept",
+    "DELETION_BLOCKED, false, ip_kept",
     "EXTERNAL_IP, false, external_ip",
     "EXTERNAL_IP_OUTSIDE_POOLS, false,",
     "FOREIGN, true,",

@@ -167,6 +167,10 @@ public final class KubernetesReasons {
           new Reason(
               "it keeps an IP that the rules do not allow",
               "Restore the pool or the request, or request another IP.");
+      case "deletionBlocked" ->
+          new Reason(
+              "it is deleted, and waits for the finalizer of a cloud controller",
+              "If that controller is off, remove the finalizer with the command in the Event.");
       case "foreign" ->
           new Reason(
               "another allocator manages it",
