@@ -3,4 +3,8 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: memberlist
+  annotations:
+    # Argo CD and Flux would otherwise delete the key when this component is taken out.
+    argocd.argoproj.io/sync-options: Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 type: Opaque
