@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The last settings that a Pod's speaker has accepted. All speakers share a ConfigMap, so a refused
  * change would stop them all at the next power outage. A new Pod has no backup, so that a rollout
- * stops at its first Pod.
+ * stops at its first Pod. A graceful node shutdown replaces the Pod, and so loses the backup too.
  */
 @Internal
 public final class SettingsBackup {
