@@ -108,6 +108,15 @@ public final class NextHops implements AutoCloseable {
     return lookUp(link, neighbour).stream().anyMatch(it -> (it.state() & NUD_CONNECTED) != 0);
   }
 
+  /** Returns the MAC address to which the kernel would send a neighbour's packets, or null. */
+  public @Nullable MacAddress macOf(int link, ServiceIp neighbour) throws IOException {
+    List<Neighbour> found = lookUp(link, neighbour);
+    byte[] address = found.isEmpty() ? null : found.getFirst().address();
+    return address == null || address.length != MacAddress.LENGTH
+        ? null
+        : MacAddress.read(address, 0);
+  }
+
   /** Returns up to {@code limit} neighbours on a link whose replies the kernel awaits. */
   public List<ServiceIp> unresolved(int link, int limit) throws IOException {
     return List.copyOf(neighbours(link, limit, it -> it.state() == NUD_INCOMPLETE).keySet());

@@ -5,9 +5,11 @@ import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Deferral;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.wake.NextHops;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.l2.LinkAddresses;
 import dev.starling.speaker.loop.LinkOutput;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PortTable implements LinkOutput {
   private final SortedMap<String, Port> ports = new ConcurrentSkipListMap<>();
+  private final NextHops neighbours = new NextHops();
   private final LongSupplier clock;
   private final LongSupplier leaseUntilNanos;
   private BiConsumer<Port, List<AnnouncementSchedule.Due<ServiceIp>>> announced = (_, _) -> {};
@@ -191,19 +195,35 @@ public final class PortTable implements LinkOutput {
 
   /**
    * Sends one ARP request or neighbour solicitation on each usable link that has {@code neighbour}
-   * in a subnet, and returns whether there is such a link. Any thread may call it.
+   * in a subnet, and returns whether there is such a link. It is a unicast if the kernel knows the
+   * neighbour, because a switch with ARP suppression answers broadcasts for a dead host. Any thread
+   * may call it.
    */
   @Internal
   public boolean solicit(InetAddress neighbour) {
     ServiceIp ip = new ServiceIp(neighbour);
+    return solicit(ip, port -> macOf(port, ip));
+  }
+
+  boolean solicit(ServiceIp ip, Function<Port, @Nullable MacAddress> macs) {
     List<Port> onLink =
         ports.values().stream()
             .filter(
                 port -> port.linkAddresses().stream().anyMatch(own -> own.subnet().contains(ip)))
             .filter(port -> port.state().usable())
             .toList();
-    onLink.forEach(port -> port.probe(neighbour, null));
+    onLink.forEach(port -> port.probe(ip.address(), macs.apply(port)));
     return !onLink.isEmpty();
+  }
+
+  private @Nullable MacAddress macOf(Port port, ServiceIp neighbour) {
+    synchronized (neighbours) {
+      try {
+        return neighbours.macOf(port.info().index(), neighbour);
+      } catch (IOException _) {
+        return null;
+      }
+    }
   }
 
   /** Reports each reply to a probe to {@code listener}, on a capture's thread. */

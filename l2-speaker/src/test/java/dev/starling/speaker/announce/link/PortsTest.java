@@ -40,6 +40,20 @@ class PortsTest extends PortsCase {
   }
 
   @Test
+  void aKnownHostIsSolicitedByUnicastWhichNoSwitchAnswers() {
+    ports.configure(Configs.links(Configs.THREE));
+    ports.seen(UP);
+    ServiceIp host = ServiceIp.of("192.0.2.7");
+
+    table.solicit(host, _ -> STRANGER);
+    assertThat(MacAddress.read(opener.opened.getFirst().takeSent().getLast(), 0))
+        .isEqualTo(STRANGER);
+    table.solicit(host, _ -> null);
+    assertThat(MacAddress.read(opener.opened.getFirst().takeSent().getLast(), 0))
+        .isEqualTo(MacAddress.BROADCAST);
+  }
+
+  @Test
   void eachChangeIsToldOnce() throws InterruptedException {
     ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
