@@ -40,7 +40,7 @@ public enum Footprint {
   FORWARDING(ForwardingTable.CHANGE, Need.FORWARDING, Need.TRACKING),
   /** `kubernetes.ping`: the nftables table `starling_ping-CLUSTER` */
   PING(PingTable.CHANGE, Need.RESTART),
-  /** Dead Pods: the nftables table `starling_pods-CLUSTER`, during an outage */
+  /** Dead Pods: at times, the tables `starling_pods-CLUSTER` and `starling_trial-CLUSTER` */
   DEAD_PODS(RedrawTable.CHANGE, Need.NEXT_SPEAKER),
   /** Dead Pods: `accept_local` and a loose `rp_filter` on `lo` */
   LOOPBACK(LinkChanges::loopback, Need.NEXT_SPEAKER),

@@ -2,6 +2,8 @@ package dev.starling.netfilter;
 
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.arpndp.netlink.NetlinkException;
+import dev.starling.arpndp.netlink.RefusedException;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.HalfOpenProbe;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,28 +32,41 @@ public final class RedrawTable implements AutoCloseable {
   private static final String REVEAL = "reveal";
   private static final String AVOIDED = "pods-";
   private static final String REFUSED = "refused-";
+  private static final String SPARED = "spared-";
   private static final String STRAYS = "strays";
 
   /** The priority that identifies a copy. Network plugins use all bits of the mark. */
-  private static final int TAG = 0x5374_5264;
+  static final int TAG = 0x5374_5264;
 
   /** The TTL counts the draws. After the last one, the packet goes to the avoided Pod. */
   private static final int FIRST_TTL = 64;
 
   private static final int LAST_TTL = 32;
-  private static final int BEFORE_RAW = -310;
+  static final int BEFORE_RAW = -310;
   private static final int AFTER_DNAT = -90;
 
   /** A packet that the node's firewall refuses is never copied. */
-  private static final int AFTER_FIREWALLS = 1_000;
+  static final int AFTER_FIREWALLS = 1_000;
 
-  static final HostChange CHANGE = TableListing.tables(PREFIX, COPIES, 1);
+  /** kube-proxy marks the flows of outside clients so, and has the firewall accept them. */
+  private static final int MASQUERADED = 0x4000;
+
+  static final HostChange CHANGE =
+      scope ->
+          Stream.concat(
+                  TableListing.tables(PREFIX, COPIES, 1).list(scope).stream(),
+                  TableListing.tables(RedrawTrial.PREFIX, RedrawTrial.COPIES, 1)
+                      .list(scope)
+                      .stream())
+              .toList();
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Netlink host = new Netlink();
   private final TableListing listing;
+  private final String cluster;
 
   public RedrawTable(String cluster) {
+    this.cluster = cluster;
     listing = new TableListing(netlink, TableListing.nameOf(PREFIX, cluster));
   }
 
@@ -59,15 +75,53 @@ public final class RedrawTable implements AutoCloseable {
     var batch = new Batch(netlink, listing.name());
     batch.add(Batch.NEW_TABLE, family);
     Sets.addIps(batch, family, "check", Set.of(), Duration.ofSeconds(1));
+    Sets.addIps(batch, family, SPARED + "check", Set.of(), Duration.ofSeconds(1));
     addRules(batch, family, "check");
-    batch.check();
+    try {
+      batch.check();
+    } catch (RefusedException e) {
+      Obstacle container = Obstacle.UNPRIVILEGED_CONTAINER;
+      if (e.errno == NetlinkException.EPERM
+          && Obstacles.ofKernel(Set.of(family)).filter(container::equals).isPresent()) {
+        throw new HeaderWriteRefused(container.cause(), e);
+      }
+      throw e;
+    }
+  }
+
+  /** The speaker has NET_ADMIN, but only in the user namespace of a container. */
+  public static final class HeaderWriteRefused extends IOException {
+    private static final long serialVersionUID = 1;
+
+    HeaderWriteRefused(String message, IOException cause) {
+      super(message, cause);
+    }
+  }
+
+  /** Tests whether the firewall passes a request of {@code source} that is drawn again. */
+  public RedrawTrial.Result test(ServiceIp source, ServiceIp pod, int port) throws IOException {
+    if (!pod.isIpv6()) {
+      host.forwardFromLoopback();
+    }
+    return RedrawTrial.run(netlink, cluster, source, pod, port);
+  }
+
+  static ServiceIp loopback(Family family) {
+    return ServiceIp.of(family == Family.IPV4 ? "127.0.0.1" : "::1");
   }
 
   /**
    * Replaces the avoided addresses of a family, and those that get no direct connection. They
    * expire after {@code lifetime}.
+   *
+   * @param spared the avoided Pods that still get the requests of this node's Pods
    */
-  public void write(Family family, Set<ServiceIp> pods, Set<ServiceIp> refused, Duration lifetime)
+  public void write(
+      Family family,
+      Set<ServiceIp> pods,
+      Set<ServiceIp> refused,
+      Set<ServiceIp> spared,
+      Duration lifetime)
       throws IOException {
     if (family == Family.IPV4 && !pods.isEmpty()) {
       host.forwardFromLoopback();
@@ -78,6 +132,7 @@ public final class RedrawTable implements AutoCloseable {
     batch.add(Batch.NEW_TABLE, family);
     Sets.addIps(batch, family, set, pods, lifetime);
     Sets.addIps(batch, family, REFUSED + set, refused, lifetime);
+    Sets.addIps(batch, family, SPARED + set, spared, lifetime);
     addRules(batch, family, set);
     if (!refused.isEmpty()) {
       refuse(batch, family, REFUSED + set);
@@ -107,8 +162,7 @@ public final class RedrawTable implements AutoCloseable {
 
   private static void addRules(Batch batch, Family family, String pods) {
     Function<String, Rule> in = chain -> new Rule(batch, family, chain);
-    var loopback = ServiceIp.of(family == Family.IPV4 ? "127.0.0.1" : "::1");
-    UnaryOperator<Rule> copy = it -> it.setPriority(TAG).dupByRoute(loopback);
+    UnaryOperator<Rule> copy = it -> it.setPriority(TAG).dupByRoute(loopback(family));
     batch.add(Batch.NEW_CHAIN, family).text(Batch.CHAIN_NAME, REDRAW);
     batch.delete(Batch.DELETE_RULE, family).text(Batch.RULE_CHAIN, REDRAW);
     copy.apply(in.apply(REDRAW).transport(false).undoDnat(false)).drop();
@@ -117,6 +171,12 @@ public final class RedrawTable implements AutoCloseable {
 
     Function<String, Rule> avoided = chain -> in.apply(chain).justTranslated().destinationIn(pods);
     batch.emptyHook(family, FORWARD, Batch.FORWARD, AFTER_FIREWALLS);
+    in.apply(FORWARD)
+        .justTranslated()
+        .destinationIn(SPARED + pods)
+        .arrivesFromOutside()
+        .replaceMark(MASQUERADED, 0, 0)
+        .accept();
     avoided.apply(FORWARD).arrivesFromOutside().setTtl(FIRST_TTL).proceed();
     avoided.apply(FORWARD).ttlAbove(LAST_TTL).goTo(REDRAW);
 

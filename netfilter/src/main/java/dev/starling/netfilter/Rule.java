@@ -411,6 +411,11 @@ final class Rule {
     return end(storeInIpHeader(family.source, ones.length));
   }
 
+  Rule setSource(ServiceIp source) {
+    immediate(REGISTER, source.toBytes());
+    return end(storeInIpHeader(family.source, family.addressBytes).u32(8, CHECKSUM_OF_TRANSPORT));
+  }
+
   Rule setTtl(int ttl) {
     immediate(REGISTER, (byte) ttl);
     return end(storeInIpHeader(family.ttl, 1));

@@ -16,6 +16,7 @@ import dev.starling.netfilter.Family;
 import dev.starling.netfilter.Footprint;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
+import dev.starling.netfilter.RedrawTrial;
 import dev.starling.netfilter.probe.HalfOpenProbe;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -142,6 +143,26 @@ class RedrawTableIT extends KernelCase {
   }
 
   @Test
+  void aTrialFindsAFirewallThatDropsCopiesAndConfirmsTheRemedy() {
+    assertThat(trials()).containsOnly(RedrawTrial.Result.PASSED);
+    nft(
+        "table inet wall { chain f { type filter hook forward priority 0; policy drop;"
+            + " iifname eth0 accept; }; }");
+    assertThat(trials()).containsOnly(RedrawTrial.Result.DROPPED);
+    avoid(Duration.ofMinutes(5), true);
+    assertThat(servers(client, 80)).containsOnly("n2", "n3");
+
+    nft("add rule inet wall f iifname lo ct status dnat accept");
+    assertThat(trials()).containsOnly(RedrawTrial.Result.PASSED);
+    nft("table inet m { chain p { type filter hook prerouting priority 0; mark set 0x4000; }; }");
+    assertThat(servers(client, 80)).as("outside clients are never spared").containsOnly("n2");
+
+    proxy.run("sysctl", "net.ipv4.ip_forward=0", "net.ipv6.conf.all.forwarding=0");
+    assertThat(trials()).containsOnly(RedrawTrial.Result.NOT_FORWARDED);
+    assertThat(proxy.run("nft", "list", "tables")).doesNotContain("starling_trial");
+  }
+
+  @Test
   void clearedFlowsAreDrawnAgainAndOpenConnectionsEndOnlyOnRequest() throws IOException {
     List<DatagramSocket> flows = new ArrayList<>();
     List<Socket> doomed = new ArrayList<>();
@@ -207,13 +228,37 @@ class RedrawTableIT extends KernelCase {
     }
   }
 
+  private List<RedrawTrial.Result> trials() {
+    return proxy.namespace.call(
+        () -> {
+          List<RedrawTrial.Result> results = new ArrayList<>();
+          try (var table = new RedrawTable("lab")) {
+            for (ServiceIp pod : AVOIDED) {
+              String own = pod.isIpv6() ? Plan.ipv6Of(Plan.CLIENT) : Plan.CLIENT_IPV4;
+              results.add(table.test(ServiceIp.of(own), pod, EchoServer.PORT));
+              results.add(table.test(pod, pod, EchoServer.PORT));
+            }
+          }
+          return results;
+        });
+  }
+
   private void avoid(Duration lifetime) {
+    avoid(lifetime, false);
+  }
+
+  private void avoid(Duration lifetime, boolean spared) {
     proxy.namespace.call(
         () -> {
           try (var table = new RedrawTable("lab")) {
             for (ServiceIp pod : AVOIDED) {
               table.check(Family.of(pod));
-              table.write(Family.of(pod), Set.of(pod), Set.of(pod), lifetime);
+              table.write(
+                  Family.of(pod),
+                  Set.of(pod),
+                  Set.of(pod),
+                  spared ? Set.of(pod) : Set.of(),
+                  lifetime);
               assertThat(table.read(Family.of(pod))).isSubsetOf(pod);
             }
           }

@@ -12,6 +12,7 @@ public final class HalfOpenProbe {
 
   private static final int SOCK_STREAM = 1;
   private static final int IPPROTO_IPV6 = 41;
+  private static final int SO_PRIORITY = 12;
   private static final int IP_TTL = 2;
   private static final int IPV6_UNICAST_HOPS = 16;
   private static final int TCP_DEFER_ACCEPT = 9;
@@ -21,6 +22,16 @@ public final class HalfOpenProbe {
   private static final int POLLS = 20;
 
   private HalfOpenProbe() {}
+
+  /** Sends one SYN with a packet priority, and waits for no answer. */
+  public static void send(ServiceIp ip, int port, int priority) throws IOException {
+    try (var socket = new RawSocket(MutedPorts.familyOf(ip), SOCK_STREAM, 0)) {
+      socket.prefer(RawSocket.SOL_SOCKET, SO_PRIORITY, priority);
+      socket.prefer(TcpFrame.TCP, TCP_DEFER_ACCEPT, 1);
+      socket.resetAtClose();
+      socket.connect(MutedPorts.addressOf(ip, port));
+    }
+  }
 
   /** Waits for at most 0.1 s. */
   public static boolean accepts(ServiceIp ip, int port) throws IOException {

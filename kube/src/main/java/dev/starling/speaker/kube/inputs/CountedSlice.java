@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class CountedSlice {
-  private static final int OBJECT_BYTES = 40;
+  private static final int OBJECT_BYTES = 48;
 
   private final KubeEndpoints endpoints;
   private final boolean ipv6;
@@ -34,8 +34,11 @@ public final class CountedSlice {
   /** For each Pod, in order: its node's index in the endpoints, and its address. */
   private final byte[] pods;
 
+  /** The hints of each Pod, in order. The list is empty if no Pod has any. */
+  private final List<Hints> hints;
+
   /** A ready endpoint. The endpoints of the API server itself have no node. */
-  public record Pod(@Nullable String node, ServiceIp address) {}
+  public record Pod(@Nullable String node, ServiceIp address, Hints hints) {}
 
   /** Each Pod's node must have one of the {@code endpoints}. */
   CountedSlice(KubeEndpoints endpoints, boolean ipv6, int tcpPort, List<Pod> ready) {
@@ -45,10 +48,14 @@ public final class CountedSlice {
     Map<@Nullable String, Integer> indexes = new HashMap<>();
     endpoints.endpoints().forEach(it -> indexes.put(it.node(), indexes.size()));
     var out = ByteBuffer.allocate(ready.size() * (Integer.BYTES + addressBytes()));
-    ready.stream()
-        .filter(it -> it.address.isIpv6() == ipv6)
-        .sorted(Comparator.comparing(Pod::address))
-        .forEach(it -> out.putInt(indexes.getOrDefault(it.node, 0)).put(it.address.toBytes()));
+    List<Pod> sorted =
+        ready.stream()
+            .filter(it -> it.address.isIpv6() == ipv6)
+            .sorted(Comparator.comparing(Pod::address))
+            .toList();
+    boolean hinted = sorted.stream().anyMatch(it -> !it.hints.equals(Hints.NONE));
+    hints = hinted ? sorted.stream().map(Pod::hints).toList() : List.of();
+    sorted.forEach(it -> out.putInt(indexes.getOrDefault(it.node, 0)).put(it.address.toBytes()));
     pods = Arrays.copyOf(out.array(), out.position());
   }
 
@@ -62,7 +69,11 @@ public final class CountedSlice {
       String node = endpoints.endpoints().get(in.getInt()).node();
       byte[] address = new byte[addressBytes()];
       in.get(address);
-      all.add(new Pod(node, ServiceIp.ofBytes(address)));
+      all.add(
+          new Pod(
+              node,
+              ServiceIp.ofBytes(address),
+              hints.isEmpty() ? Hints.NONE : hints.get(all.size())));
     }
     return all;
   }
@@ -77,8 +88,13 @@ public final class CountedSlice {
   }
 
   /** Returns the memory that this takes beside the endpoints. */
-  long bytes() {
-    return OBJECT_BYTES + (long) pods.length;
+  long bytes(Shared<Hints> shared) {
+    long own =
+        hints.stream()
+            .filter(it -> !shared.isShared(it) || it.bytes() > Weight.OBJECT)
+            .mapToLong(it -> OBJECT_BYTES + it.bytes())
+            .sum();
+    return OBJECT_BYTES + own + pods.length + (long) Weight.REFERENCE * hints.size();
   }
 
   /** Whether the weights of the Service would follow its Pods if it were balanced. */
@@ -114,7 +130,9 @@ public final class CountedSlice {
     for (CountedSlice slice : slices) {
       for (Pod pod : slice.pods()) {
         String node = pod.node;
-        if (slice.ipv6 == ipv6 && node != null && seen.add(pod)) {
+        if (slice.ipv6 == ipv6
+            && node != null
+            && seen.add(new Pod(node, pod.address, Hints.NONE))) {
           counts.merge(node, 1, Integer::sum);
         }
       }
@@ -128,6 +146,7 @@ public final class CountedSlice {
         && endpoints.equals(slice.endpoints)
         && ipv6 == slice.ipv6
         && tcpPort == slice.tcpPort
+        && hints.equals(slice.hints)
         && Arrays.equals(pods, slice.pods);
   }
 

@@ -29,6 +29,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   /** Interns the endpoints, because many slices refer to the same few nodes. */
   private final Shared<Endpoint> shared = new Shared<>();
 
+  private final Shared<Hints> sharedHints = new Shared<>();
   private final boolean keepsUnready;
 
   public SliceReader() {
@@ -61,7 +62,8 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     // kube-proxy ignores a slice of host names.
     List<CountedSlice.Pod> pods = draft.addressType.equals("FQDN") ? List.of() : draft.pods;
     var slice = new CountedSlice(kept, draft.addressType.equals("IPv6"), draft.tcpPort, pods);
-    return draft.metadata.with(slice, draft.metadata.bytes() + bytes(kept) + slice.bytes());
+    return draft.metadata.with(
+        slice, draft.metadata.bytes() + bytes(kept) + slice.bytes(sharedHints));
   }
 
   @Override
@@ -90,7 +92,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     Json.object(json, found::field);
     var read = new Endpoint(found.node, found.ready, found.serving);
     if (found.address != null && read.isReady() && !found.terminating) {
-      pods.add(new CountedSlice.Pod(found.node, found.address));
+      pods.add(new CountedSlice.Pod(found.node, found.address, sharedHints.one(found.hints)));
     }
     boolean servable = read.isServable();
     return servable || keepsUnready
@@ -103,6 +105,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     private @Nullable Boolean ready;
     private @Nullable Boolean serving;
     private boolean terminating;
+    private Hints hints = Hints.NONE;
     private @Nullable ServiceIp address;
 
     void field(String name, JsonParser json) throws IOException {
@@ -114,6 +117,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
         // kube-proxy uses only the first address.
         case "addresses" ->
             address = Json.texts(json).stream().findFirst().map(ServiceIp::parse).orElse(null);
+        case "hints" -> hints = Hints.read(json);
         case "conditions" -> Json.object(json, this::condition);
         default -> {}
       }

@@ -4,10 +4,12 @@ import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.kube.deadnode.rules.Avoidance;
 import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
+import dev.starling.speaker.kube.deadnode.rules.RedrawTrials;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Diagnoses what would keep the Pods of a dead node from being avoided or marked. */
 final class DeadNodeProblems {
@@ -37,6 +39,27 @@ final class DeadNodeProblems {
     return unprobed.isEmpty() ? List.of() : List.of(notAvoided(probes + listed(unprobed)));
   }
 
+  /** The rule goes to the end of the chain, so that network policies still come first. */
+  static Optional<Problem> ofFirewall(RedrawTrials trials) {
+    List<String> commands =
+        Stream.of(false, true)
+            .filter(trials::isBlocked)
+            .map(ipv6 -> ipv6 ? "ip6tables" : "iptables")
+            .map(it -> "'" + it + " -A FORWARD -i lo -m conntrack --ctstate DNAT -j ACCEPT'")
+            .toList();
+    return commands.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            ProblemCode.DEAD_PODS_NOT_AVOIDED.of(
+                "Requests of this node's Pods cannot avoid a dead node's Pods without a delay of a"
+                    + " second or more, because the firewall's forward chain drops a translated"
+                    + " test packet that arrives on lo.",
+                "Run "
+                    + String.join(" and ", commands)
+                    + " at each boot, or add 'iifname lo ct status dnat accept' to the forward"
+                    + " chain of nftables. The speaker tests again within a minute."));
+  }
+
   /** Says whose Pods are avoided, and what still fails. */
   static Optional<Problem> avoided(Avoidance.Rules rules, String gap) {
     List<String> nodes =
@@ -55,10 +78,15 @@ final class DeadNodeProblems {
                     + (rules.refused().isEmpty()
                         ? "may hang while Kubernetes lists those Pods as ready."
                         : "are refused, because no API server can take a mark.")
+                    + (rules.confined().isEmpty()
+                        ? ""
+                        : " Requests for "
+                            + listed(rules.confined())
+                            + " still go there, because topology hints allow no other Pod.")
                     + (gap.isEmpty()
                         ? ""
                         : " Requests of Pods may still fail, because " + gap + "."),
-                "Repair that node. A Pod gets requests again when it serves."));
+                "Repair that node if it is down. A Pod gets requests again when it serves."));
   }
 
   static List<Problem> of(

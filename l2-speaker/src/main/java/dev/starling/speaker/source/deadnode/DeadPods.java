@@ -17,10 +17,12 @@ import dev.starling.speaker.kube.deadnode.rules.Avoidance;
 import dev.starling.speaker.kube.deadnode.rules.PodProbe;
 import dev.starling.speaker.kube.deadnode.rules.ProbeResult;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
+import dev.starling.speaker.kube.deadnode.rules.Topology;
 import dev.starling.speaker.kube.inputs.CountedSlice;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.Snapshot;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,6 +64,7 @@ public final class DeadPods implements Membership.Listener {
   private volatile Set<String> speakers = Set.of();
   private volatile BooleanSupplier hasApi = () -> false;
   private volatile boolean refuses;
+  private volatile Topology self;
   private volatile Map<String, List<ServiceIp>> expected = Map.of();
   private volatile Supplier<List<CountedSlice>> slices = List::of;
   private volatile List<Problem> problems = List.of();
@@ -81,6 +84,7 @@ public final class DeadPods implements Membership.Listener {
   public DeadPods(
       String node, String cluster, BiConsumer<String, List<Conntrack.Connection>> prompt) {
     this.node = node;
+    self = new Topology(node, "");
     rules = new PodRules(cluster, new PodFlows(this::resets, prompt));
   }
 
@@ -151,6 +155,7 @@ public final class DeadPods implements Membership.Listener {
   public void snapshot(
       Snapshot snapshot, Supplier<List<CountedSlice>> allSlices, BooleanSupplier watching) {
     hasApi = watching;
+    self = Topology.of(node, snapshot);
     speakers = Scope.nodesOf(snapshot).keySet();
     slices = allSlices;
     services = snapshot.services().values();
@@ -227,11 +232,15 @@ public final class DeadPods implements Membership.Listener {
     decisions.hosts.nextProbe(System.nanoTime()).ifPresent(probe -> send(probe, prober));
     long restMillis = rules.apply(next, System.nanoTime());
     decisions.nextProbe(System.nanoTime()).ifPresent(this::send);
-    problems =
-        Stream.concat(
-                DeadNodeProblems.ofAvoidance("", decisions.hosts.unprobed()).stream(),
-                DeadNodeProblems.avoided(next, rules.gap()).stream())
-            .toList();
+    // Where the requests of Pods bypass the rules, the firewall does not matter.
+    if (rules.gap().isEmpty()) {
+      rules.trials.due(cluster, next, slices, System.nanoTime()).forEach(rules::test);
+    }
+    List<Problem> found =
+        new ArrayList<>(DeadNodeProblems.ofAvoidance("", decisions.hosts.unprobed()));
+    DeadNodeProblems.ofFirewall(rules.trials).ifPresent(found::add);
+    DeadNodeProblems.avoided(next, rules.gap()).ifPresent(found::add);
+    problems = List.copyOf(found);
     return Math.min(restMillis, decisions.restMillis(System.nanoTime()));
   }
 
@@ -242,7 +251,13 @@ public final class DeadPods implements Membership.Listener {
     hashes.keySet().retainAll(hosts.keySet());
     var cluster =
         new Avoidance.Cluster(
-            hosts, speakers, new HashMap<>(), new HashSet<>(), hasApi.getAsBoolean(), refuses);
+            self,
+            hosts,
+            speakers,
+            new HashMap<>(),
+            new HashSet<>(),
+            hasApi.getAsBoolean(),
+            refuses);
     for (String name : hosts.keySet()) {
       Long hash = hashes.computeIfAbsent(name, MemberId::hash);
       cluster.members().compute(name, (_, _) -> view.get(hash));

@@ -4,8 +4,10 @@ import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
+import dev.starling.netfilter.RedrawTrial;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.deadnode.rules.Avoidance;
+import dev.starling.speaker.kube.deadnode.rules.RedrawTrials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -32,6 +34,8 @@ final class PodRules {
   private static final long RENEW_MILLIS = 1_000;
 
   private static final long INSPECT_MILLIS = 60_000;
+
+  final RedrawTrials trials = new RedrawTrials();
 
   private final String cluster;
   private final PodFlows flows;
@@ -83,6 +87,9 @@ final class PodRules {
   }
 
   static String refusal(IOException e) {
+    if (e instanceof RedrawTable.HeaderWriteRefused) {
+      return e.getMessage() + "; use a virtual machine or a privileged container";
+    }
     return "the kernel refuses the rules, which need NET_ADMIN, nft_dup, nft_reject and"
         + " conntrack zones: "
         + e.getMessage();
@@ -96,6 +103,27 @@ final class PodRules {
   /** Returns why the requests of Pods may not be steered, as a clause, or an empty text. */
   String gap() {
     return gap;
+  }
+
+  /** Runs a test of the firewall, which takes some tens of milliseconds. */
+  void test(RedrawTrials.Trial trial) {
+    Set<RedrawTrial.Result> results = EnumSet.noneOf(RedrawTrial.Result.class);
+    try {
+      for (ServiceIp source : trial.sources()) {
+        if (!results.contains(RedrawTrial.Result.PASSED)) {
+          results.add(table().test(source, trial.pod(), trial.port()));
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot test the firewall: {}", e.getMessage());
+      results.clear();
+    }
+    results.remove(RedrawTrial.Result.NOT_FORWARDED);
+    if (results.isEmpty()) {
+      trials.repeat(System.nanoTime());
+    } else {
+      trials.tested(trial, results.contains(RedrawTrial.Result.PASSED), System.nanoTime());
+    }
   }
 
   /** Takes over the table of an earlier speaker, and returns its addresses. */
@@ -137,11 +165,14 @@ final class PodRules {
           all -> all.stream().filter(it -> Family.of(it) == family).collect(Collectors.toSet());
       Set<ServiceIp> avoided = own.apply(next.avoided().keySet());
       if (!avoided.isEmpty() || !own.apply(written.avoided().keySet()).isEmpty()) {
+        // A dropped SYN is repeated and drawn anew, which is only better than a Pod that is down.
+        Set<ServiceIp> spared =
+            trials.isBlocked(family == Family.IPV6) ? own.apply(next.uncertain()) : Set.of();
         try {
-          table().write(family, avoided, own.apply(next.refused()), LIFETIME);
+          table().write(family, avoided, own.apply(next.refused()), spared, LIFETIME);
         } catch (IOException e) {
           // A kernel without nft_reject must still steer.
-          table().write(family, avoided, Set.of(), LIFETIME);
+          table().write(family, avoided, Set.of(), spared, LIFETIME);
           throw e;
         }
         installed.add(family);
@@ -161,7 +192,10 @@ final class PodRules {
           .addKeyValue("event", "dead-pods-avoided")
           .addKeyValue("peer", node)
           .addKeyValue("addresses", count)
-          .log("{} may have lost its Pods; avoiding {} of their addresses", node, count);
+          .log(
+              "the Pods of {} may be gone or out of reach; avoiding {} of their addresses",
+              node,
+              count);
     }
     for (String node :
         before.stream().filter(it -> !it.isEmpty() && !after.contains(it)).toList()) {

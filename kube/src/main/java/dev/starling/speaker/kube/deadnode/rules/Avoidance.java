@@ -29,6 +29,11 @@ public final class Avoidance {
   /** At rest, the pause between two readings of the slices grows by this for each endpoint. */
   private static final long POD_MILLIS = 2;
 
+  /** kube-proxy uses a new Pod at once, so the slices are read often while a node arrives. */
+  private static final long ARRIVAL_MILLIS = 100;
+
+  private static final long ARRIVAL_PODS_PER_MILLI = 5;
+
   private static final long PROBE_MILLIS = 250;
   private static final long GAP_MILLIS = 20;
 
@@ -42,6 +47,7 @@ public final class Avoidance {
    * @param refuses whether marks would cover the Pods that proxies connect to directly
    */
   public record Cluster(
+      Topology self,
       Map<String, List<ServiceIp>> hosts,
       Set<String> speakers,
       Map<String, Long> members,
@@ -56,10 +62,16 @@ public final class Avoidance {
    * @param cleared which open flows end, for each avoided Pod that is no Service's last
    * @param refused the Pods to which direct connections fail at once, because no mark can be
    *     written
+   * @param uncertain the avoided Pods that may serve, or that a Service cannot do without
+   * @param confined the Services whose topology hints leave this node only avoided Pods
    */
   public record Rules(
-      Map<ServiceIp, String> avoided, Map<ServiceIp, Stage> cleared, Set<ServiceIp> refused) {
-    public static final Rules NONE = new Rules(Map.of(), Map.of(), Set.of());
+      Map<ServiceIp, String> avoided,
+      Map<ServiceIp, Stage> cleared,
+      Set<ServiceIp> refused,
+      Set<ServiceIp> uncertain,
+      List<String> confined) {
+    public static final Rules NONE = new Rules(Map.of(), Map.of(), Set.of(), Set.of(), List.of());
   }
 
   public final SilentHosts hosts = new SilentHosts();
@@ -78,6 +90,7 @@ public final class Avoidance {
   private final Set<ServiceIp> inherited = new HashSet<>();
 
   private boolean inherits;
+  private boolean knowsPods;
   private Map<String, Stage> stages = Map.of();
   private Rules rules = Rules.NONE;
   private long pauseMillis = PROBE_MILLIS;
@@ -102,7 +115,7 @@ public final class Avoidance {
       Long speaker = cluster.suspected.contains(name) ? null : cluster.members.get(name);
       changed |=
           nodes
-              .computeIfAbsent(name, NodePods::new)
+              .computeIfAbsent(name, _ -> new NodePods(name, knowsPods))
               .observe(speaker, stages.containsKey(name), cluster.hasApi && !apiSilent, nowNanos);
     }
     // All speakers together send about 100 probes a second.
@@ -113,7 +126,11 @@ public final class Avoidance {
       long endpoints = read(all, addresses, nowNanos);
       rules = decide(cluster, all, addresses, nowNanos);
       boolean calm = rules.avoided.isEmpty() && stages.isEmpty();
-      reading.start(nowNanos, calm ? REST_MILLIS + POD_MILLIS * endpoints : TROUBLE_MILLIS);
+      long millis = calm ? REST_MILLIS + POD_MILLIS * endpoints : TROUBLE_MILLIS;
+      if (nodes.values().stream().anyMatch(NodePods::awaitsPods)) {
+        millis = Math.min(millis, ARRIVAL_MILLIS + endpoints / ARRIVAL_PODS_PER_MILLI);
+      }
+      reading.start(nowNanos, millis);
     }
     return rules;
   }
@@ -142,7 +159,13 @@ public final class Avoidance {
       }
     }
     nodes.forEach(
-        (name, node) -> node.listed(byNode.getOrDefault(name, Map.of()), inherited, nowNanos));
+        (name, node) ->
+            node.listed(
+                byNode.getOrDefault(name, Map.of()),
+                addresses.getOrDefault(name, List.of()),
+                inherited,
+                nowNanos));
+    knowsPods |= endpoints > 0;
     if (inherits || slices.isEmpty() || !stages.isEmpty()) {
       inheritance.start(nowNanos, NodePods.NEWS_MILLIS);
     }
@@ -168,8 +191,9 @@ public final class Avoidance {
     dead.removeIf(name -> !troubled.containsKey(name) || podsOf(name).answers());
     Predicate<ServiceIp> doubted =
         pod -> troubled.keySet().stream().anyMatch(it -> podsOf(it).doubts(pod));
-    Map<ServiceIp, String> avoided =
-        selection.select(troubled.isEmpty() ? List.of() : slices, troubled, doubted, nowNanos);
+    List<CountedSlice> relevant = troubled.isEmpty() ? List.of() : slices;
+    Map<ServiceIp, String> avoided = selection.select(relevant, troubled, doubted, nowNanos);
+    Set<ServiceIp> down = new HashSet<>();
     Map<ServiceIp, Stage> cleared = new HashMap<>();
     Set<ServiceIp> refused = new HashSet<>();
     // A refusal outlasts its cause, because an API server that boots has stale Pods at first.
@@ -179,10 +203,13 @@ public final class Avoidance {
           if (!selection.isLast(pod) && !podsOf(node).answers()) {
             cleared.put(
                 pod, stages.getOrDefault(node, dead.contains(node) ? Stage.REDRAW : Stage.AVOID));
+            if (podsOf(node).isStillDown(nowNanos)) {
+              down.add(pod);
+            }
             // A host's own address also serves its kubelet, its API server and SSH.
             if ((refuses || rules.refused.contains(pod))
                 && dead.contains(node)
-                && podsOf(node).isStillDown(nowNanos)
+                && down.contains(pod)
                 && podsOf(node).isListed(pod, nowNanos)
                 && !addresses.getOrDefault(node, List.of()).contains(pod)) {
               refused.add(pod);
@@ -190,7 +217,10 @@ public final class Avoidance {
           }
         });
     inherited.forEach(pod -> avoided.putIfAbsent(pod, ""));
-    return new Rules(avoided, cleared, refused);
+    Set<ServiceIp> uncertain = new HashSet<>(avoided.keySet());
+    uncertain.removeAll(down);
+    List<String> confined = AvoidedPods.confined(relevant, avoided.keySet(), cluster.self);
+    return new Rules(avoided, cleared, refused, uncertain, confined);
   }
 
   private NodePods podsOf(String node) {

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.inputs.CountedSlice;
 import dev.starling.speaker.kube.model.ObjectName;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -80,6 +81,26 @@ public final class AvoidedPods {
     Map<ServiceIp, String> nodes = new HashMap<>();
     avoided.forEach((address, entry) -> nodes.put(address, entry.node));
     return nodes;
+  }
+
+  /** Returns the Services that have a live Pod, which this node's kube-proxy never picks. */
+  static List<String> confined(List<CountedSlice> slices, Set<ServiceIp> avoided, Topology self) {
+    Map<Pool, List<CountedSlice.Pod>> pools = new HashMap<>();
+    for (CountedSlice slice : slices) {
+      for (CountedSlice.Pod pod : slice.pods()) {
+        var pool = new Pool(slice.endpoints().service(), pod.address().isIpv6());
+        pools.computeIfAbsent(pool, _ -> new ArrayList<>()).add(pod);
+      }
+    }
+    Predicate<List<CountedSlice.Pod>> lost =
+        pods -> pods.stream().allMatch(it -> avoided.contains(it.address()));
+    return pools.entrySet().stream()
+        .filter(it -> !lost.test(it.getValue()) && lost.test(self.choices(it.getValue())))
+        .map(it -> it.getKey().service)
+        .map(it -> it.namespace() + "/" + it.name())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Whether one of the Pod's Services has no live Pod, so that this one must keep its flows. */

@@ -4,16 +4,18 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.time.Instants;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which Pods of one other node are in doubt. A doubt begins with the first sign that the
  * Pods are gone, and ends for each Pod when it accepts a probe or its kubelet has had time to
- * report it.
+ * report it. Pods at new addresses wait for the {@link Arrival}.
  *
  * <p>A network policy may refuse every probe. So only the <i>canary</i>, one Pod that has accepted
  * before, can raise a doubt. It is watched while the node's speaker is not heard.
@@ -39,6 +41,7 @@ final class NodePods {
   /** Doubted Pods that the slices have dropped. A kubelet that boots lists them as ready again. */
   private final Set<ServiceIp> unlisted = new HashSet<>();
 
+  private final Arrival arrival = new Arrival();
   private final Timer news = new Timer();
   private final Timer linger = new Timer();
   private final Timer search = new Timer();
@@ -54,14 +57,21 @@ final class NodePods {
   private boolean heard;
   private boolean silent;
   private boolean alarmed;
+
+  /** Whether an alarm has come since the speaker was last heard. */
+  private boolean interrupted;
+
   private boolean answers;
   private boolean waitsForNews;
+  private boolean joins;
   private int misses;
   private int searches;
   private int turns;
 
-  NodePods(String node) {
+  /** A node {@code joins} if it appears later than the Pods of the others. */
+  NodePods(String node, boolean joins) {
     this.node = node;
+    this.joins = joins;
   }
 
   /**
@@ -76,14 +86,23 @@ final class NodePods {
     if (waitsForNews || !hasDoubts()) {
       news.start(nowNanos, NEWS_MILLIS);
     }
+    if (silent || (waitsForNews && arrival.held.isEmpty())) {
+      arrival.postpone(nowNanos);
+    }
     waitsForNews = silent || !hasApi;
     // The same process proves that the host has not booted.
-    if ((speaker != null && !heard && speaker.equals(process)) || !news.isRunning(nowNanos)) {
-      changed |= hasDoubts();
+    boolean survived = speaker != null && !heard && speaker.equals(process);
+    if (survived || !news.isRunning(nowNanos)) {
+      changed |= hasDoubts() || !arrival.held.isEmpty();
+      // A Pod that has outlasted its doubt must not be held back as a new one.
+      if ((survived && interrupted) || !doubted.isEmpty()) {
+        arrival.end();
+      }
       unlisted.clear();
       doubted.clear();
     }
     heard = speaker != null;
+    interrupted &= !heard;
     process = heard ? speaker : process;
     return changed;
   }
@@ -92,6 +111,8 @@ final class NodePods {
   boolean needs(ServiceIp pod, int others) {
     return silent
         || alarmed
+        || joins
+        || arrival.isOpen()
         || misses >= MISSES
         || doubts(pod)
         || others < CANDIDATES_MAX
@@ -99,8 +120,14 @@ final class NodePods {
         || (canary != null && canary.pod().equals(pod));
   }
 
-  /** Takes the node's ready Pods with their ports, and those that an earlier speaker avoided. */
-  void listed(Map<ServiceIp, Integer> pods, Set<ServiceIp> inherited, long nowNanos) {
+  /**
+   * Takes the node's ready Pods with their ports.
+   *
+   * @param host the node's own addresses
+   * @param inherited what an earlier speaker avoided
+   */
+  void listed(
+      Map<ServiceIp, Integer> pods, List<ServiceIp> host, Set<ServiceIp> inherited, long nowNanos) {
     if (canary != null && !pods.containsKey(canary.pod())) {
       canary = null;
     }
@@ -108,6 +135,8 @@ final class NodePods {
     misses = alarmed || canary == null ? 0 : misses;
     if (alarmed) {
       answers = false;
+      interrupted = true;
+      arrival.begin(Arrival.BOOT_MILLIS, nowNanos);
       news.start(nowNanos, NEWS_MILLIS);
       pause.stop();
       // An earlier probe proves nothing now.
@@ -134,14 +163,26 @@ final class NodePods {
     if (doubted.keySet().retainAll(pods.keySet())) {
       linger.start(nowNanos, LINGER_MILLIS);
     }
+    listArrivals(pods, host, nowNanos);
     if (witness != null && !pods.containsKey(witness.pod()) && !isInTrouble(nowNanos)) {
       witness = null;
     }
     if ((canary == null || witness == null || !unlisted.isEmpty())
         && doubted.isEmpty()
+        && arrival.held.isEmpty()
         && !search.isRunning(nowNanos)) {
       searchCanary(pods, nowNanos);
     }
+  }
+
+  private void listArrivals(Map<ServiceIp, Integer> pods, List<ServiceIp> host, long nowNanos) {
+    Map<ServiceIp, Integer> fresh = new LinkedHashMap<>(pods);
+    fresh.keySet().removeIf(it -> host.contains(it) || doubted.containsKey(it));
+    if (joins && fresh.isEmpty() && !arrival.isOpen()) {
+      arrival.begin(Arrival.JOIN_MILLIS, nowNanos);
+    }
+    joins = false;
+    arrival.listed(fresh, nowNanos);
   }
 
   private void searchCanary(Map<ServiceIp, Integer> pods, long nowNanos) {
@@ -167,7 +208,11 @@ final class NodePods {
     if (witness != null && turns % 2 == 0 && doubted.containsKey(witness.pod())) {
       return witness;
     }
-    return doubted.entrySet().stream()
+    // New Pods get half of the turns, however many dead ones are still listed.
+    return (turns / 2 % 2 == 0
+            ? Stream.of(arrival.held, doubted)
+            : Stream.of(doubted, arrival.held))
+        .flatMap(it -> it.entrySet().stream())
         .filter(it -> it.getValue() != 0)
         .map(it -> new PodProbe(node, it.getKey(), it.getValue()))
         .findFirst()
@@ -181,9 +226,9 @@ final class NodePods {
     candidate = null;
     turns++;
     pause.start(nowNanos, pauseMillis);
-    if (doubted.containsKey(due.pod())) {
-      doubted.putLast(due.pod(), due.port());
-    }
+    Stream.of(doubted, arrival.held)
+        .filter(it -> it.containsKey(due.pod()))
+        .forEach(it -> it.putLast(due.pod(), due.port()));
     return due;
   }
 
@@ -203,6 +248,7 @@ final class NodePods {
       searches = ofHost ? searches : 0;
     }
     boolean proven = accepted && doubted.remove(probe.pod()) != null;
+    proven |= accepted && !ofHost && arrival.reached(probe.pod());
     if (proven || misses > 0) {
       pause.stop();
     }
@@ -210,7 +256,7 @@ final class NodePods {
   }
 
   boolean doubts(ServiceIp pod) {
-    return doubted.containsKey(pod) || unlisted.contains(pod);
+    return doubted.containsKey(pod) || unlisted.contains(pod) || arrival.held.containsKey(pod);
   }
 
   private boolean hasDoubts() {
@@ -228,7 +274,12 @@ final class NodePods {
   }
 
   boolean isInTrouble(long nowNanos) {
-    return silent || hasDoubts() || linger.isRunning(nowNanos);
+    return silent || hasDoubts() || !arrival.held.isEmpty() || linger.isRunning(nowNanos);
+  }
+
+  /** Whether a new Pod would be held back, so that it must be {@link #listed} early. */
+  boolean awaitsPods() {
+    return arrival.isOpen() && !silent;
   }
 
   /** Whether a Pod has accepted a probe since the doubt began, so that the node is alive. */

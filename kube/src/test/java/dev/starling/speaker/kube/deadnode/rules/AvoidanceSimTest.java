@@ -23,16 +23,24 @@ class AvoidanceSimTest {
   private static final ServiceIp OPEN = ServiceIp.of("10.0.1.2");
   private static final ServiceIp CLOSED = ServiceIp.of("10.0.1.1");
 
+  private static final ServiceIp FRESH = ServiceIp.of("10.0.1.3");
+  private static final ServiceIp QUIET = ServiceIp.of("10.0.1.4");
+
+  private static final ServiceIp IPV6 = ServiceIp.of("fd00::1");
+
   private record Reply(long millis, Runnable arrival) {}
 
   private final List<CountedSlice> withPods =
       List.of(AvoidedPodsTest.slice("web", "10.0.0.1@n0", CLOSED + "@n1", OPEN + "@n1"));
   private final List<CountedSlice> withoutPods =
       List.of(AvoidedPodsTest.slice("web", "10.0.0.1@n0"));
+  private final List<CountedSlice> withNewPods =
+      List.of(AvoidedPodsTest.slice("web", "10.0.0.1@n0", QUIET + "@n1", FRESH + "@n1"));
   private final List<Reply> replies = new ArrayList<>();
   private Avoidance avoidance = new Avoidance();
   private Avoidance.Rules rules = Avoidance.Rules.NONE;
   private List<CountedSlice> slices = withPods;
+  private boolean hasNode = true;
   private boolean hasSpeaker = true;
   private boolean heard = true;
   private boolean host = true;
@@ -63,7 +71,8 @@ class AvoidanceSimTest {
       replies.removeIf(it -> it.millis <= millis);
       var cluster =
           new Avoidance.Cluster(
-              Map.of("n1", List.of(HOST)),
+              new Topology("n0", ""),
+              hasNode ? Map.of("n1", List.of(HOST)) : Map.of(),
               hasSpeaker ? Set.of("n1") : Set.of(),
               hasSpeaker && heard ? Map.of("n1", process) : Map.of(),
               Set.of(),
@@ -76,8 +85,9 @@ class AvoidanceSimTest {
       }
       long next = millis + Math.min(end - millis, avoidance.restMillis(nanos()));
       next = replies.stream().mapToLong(Reply::millis).reduce(next, Math::min);
-      failedMillis +=
-          !pods && !slices.equals(withoutPods) && rules.avoided().size() < 2 ? next - millis : 0;
+      var listed = slices.equals(withNewPods) ? Set.of(FRESH, QUIET) : Set.of(OPEN, CLOSED);
+      boolean avoided = rules.avoided().keySet().containsAll(listed);
+      failedMillis += !pods && !slices.equals(withoutPods) && !avoided ? next - millis : 0;
       steeredMillis += rules.avoided().isEmpty() ? 0 : next - millis;
       unavoidedMillis += !pods && !slices.equals(withoutPods) ? next - millis : 0;
       refusedMillis += pods && !rules.refused().isEmpty() ? next - millis : 0;
@@ -97,9 +107,12 @@ class AvoidanceSimTest {
         .ifPresent(
             it -> {
               boolean accepted =
-                  it.pod().equals(HOST)
+                  Set.of(HOST, IPV6).contains(it.pod())
                       ? host
-                      : pods && probesPass && it.pod().equals(OPEN) && it.port() == 80;
+                      : pods
+                          && probesPass
+                          && Set.of(OPEN, FRESH).contains(it.pod())
+                          && it.port() == 80;
               reply(accepted, () -> avoidance.probed(it, accepted));
             });
   }
@@ -239,6 +252,86 @@ class AvoidanceSimTest {
         assertThat(refusedMillis).as("seed %s", seed).isLessThan(1_300);
       }
     }
+  }
+
+  @Test
+  void newPodsWaitForThePodNetworkAfterABootADrainOrAJoin() {
+    for (long seed : Seeds.of(100)) {
+      var random = new SplittableRandom(seed);
+      boolean joins = random.nextInt(3) == 0;
+      hasSpeaker = random.nextBoolean();
+      probesPass = random.nextBoolean();
+      arrive(joins, random);
+      long limit = joins ? Arrival.JOIN_MILLIS : Arrival.BOOT_MILLIS;
+      failedMillis = 0;
+      slices = withNewPods;
+      long tunnelMillis = random.nextLong(limit);
+      run(tunnelMillis);
+      assertThat(failedMillis).as("seed %s", seed).isLessThan(110);
+      pods = true;
+      assertThat(run(probesPass ? 2_500 : limit - tunnelMillis + 300))
+          .as("seed %s", seed)
+          .doesNotContain(FRESH, QUIET);
+      assertThat(run(62_000)).as("seed %s", seed).isEmpty();
+    }
+  }
+
+  /** Ends when the host runs, and its Pod network does not. */
+  private void arrive(boolean joins, SplittableRandom random) {
+    rules = Avoidance.Rules.NONE;
+    restartOwnSpeaker();
+    hasNode = !joins;
+    connect(true);
+    slices = joins ? withoutPods : withPods;
+    run(10_000);
+    if (!joins) {
+      slices = random.nextBoolean() ? withoutPods : withPods;
+      run(10_000);
+      connect(false);
+      run(random.nextInt(2_000, 400_000));
+    }
+    hasNode = true;
+    host = true;
+    pods = false;
+    run(random.nextInt(1_100, 20_000));
+    heard = true;
+    process++;
+    slices = withoutPods;
+    run(random.nextInt(200_000));
+  }
+
+  @Test
+  void aPodOfTheOtherFamilyProvesNoTunnel() throws IOException {
+    arrive(true, new SplittableRandom(1));
+    slices =
+        List.of(withNewPods.getFirst(), AvoidedPodsTest.slice("web", "fd00::2@n0", IPV6 + "@n1"));
+    assertThat(run(5_000)).containsExactlyInAnyOrder(FRESH, QUIET);
+  }
+
+  @Test
+  void aNewPodIsNotHeldBackOnANodeThatHasNotBooted() {
+    probesPass = false;
+    slices = withoutPods;
+    run(10_000);
+    slices = withPods;
+    run(10_000);
+    assertThat(steeredMillis).isZero();
+    connect(false);
+    run(5_000);
+    connect(true);
+    slices = withNewPods;
+    assertThat(run(5_000)).isEmpty();
+  }
+
+  @Test
+  void onlyAPodThatIsShownToBeDownIsCertain() {
+    probesPass = false;
+    run(10_000);
+    connect(false);
+    assertThat(run(3_000)).hasSize(2);
+    assertThat(rules.uncertain()).isEmpty();
+    host = true;
+    assertThat(run(3_000)).hasSize(2).isEqualTo(rules.uncertain());
   }
 
   /** A partition or a failed card, which the Pods survive. */

@@ -10,12 +10,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The host n1 is silent. An endpoint is written as {@code ADDRESS@NODE}. */
+/**
+ * The host n1 is silent. An endpoint is written as {@code ADDRESS@NODE}, and then its hints as
+ * {@code /ZONE/NODE}.
+ */
 class AvoidedPodsTest {
   private final AvoidedPods pods = new AvoidedPods();
   private Map<String, List<ServiceIp>> silent = Map.of("n1", List.of(ServiceIp.of("192.0.2.1")));
@@ -72,6 +77,31 @@ class AvoidedPodsTest {
     assertThat(select(next)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "/a/, /b/, true",
+    "/a/, /a/, false",
+    "/b/, /a/, false",
+    "/b/, /c/, false",
+    "/a/, //, false",
+    "/a/n0, /a/n2, true",
+    "/a/n1, /b/n2, true",
+    "/a/n1, /b/n0, false",
+    "/a/n0, /a/, false"
+  })
+  void aServiceIsNamedIfItsHintsLeaveOnlyTheDeadPod(String dead, String live, boolean named)
+      throws IOException {
+    var slices =
+        List.of(
+            slice("web", "10.0.1.1@n1" + dead),
+            slice("web", "10.0.2.1@n2" + live),
+            slice("single", "10.0.1.1@n1" + dead));
+
+    assertThat(
+            AvoidedPods.confined(slices, Set.of(ServiceIp.of("10.0.1.1")), new Topology("n0", "a")))
+        .isEqualTo(named ? List.of("shop/web") : List.of());
+  }
+
   private List<String> select(CountedSlice... slices) {
     var listed =
         Stream.of(slices).flatMap(it -> it.pods().stream()).map(CountedSlice.Pod::address).toList();
@@ -80,19 +110,28 @@ class AvoidedPodsTest {
         .toList();
   }
 
+  private static String endpoint(String text) {
+    String[] parts = (text + "//").split("[@/]", -1);
+    return """
+        {'addresses': ['%s'], 'nodeName': '%s',
+         'hints': {'forZones': [{'name': '%s'}], 'forNodes': [{'name': '%s'}]}}
+        """
+        .formatted(parts[0], parts[1], parts[2], parts[3])
+        .replace("{'name': ''}", "");
+  }
+
   static CountedSlice slice(String service, String... endpoints) throws IOException {
     String text =
         """
-        {"metadata": {"name": "s", "labels": {"kubernetes.io/service-name": "%s"}},
+        {"metadata": {"name": "s", "namespace": "shop",
+                      "labels": {"kubernetes.io/service-name": "%s"}},
          "ports": [{"protocol": "UDP", "port": 53}, {"protocol": "TCP", "port": 80}],
          "addressType": "%s", "endpoints": %s}
         """
             .formatted(
                 service,
                 endpoints[0].contains(":") ? "IPv6" : "IPv4",
-                Stream.of(endpoints)
-                    .map(it -> it.replaceAll("(.+)@(.*)", "{'addresses':['$1'],'nodeName':'$2'}"))
-                    .toList());
+                Stream.of(endpoints).map(AvoidedPodsTest::endpoint).toList());
     try (var json = Json.factory().createParser(text.replace("''", "null").replace('\'', '"'))) {
       json.nextToken();
       return Objects.requireNonNull(
