@@ -14,8 +14,9 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -29,14 +30,16 @@ public final class HostProber {
   public static final int KUBELET_PORT = 10_250;
 
   private static final int ROUNDS = 3;
+  private static final int REPLIES_MAX = 8;
   private static final int POLLS = 10;
   private static final long POLL_MILLIS = 10;
+  private static final long CONFIRM_MILLIS = 50;
 
   private final Predicate<InetAddress> solicit;
   private final int port;
   private final Set<Awaited> awaited = ConcurrentHashMap.newKeySet();
 
-  private record Awaited(List<ServiceIp> addresses, CountDownLatch reply) {}
+  private record Awaited(List<ServiceIp> addresses, BlockingQueue<ServiceIp> replies) {}
 
   private enum Connection {
     PENDING,
@@ -54,7 +57,7 @@ public final class HostProber {
   public void neighbourAnswered(ServiceIp neighbour) {
     for (Awaited each : awaited) {
       if (each.addresses().contains(neighbour)) {
-        each.reply().countDown();
+        var _ = each.replies().offer(neighbour);
       }
     }
   }
@@ -64,7 +67,7 @@ public final class HostProber {
   }
 
   ProbeResult probe(List<ServiceIp> addresses, int rounds) throws InterruptedException {
-    var waiting = new Awaited(addresses, new CountDownLatch(1));
+    var waiting = new Awaited(addresses, new ArrayBlockingQueue<>(REPLIES_MAX));
     List<SocketChannel> channels = new ArrayList<>();
     awaited.add(waiting);
     try {
@@ -83,7 +86,8 @@ public final class HostProber {
         tried.remove(Way.NEIGHBOUR);
       }
       for (int poll = 0; poll < POLLS; poll++) {
-        if (waiting.reply().await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        ServiceIp reply = waiting.replies().poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        if (reply != null && isConfirmed(reply, waiting)) {
           return new ProbeResult(tried, Way.NEIGHBOUR);
         }
         // TCP follows a poll later, so that a neighbour's kubelet logs no aborted handshake.
@@ -102,6 +106,16 @@ public final class HostProber {
       }
     }
     return new ProbeResult(tried, null);
+  }
+
+  /**
+   * Asks again. The reply may be a switch's, to a broadcast of the kernel or of another part of
+   * this speaker, and only the host answers each unicast.
+   */
+  private boolean isConfirmed(ServiceIp ip, Awaited waiting) throws InterruptedException {
+    waiting.replies().clear();
+    return solicit.test(ip.address())
+        && waiting.replies().poll(CONFIRM_MILLIS, TimeUnit.MILLISECONDS) != null;
   }
 
   private Connection connect(ServiceIp ip, List<SocketChannel> channels) {

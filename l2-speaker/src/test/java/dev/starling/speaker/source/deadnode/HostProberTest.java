@@ -11,8 +11,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -39,6 +42,23 @@ class HostProberTest {
 
       assertThat(new HostProber(_ -> true, notListening.getLocalPort()).probe(HOST).answered())
           .isEqualTo(Way.TCP);
+    }
+  }
+
+  @Test
+  void aSingleReplyMayBeASwitchsAndIsNoAnswer() throws IOException, InterruptedException {
+    try (ServerSocket kubelet = new ServerSocket(0, 4, LOOPBACK)) {
+      Queue<HostProber> once = new ArrayDeque<>();
+      Predicate<InetAddress> stray =
+          ip -> {
+            Optional.ofNullable(once.poll())
+                .ifPresent(it -> it.neighbourAnswered(new ServiceIp(ip)));
+            return true;
+          };
+      var prober = new HostProber(stray, kubelet.getLocalPort());
+      once.add(prober);
+
+      assertThat(prober.probe(HOST).answered()).isEqualTo(Way.TCP);
     }
   }
 
