@@ -63,7 +63,8 @@ public record SpeakerSettings(
    * @param yaml the section {@code kubernetes} in flow form
    */
   public SpeakerSettings inKubernetes(String yaml) {
-    return withoutServices().with(KUBERNETES, yaml);
+    // These hosts have no Pod network, for which a speaker that joins would wait.
+    return withoutServices().with(KUBERNETES, yaml).with("serviceProbes", "false");
   }
 
   /** The same with the speakers' talk on the network behind. */

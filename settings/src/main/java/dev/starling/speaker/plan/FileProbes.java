@@ -32,7 +32,8 @@ final class FileProbes {
               service.name(),
               service.runsAlike() ? service.nodes() : Set.of(),
               !service.checks().isEmpty(),
-              named == null);
+              named == null,
+              ProbePlan.Pods.NONE);
       // A verdict covers the whole service, so one IP stands for its family.
       Map<Boolean, ServiceIp> ips = new LinkedHashMap<>();
       service.ips().forEach(ip -> ips.putIfAbsent(ip.isIpv6(), ip));
@@ -47,7 +48,7 @@ final class FileProbes {
       }
     }
     return config.serviceProbes() && !targets.isEmpty()
-        ? new ProbePlan(true, targets, Set.of())
+        ? new ProbePlan(true, targets, Map.of())
         : ProbePlan.NONE;
   }
 

@@ -37,6 +37,15 @@ final class SimProbes {
   /** The ports at which no host has a server. */
   final Set<Integer> unusedPorts = new HashSet<>();
 
+  /** The hosts whose Pods have a network policy that refuses the peers' addresses. */
+  final Set<Integer> policies = new HashSet<>();
+
+  /** The hosts whose own SYNs reach all Pods, whatever becomes of the probes. */
+  final Set<Integer> onlyForwardingFails = new HashSet<>();
+
+  /** The IPs whose source ranges exclude all nodes. */
+  final Set<ServiceIp> closedToPeers = new HashSet<>();
+
   final Set<Integer> unhealthyProxies = new HashSet<>();
   Forwarding forwarding = Forwarding.ALL;
   boolean onHosts;
@@ -61,7 +70,9 @@ final class SimProbes {
     Map<ServicePort, ProbePlan.Target> targets = new LinkedHashMap<>();
     ips.forEach(
         ip -> targets.put(new ServicePort(ip, 80), new ProbePlan.Target("web", null, true)));
-    return new ProbePlan(true, targets, Set.copyOf(ips));
+    Map<ServiceIp, ProbePlan.Pods> assigned = new HashMap<>();
+    ips.forEach(ip -> assigned.put(ip, ProbePlan.Pods.NONE));
+    return new ProbePlan(true, targets, assigned);
   }
 
   void run(SimNode node, ProbeRound round) {
@@ -83,13 +94,18 @@ final class SimProbes {
               !round.kind().compares() || own.passes(count)
                   ? null
                   : replies(partner.index, port, count),
-              round.kind() == ProbeRound.Kind.WATCH ? clientsOf(node.index) : Clients.NONE));
+              round.kind() == ProbeRound.Kind.WATCH ? clientsOf(node.index) : Clients.NONE,
+              round.exposed().contains(port) && !own.passes(count) && passesFromHost(node.index)));
       millis = own.passes(count) ? millis : round.kind().waitMillis;
     }
     report(
         node,
         new RoundResult(round.number(), seen, false, forwarding, proxyOf(node), proxyOf(partner)),
         millis);
+  }
+
+  private boolean passesFromHost(int host) {
+    return onlyForwardingFails.contains(host) || answers.getOrDefault(host, 1.0) == 1;
   }
 
   private Replies replies(int host, ServicePort port, int count) {
@@ -101,6 +117,7 @@ final class SimProbes {
     Listening way =
         listening.getOrDefault(host, hosts ? Listening.ON_ALL_ADDRESSES : Listening.UNKNOWN);
     boolean closed = listening.containsKey(host) || unusedPorts.contains(port.port());
+    closed |= policies.contains(host) || closedToPeers.contains(port.ip());
     double part = closed ? 0 : answers.getOrDefault(host, 1.0);
     int answered = (int) random.doubles(count).filter(it -> it < part).count();
     boolean hasIp = !hosts || cluster.addresses.has(host, port.ip());

@@ -4,12 +4,14 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.probe.ProbePlan.Pods;
 import dev.starling.speaker.core.probe.ServicePort;
 import dev.starling.speaker.kube.model.Admitted;
 import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.Endpoints;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.Snapshot;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,10 +36,11 @@ public final class ProbePlanner {
         .filter(it -> it.isEligible() || !owned.drain().isEmpty())
         .forEach(it -> announced.addAll(it.ips()));
     var endpoints = new Endpoints(snapshot.endpoints());
-    var plan = new ProbePlan(true, new LinkedHashMap<>(), new HashSet<>());
+    var plan = new ProbePlan(true, new LinkedHashMap<>(), new HashMap<>());
     for (Admitted each : services) {
-      plan.assigned().addAll(each.ips());
       KubeService service = each.service();
+      Pods pods = podsOf(service, endpoints, self);
+      each.ips().forEach(ip -> plan.assigned().merge(ip, pods, Pods::and));
       Set<String> nodes = service.isLocal() ? endpoints.nodesOf(service.name()) : null;
       int port =
           BalanceFacts.ports(service).stream()
@@ -48,15 +51,32 @@ public final class ProbePlanner {
       if (port != 0
           && endpoints.areServable(service.name())
           && (nodes == null || nodes.contains(self))) {
+        // With affinity, all probes may reach one Pod on this node.
+        boolean sticks = pods.local() && service.annotations().containsKey(BalanceFacts.AFFINITY);
         var target =
             new ProbePlan.Target(
-                service.name().toString(), dependsOnSource(service) ? Set.of() : nodes, false);
+                service.name().toString(),
+                dependsOnSource(service) ? Set.of() : nodes,
+                false,
+                false,
+                sticks ? Pods.LOCAL : pods);
         each.ips().stream()
             .filter(announced::contains)
             .forEach(ip -> plan.targets().putIfAbsent(new ServicePort(ip, port), target));
       }
     }
     return plan;
+  }
+
+  private static Pods podsOf(KubeService service, Endpoints endpoints, String self) {
+    if (service.isLocal()) {
+      return Pods.LOCAL;
+    }
+    Set<String> nodes = endpoints.nodesOf(service.name());
+    List<String> others = nodes.stream().filter(it -> !it.equals(self)).limit(2).toList();
+    boolean local = nodes.contains(self);
+    return new Pods(
+        local, !local || !others.isEmpty(), others.size() == 1 ? others.getFirst() : null);
   }
 
   /** Whether the Service treats clients by source address, so that probes are not comparable. */

@@ -1,5 +1,6 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.netfilter.probe.HalfOpenProbe;
 import dev.starling.netfilter.probe.TcpTap;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
 import dev.starling.speaker.core.probe.Observation;
@@ -27,6 +28,12 @@ final class OwnRound {
 
   /** Empties the captures before they overflow. */
   private static final long READ_MILLIS = 5;
+
+  /** Keeps the round within the time that the core allows. */
+  private static final long FROM_HOST_MILLIS = 2_000;
+
+  /** Each failure costs a timeout, and so many show that the node has a fault. */
+  private static final int FROM_HOST_FAILURES_MAX = 3;
 
   private final ProbedHost host;
   private final ProbeRound round;
@@ -152,6 +159,31 @@ final class OwnRound {
         }
       }
     }
+    probeFromHost(controls.stream().map(Entry::port).filter(round.exposed()::contains).toList());
     return seen;
+  }
+
+  /** A network policy always admits a Pod's own host, so these SYNs fail only at a real fault. */
+  private void probeFromHost(List<ServicePort> ports) throws IOException {
+    long endNanos = Instants.after(System.nanoTime(), FROM_HOST_MILLIS);
+    int failures = 0;
+    for (ServicePort port : ports) {
+      int left = round.kind().count;
+      while (left > 0
+          && failures < FROM_HOST_FAILURES_MAX
+          && !Instants.hasCome(endNanos, System.nanoTime())
+          && HalfOpenProbe.accepts(port.ip(), port.port())) {
+        left--;
+      }
+      if (left == 0) {
+        seen.computeIfPresent(
+            port, (_, it) -> new Observation(it.own(), it.partner(), it.clients(), true));
+      } else if (Instants.hasCome(endNanos, System.nanoTime())) {
+        // Half a test must not count against the node.
+        seen.remove(port);
+      } else {
+        failures++;
+      }
+    }
   }
 }

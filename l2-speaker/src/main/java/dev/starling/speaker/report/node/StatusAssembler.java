@@ -145,7 +145,7 @@ public final class StatusAssembler {
         new ConnectionsStatus(
             drains(), reset, diagnosis.connections().coverage(), diagnosis.paths().paths()),
         BalanceReport.of(core.node(), diagnosis.balance()),
-        probes.ports() == 0
+        probes.ports() == 0 && probes.notes().isEmpty()
             ? null
             : new NodeStatus.Probes(
                 probes.ports(), probes.passed(), probes.failed(), probes.notes()),

@@ -47,6 +47,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -450,14 +451,35 @@ class ClusterPlannerTest {
     planner.accept(annotated(BalanceFacts.PORTS, "udp/53 tcp/443 tcp/80"));
     var port = new ServicePort(ServiceIp.of("192.0.2.130"), 443);
     assertThat(changes.getLast().probes().targets())
-        .isEqualTo(Map.of(port, new ProbePlan.Target("default/web", null, false)));
+        .isEqualTo(Map.of(port, target(null, ProbePlan.Pods.LOCAL)));
     for (String fact : List.of(BalanceFacts.SOURCE_RANGES, BalanceFacts.AFFINITY)) {
       planner.accept(annotated("Cluster", Map.of(BalanceFacts.PORTS, "tcp/443", fact, "set")));
       assertThat(changes.getLast().probes().targets())
-          .isEqualTo(Map.of(port, new ProbePlan.Target("default/web", Set.of(), false)));
+          .isEqualTo(Map.of(port, target(Set.of(), ProbePlan.Pods.LOCAL)));
     }
     planner.configure(config("serviceProbes: false\n" + POOLS));
     assertThat(changes.getLast().probes()).isEqualTo(ProbePlan.NONE);
+  }
+
+  @Test
+  void probesThatMayStickToALocalPodShowNothingAboutOtherNodes() {
+    var ip = ServiceIp.of("192.0.2.130");
+    Snapshot web =
+        annotated("Cluster", Map.of(BalanceFacts.PORTS, "tcp/443", BalanceFacts.AFFINITY, "set"));
+    var pods =
+        new KubeEndpoints(
+            web.services().firstKey(),
+            List.of(
+                new KubeEndpoints.Endpoint("n1", true, null),
+                new KubeEndpoints.Endpoint("n2", true, null)));
+    planner.accept(new Snapshot(web.services(), List.of(pods), web.nodes(), web.speakers(), null));
+    ProbePlan plan = changes.getLast().probes();
+    assertThat(plan.assigned()).isEqualTo(Map.of(ip, new ProbePlan.Pods(true, true, "n2")));
+    assertThat(plan.targets().values()).containsExactly(target(Set.of(), ProbePlan.Pods.LOCAL));
+  }
+
+  private static ProbePlan.Target target(@Nullable Set<String> nodes, ProbePlan.Pods pods) {
+    return new ProbePlan.Target("default/web", nodes, false, false, pods);
   }
 
   @Test

@@ -7,8 +7,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param partner null if the partner was not probed
  * @param clients how this node has answered real clients meanwhile
+ * @param passesFromHost whether this host has sent SYNs to the port itself, and all were answered
  */
-public record Observation(Replies own, @Nullable Replies partner, Clients clients) {
+public record Observation(
+    Replies own, @Nullable Replies partner, Clients clients, boolean passesFromHost) {
+  public Observation(Replies own, @Nullable Replies partner, Clients clients) {
+    this(own, partner, clients, false);
+  }
+
   /** What has become of the SYNs of real clients. */
   public enum Clients {
     NONE,
@@ -73,12 +79,22 @@ public record Observation(Replies own, @Nullable Replies partner, Clients client
   Observation scaledFrom(int count) {
     int factor = Trial.COUNT / count;
     return new Observation(
-        own.times(factor), partner == null ? null : partner.times(factor), clients);
+        own.times(factor), partner == null ? null : partner.times(factor), clients, passesFromHost);
   }
 
   /** The user's check, with its thresholds, decides about a server that has stopped. */
   boolean isLeftToCheck(ProbePlan.Target target) {
     return own.listening == Listening.NOT_AT_ALL && target.checked();
+  }
+
+  /**
+   * Whether a network policy of this node's Pods explains the lost SYNs. Such a policy admits the
+   * Pod's own host, and cannot tell a masqueraded probe from a client. So the host must reach all
+   * Pods, and some probe must have crossed a node.
+   */
+  boolean isExplainedByPolicy(ProbePlan.Target target) {
+    return passesFromHost
+        && (target.pods().remote() ? own.atIp > 0 : partner != null && partner.atIp > 0);
   }
 
   /** Compares like with like. Returns null if the round says nothing about this node. */

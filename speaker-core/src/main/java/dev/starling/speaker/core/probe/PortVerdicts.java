@@ -34,6 +34,9 @@ final class PortVerdicts {
   /** The ports whose last probe could not be sent, each with the reason. */
   final Map<ServicePort, String> unprobed = new LinkedHashMap<>();
 
+  /** The refused ports at which a network policy seems to refuse only the probes. */
+  final Set<ServicePort> excused = new HashSet<>();
+
   final RefusedPorts refused = new RefusedPorts();
   Pace pace = Pace.KUBERNETES;
 
@@ -46,6 +49,7 @@ final class PortVerdicts {
             passed,
             failed.keySet(),
             pending,
+            excused,
             unprobed.keySet(),
             refused.ports(),
             trials.keySet(),
@@ -111,6 +115,12 @@ final class PortVerdicts {
     } else if (!trial.isRunning()) {
       List.of(failed.keySet(), pending, running).forEach(each -> each.remove(port));
     }
+  }
+
+  /** Takes a round that counts as a pass in the trial, although SYNs were lost. */
+  void excuse(ServicePort port, long nowNanos) {
+    compared(port, Trial.Score.PASSED, Observation.Listening.UNKNOWN, nowNanos);
+    passed.remove(port);
   }
 
   /** Returns the ports whose next round is due, the most overdue first. */

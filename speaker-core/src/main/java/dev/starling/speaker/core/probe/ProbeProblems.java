@@ -13,12 +13,29 @@ import org.jspecify.annotations.Nullable;
 /** Puts the failed probes into words. */
 final class ProbeProblems {
   private static final int PORTS_MAX = 8;
+  private static final String POD_NETWORK_REMEDY =
+      "check this node's network plugin, service proxy and firewall";
+  private static final String WAIT =
+      "takes no IP from a serving node until a probe shows that its Pod network works, or %s s pass"
+          .formatted(PodNetwork.WAIT_MILLIS / 1_000);
 
   private ProbeProblems() {}
 
+  /** Takes the IPs that are {@code following} the verdict on the Pod network. */
   static List<Problem> of(
-      Rounds rounds, Set<ServicePort> demoted, Predicate<ServiceIp> served, boolean fromFile) {
+      Rounds rounds,
+      Set<ServicePort> demoted,
+      Set<ServiceIp> following,
+      Predicate<ServiceIp> served,
+      boolean fromFile) {
     List<Problem> problems = new ArrayList<>();
+    if (!following.isEmpty()) {
+      problems.add(
+          ProblemCode.SERVICE_PROBE_FAILED.of(
+              "this node ranks last for Services without a verdict of their own: probes through it"
+                  + " miss Pods on other nodes, which they reach through another node",
+              POD_NETWORK_REMEDY));
+    }
     if (rounds.proxy.hasFailed()) {
       problems.add(
           ProblemCode.SERVICE_PROXY_UNHEALTHY.of(
@@ -36,14 +53,13 @@ final class ProbeProblems {
                         ("this node ranks last for %s: it fails the probes of %s,"
                                 + " which another node has passed")
                             .formatted(rounds.target(it.getKey()).service(), it.getKey().text()),
-                        fromFile
-                            ? remedy(it.getKey(), it.getValue())
-                            : "check this node's network plugin, service proxy and firewall")));
+                        fromFile ? remedy(it.getKey(), it.getValue()) : POD_NETWORK_REMEDY)));
     RefusedPorts refused = rounds.verdicts.refused;
     refused.ports().stream()
         .filter(
             it ->
-                refused.failsClients(it)
+                fromFile
+                    && refused.failsClients(it)
                     && served.test(it.ip())
                     && !rounds.verdicts.trial(it).isBehind())
         .limit(PORTS_MAX)
@@ -71,21 +87,26 @@ final class ProbeProblems {
         : null;
   }
 
-  static List<String> notes(PortVerdicts verdicts, Set<ServicePort> demoted) {
-    return Stream.concat(
+  static List<String> notes(PortVerdicts verdicts, Set<ServicePort> demoted, boolean waits) {
+    return Stream.of(
+            Stream.of(WAIT).filter(_ -> waits),
             verdicts.refused.ports().stream()
                 .filter(it -> !demoted.contains(it))
-                .map(
-                    it ->
-                        it.text()
-                            + " refuses the probes"
-                            + (verdicts.failed.containsKey(it)
-                                ? ", but no client is seen to fail"
-                                : "; check the port, its server and the firewall")),
+                .map(it -> it.text() + " refuses the probes" + explanation(verdicts, it)),
             verdicts.unprobed.entrySet().stream()
                 .map(it -> it.getKey().text() + " is not probed: " + it.getValue()))
+        .flatMap(notes -> notes)
         .limit(PORTS_MAX)
         .toList();
+  }
+
+  private static String explanation(PortVerdicts verdicts, ServicePort port) {
+    if (verdicts.excused.contains(port)) {
+      return ", but answers this node itself; a network policy may refuse the peers";
+    }
+    return verdicts.failed.containsKey(port)
+        ? ", but no client is seen to fail"
+        : "; check the port, its server and the firewall";
   }
 
   private static String remedy(ServicePort port, Observation.Listening listening) {

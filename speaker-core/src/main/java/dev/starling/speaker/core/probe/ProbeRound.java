@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param forwarded the port at which to test the data plane too, or null
  * @param asksProxy whether to read kube-proxy's health too
  * @param guessed the ports that get no SYN if their server listens only on loopback
+ * @param exposed the ports to which this host sends SYNs itself if it fails a comparison
  */
 public record ProbeRound(
     long number,
@@ -19,7 +20,8 @@ public record ProbeRound(
     List<ServicePort> ports,
     @Nullable ServicePort forwarded,
     boolean asksProxy,
-    Set<ServicePort> guessed) {
+    Set<ServicePort> guessed,
+    Set<ServicePort> exposed) {
   public static final int PORTS_MAX = 16;
 
   /** How thorough a round is. */

@@ -1,6 +1,5 @@
 package dev.starling.speaker.core.probe;
 
-import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.time.Instants;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +55,7 @@ final class RefusedPorts {
   }
 
   /** Returns the {@code served} ports whose clients are to be watched now. */
-  List<ServicePort> toWatch(Predicate<ServiceIp> served, long nowNanos) {
+  List<ServicePort> toWatch(Predicate<ServicePort> served, long nowNanos) {
     // The ports share one capture, so all that are due within a watch's time take part.
     long soonNanos = Instants.after(nowNanos, WATCH_MILLIS);
     return watched(served)
@@ -65,7 +64,7 @@ final class RefusedPorts {
         .toList();
   }
 
-  long watchNanos(Predicate<ServiceIp> served) {
+  long watchNanos(Predicate<ServicePort> served) {
     return byPort.isEmpty()
         ? Instants.NEVER
         : watched(served)
@@ -73,9 +72,9 @@ final class RefusedPorts {
             .reduce(Instants.NEVER, Instants::earlier);
   }
 
-  private Stream<Map.Entry<ServicePort, Refusal>> watched(Predicate<ServiceIp> served) {
+  private Stream<Map.Entry<ServicePort, Refusal>> watched(Predicate<ServicePort> served) {
     return byPort.entrySet().stream()
-        .filter(it -> served.test(it.getKey().ip()))
+        .filter(it -> served.test(it.getKey()))
         .limit(ProbeRound.PORTS_MAX);
   }
 

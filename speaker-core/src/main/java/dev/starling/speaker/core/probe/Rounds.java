@@ -37,16 +37,18 @@ final class Rounds {
   final DataPlane dataPlane = new DataPlane();
   final RuleWaits waits = new RuleWaits();
   final Partners partners;
+  final PodNetwork network;
   Trial proxy = new Trial(Pace.KUBERNETES);
 
   private final String node;
   private final MemberTable members;
   private final OwnerTable table;
-  private final Predicate<ServiceIp> watched;
+  private final Predicate<ServicePort> watched;
   private ProbePlan plan = ProbePlan.NONE;
   private List<ServicePort> ports = List.of();
   private Set<ServicePort> portSet = Set.of();
   private @Nullable ProbeRound open;
+  private boolean testsNetwork;
   private boolean planned;
   private boolean kubernetes;
   private boolean hasProxy;
@@ -59,7 +61,8 @@ final class Rounds {
   private long deadlineNanos = Instants.NEVER;
 
   Rounds(String node, MemberTable members, OwnerTable table, Predicate<ServiceIp> served) {
-    this.watched = ip -> !kubernetes && served.test(ip);
+    watched = port -> (!kubernetes || verdicts.excused.contains(port)) && served.test(port.ip());
+    network = new PodNetwork(node, verdicts);
     this.node = node;
     this.members = members;
     this.table = table;
@@ -74,6 +77,7 @@ final class Rounds {
     ports = plan.targets().keySet().stream().filter(it -> target(it).isServedBy(node)).toList();
     portSet = new HashSet<>(ports);
     verdicts.retain(portSet);
+    network.plan(plan);
     dataPlane.plan(
         plan.targets().keySet().stream().filter(it -> changed.drains(it.ip())).toList(), nowNanos);
     if (!planned) {
@@ -83,7 +87,7 @@ final class Rounds {
       proxyNanos = nowNanos;
     } else if (kubernetes && hasProxy) {
       waits.add(
-          ports.stream().filter(it -> !before.assigned().contains(it.ip())).toList(), nowNanos);
+          ports.stream().filter(it -> !before.assigned().containsKey(it.ip())).toList(), nowNanos);
     }
     if (!plan.enabled()) {
       proxy = new Trial(Pace.KUBERNETES);
@@ -106,6 +110,14 @@ final class Rounds {
     verdicts.begin(port, nowNanos);
     verdicts.trial(port).hurry(nowNanos);
     deadlineNanos = Instants.earlier(deadlineNanos, nowNanos);
+  }
+
+  /** Begins the wait for the Pod network, also after this step's {@link #advance}. */
+  void awaitNetwork(long nowNanos) {
+    if (kubernetes) {
+      network.await(nowNanos);
+      deadlineNanos = Instants.earlier(deadlineNanos, network.roundNanos());
+    }
   }
 
   /** Begins the trials of further ports, because one has failed. */
@@ -139,6 +151,7 @@ final class Rounds {
             && finish(RoundResult.empty(numbers), nowNanos);
     changed |= verdicts.expire(nowNanos);
     changed |= proxy.expire(nowNanos);
+    changed |= network.expire(nowNanos);
     if (!plan.enabled() || partners.all(nowNanos).isEmpty()) {
       // Nothing waits for a probe that no member can send.
       changed |= !verdicts.pending.isEmpty();
@@ -162,6 +175,7 @@ final class Rounds {
 
   private long dueNanos() {
     long trialNanos = Instants.earlier(verdicts.dueNanos(), verdicts.refused.watchNanos(watched));
+    trialNanos = Instants.earlier(trialNanos, network.roundNanos());
     return waits.ips().isEmpty()
         ? Instants.later(gapNanos, Instants.earlier(sampleNanos(), trialNanos))
         : gapNanos;
@@ -172,6 +186,7 @@ final class Rounds {
   }
 
   private ProbeRound next(long nowNanos) {
+    testsNetwork = false;
     List<ServicePort> due = verdicts.due(nowNanos);
     // A stream of new Services must not keep the other rounds from running.
     boolean overdue = Instants.hasCome(Instants.after(restNanos, LIMIT_MILLIS), nowNanos);
@@ -197,6 +212,14 @@ final class Rounds {
               .limit(ProbeRound.PORTS_MAX)
               .toList();
       return round(partner, verdicts.pace.comparison, batch, forwarded, asksProxy);
+    }
+    if (Instants.hasCome(network.roundNanos(), nowNanos) && !overdue) {
+      testsNetwork = true;
+      List<ServicePort> chosen = network.sample();
+      ServiceIp ip = chosen.getFirst().ip();
+      MemberId partner =
+          partners.choose(peer -> table.standings().canServe(peer, ip), network.attempts());
+      return round(partner, Kind.COMPARE, chosen, null, false);
     }
     List<ServicePort> sample = List.of();
     if (kubernetes || Instants.hasCome(restNanos, nowNanos)) {
@@ -246,11 +269,21 @@ final class Rounds {
       List<ServicePort> chosen,
       @Nullable ServicePort forwarded,
       boolean asksProxy) {
-    Set<ServicePort> guessed =
-        chosen.stream()
-            .filter(it -> portSet.contains(it) && target(it).guessed())
-            .collect(Collectors.toSet());
-    return new ProbeRound(++numbers, partner, kind, chosen, forwarded, asksProxy, guessed);
+    return new ProbeRound(
+        ++numbers,
+        partner,
+        kind,
+        chosen,
+        forwarded,
+        asksProxy,
+        having(chosen, ProbePlan.Target::guessed),
+        having(chosen, ProbePlan.Target::exposesProbes));
+  }
+
+  private Set<ServicePort> having(List<ServicePort> chosen, Predicate<ProbePlan.Target> test) {
+    return chosen.stream()
+        .filter(it -> portSet.contains(it) && test.test(target(it)))
+        .collect(Collectors.toSet());
   }
 
   private MemberId partnerOf(ServicePort port) {
@@ -270,17 +303,15 @@ final class Rounds {
     open = null;
     gapNanos = Instants.after(nowNanos, GAP_MILLIS);
     if (round.kind() == Kind.WATCH) {
-      Observation none = Observation.of(Observation.Clients.NONE);
-      round
-          .ports()
-          .forEach(
-              it ->
-                  verdicts.refused.record(
-                      it, result.ports().getOrDefault(it, none).clients(), nowNanos));
+      round.ports().forEach(it -> watch(it, result.ports().get(it), nowNanos));
       return true;
     }
     if (!round.ports().isEmpty() && partners.report(round, result, nowNanos)) {
       return false;
+    }
+    if (testsNetwork) {
+      network.sampled(result.ports(), nowNanos);
+      return true;
     }
     Map<ServicePort, Observation> seen = new LinkedHashMap<>(result.ports());
     seen.keySet().retainAll(portSet);
@@ -318,8 +349,37 @@ final class Rounds {
     return true;
   }
 
+  private void watch(ServicePort port, @Nullable Observation seen, long nowNanos) {
+    boolean failed = verdicts.refused.failsClients(port);
+    verdicts.refused.record(
+        port, seen == null ? Observation.Clients.NONE : seen.clients(), nowNanos);
+    if (kubernetes && !failed && verdicts.refused.failsClients(port)) {
+      verdicts.begin(port, nowNanos);
+    }
+  }
+
+  /** Returns whether a network policy explains a comparison on Kubernetes, and no client fails. */
+  private boolean excuses(ServicePort port, Observation seen, long nowNanos) {
+    network.observe(port, seen);
+    if (!seen.isExplainedByPolicy(target(port))) {
+      verdicts.excused.remove(port);
+      if (!verdicts.trial(port).hasFailed()) {
+        // Another fault may have caused the failures of clients so far.
+        verdicts.refused.ports().remove(port);
+      }
+      return false;
+    }
+    verdicts.excused.add(port);
+    verdicts.refused.add(port, nowNanos);
+    return !verdicts.refused.failsClients(port);
+  }
+
   private void compare(
       ServicePort port, @Nullable Observation seen, ProbeRound round, long nowNanos) {
+    if (kubernetes && seen != null && excuses(port, seen, nowNanos)) {
+      verdicts.excuse(port, nowNanos);
+      return;
+    }
     ProbePlan.Target target = target(port);
     String partner = members.nameOf(round.partner());
     Trial trial = verdicts.trial(port);
@@ -362,6 +422,6 @@ final class Rounds {
   }
 
   long deadlineNanos() {
-    return deadlineNanos;
+    return Instants.earlier(deadlineNanos, network.deadlineNanos());
   }
 }

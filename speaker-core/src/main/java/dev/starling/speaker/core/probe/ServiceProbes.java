@@ -65,6 +65,7 @@ public final class ServiceProbes implements Part {
   private Event.@Nullable PlanChanged plan;
   private Set<ServiceIp> unproven = Set.of();
   private Set<ServicePort> unfit = Set.of();
+  private Map<ServiceIp, String> owners = Map.of();
   private List<Object> published = List.of();
   private List<Problem> problems = List.of();
   private List<String> notes = List.of();
@@ -122,7 +123,7 @@ public final class ServiceProbes implements Part {
       case Event.ProbesWanted _ -> check(nowNanos);
       case Event.ViewInstalled _ when !step.viewChange().orderly() -> {
         // The member that has failed may have left IPs that only this node can take.
-        start = start == Start.PROVING ? endStart() : start;
+        start = start == Start.PROVING ? endStart(nowNanos) : start;
         rounds.waits.end(_ -> true);
       }
       default -> {}
@@ -161,11 +162,29 @@ public final class ServiceProbes implements Part {
         && (Instants.hasCome(startEndNanos(), nowNanos)
             || rounds.partners.all(nowNanos).stream()
                 .allMatch(it -> local.members().descriptionOf(it).draining()))) {
-      start = endStart();
+      start = endStart(nowNanos);
     }
+    followOwners();
     if (rounds.advance(nowNanos, out) || stale) {
       stale = false;
       publish();
+    }
+  }
+
+  /** Ends the wait for the Pod network where this node serves already. */
+  private void followOwners() {
+    Set<ServiceIp> held = rounds.network.held();
+    if (held.isEmpty()) {
+      return;
+    }
+    // A speaker may learn after its probes that it resumes.
+    if (resuming.getAsBoolean()) {
+      held.clear();
+      stale = true;
+    } else if (local.isCandidate() && (stale || !table.owners().equals(owners))) {
+      // An IP that this node has taken in a failover must not go on to another node that waits.
+      stale |= held.removeAll(withCompanions(served));
+      owners = table.owners();
     }
   }
 
@@ -252,7 +271,7 @@ public final class ServiceProbes implements Part {
     proofNanos = Instants.NEVER;
     checkedNanos = checkNanos == null ? checkedNanos : checkNanos;
     checkNanos = null;
-    start = start == Start.PROVING ? endStart() : start;
+    start = start == Start.PROVING ? endStart(nowNanos) : start;
     if (rounds.verdicts.failed.size() > failures) {
       rounds.sweep(nowNanos);
     }
@@ -268,9 +287,11 @@ public final class ServiceProbes implements Part {
     return start == Start.PROVING ? Instants.after(provingNanos, millis) : Instants.NEVER;
   }
 
-  private Start endStart() {
+  private Start endStart(long nowNanos) {
     if (!resuming.getAsBoolean()) {
       hold(rounds.ports());
+      rounds.awaitNetwork(nowNanos);
+      rounds.network.held().removeAll(withCompanions(ip -> !isServedElsewhere(ip)));
     }
     return Start.OVER;
   }
@@ -284,26 +305,31 @@ public final class ServiceProbes implements Part {
         demoted.add(port);
       }
     }
-    problems = ProbeProblems.of(rounds, demoted, served, isHost());
-    notes = ProbeProblems.notes(rounds.verdicts, demoted);
+    Set<ServiceIp> held = rounds.network.held();
+    Set<ServiceIp> following = rounds.network.failed();
+    notes = ProbeProblems.notes(rounds.verdicts, demoted, !following.containsAll(held));
+    following.removeAll(ipsOf(demoted));
+    problems = ProbeProblems.of(rounds, demoted, following, served, isHost());
     Set<ServicePort> failed = Set.copyOf(demoted);
     Set<ServicePort> pending = new HashSet<>(rounds.verdicts.pending);
     pending.addAll(unsampled);
     boolean all = rounds.proxy.hasFailed();
-    List<Object> state = List.of(failed, pending, all);
+    List<Object> state = List.of(failed, pending, all, Set.copyOf(held), following);
     if (state.equals(published) || plan == null) {
       return;
     }
     published = state;
     Map<ServiceIp, Unfitness> verdicts = new HashMap<>();
-    if (all || !failed.isEmpty() || !pending.isEmpty()) {
-      withCompanions(ipsOf(pending)::contains)
+    if (all || !Stream.of(failed, pending, held, following).allMatch(Set::isEmpty)) {
+      Set<ServiceIp> waiting = ipsOf(pending);
+      withCompanions(ip -> waiting.contains(ip) || held.contains(ip))
           .forEach(ip -> verdicts.put(ip, Unfitness.PROBE_PENDING));
       // A node that fails half of a sample is at fault for the ports that it stands for.
       boolean most =
           rounds.ports().size() > PortVerdicts.TRIALS_MAX
               && 2 * failed.size() >= PortVerdicts.TRIALS_MAX;
-      withCompanions(all ? _ -> true : ipsOf(most ? rounds.ports() : failed)::contains)
+      Set<ServiceIp> failing = ipsOf(most ? rounds.ports() : failed);
+      withCompanions(ip -> all || failing.contains(ip) || following.contains(ip))
           .forEach(ip -> verdicts.put(ip, Unfitness.PROBE_FAILED));
     }
     rank.probed(verdicts);

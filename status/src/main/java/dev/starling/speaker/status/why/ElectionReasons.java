@@ -190,7 +190,9 @@ public final class ElectionReasons {
       case "PODS_TERMINATING" -> PODS_TERMINATING;
       case "PROXY_NOT_READY" -> PROXY_NOT_READY;
       case "PROBE_FAILED" -> PROBE_FAILED;
-      case "PROBE_PENDING" -> Reason.harmless("the node has yet to pass its service probes");
+      case "PROBE_PENDING" ->
+          Reason.harmless(
+              "the node has yet to pass its service probes, or to show that its Pod network works");
       default -> KubernetesReasons.node(code);
     };
   }
