@@ -61,6 +61,7 @@ final class ModuleRulesTest {
     "dev.starling.speaker.migrate",
     "dev.starling.speaker.plan",
     "dev.starling.speaker.status..",
+    "dev.starling.speaker.kube.accept.rules",
     "dev.starling.speaker.kube.assign.json",
     "dev.starling.speaker.kube.deadnode.json",
     "dev.starling.speaker.kube.deadnode.rules",

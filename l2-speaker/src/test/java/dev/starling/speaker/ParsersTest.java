@@ -88,6 +88,7 @@ class ParsersTest {
           Map.entry(MEMBERSHIP + "seal.FrameHeader", "FrameFuzzTest"),
           Map.entry(MEMBERSHIP + "seal.Opener", "FrameFuzzTest"),
           Map.entry(SPEAKER + "status.json.Json", "StatusFuzzTest"),
+          Map.entry(SPEAKER + "kube.assign.json.PoolSpecReader", "AssignFuzzTest"),
           Map.entry(SPEAKER + "http.Query", "HttpEndpointFuzzTest"),
           Map.entry(SPEAKER + "config.Addresses", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.bgp.LabelReader", "ConfigFileFuzzTest"),

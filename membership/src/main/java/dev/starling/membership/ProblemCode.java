@@ -306,6 +306,8 @@ public enum ProblemCode {
   ASSIGN_WAITING(Topic.SPEAKER, Severity.FAILURE),
   ASSIGN_FAILING(Topic.SPEAKER, Severity.FAILURE),
   ASSIGN_CONTESTED(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
+  /** [An edit is refused](kubernetes.md#refused-edits), and changes nothing. */
+  EDIT_REFUSED(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
   /** A pool gives out no IP, or has [a likely mistake](settings.md#pools). */
   POOL_FAULTY(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
   ASSIGN_SETTINGS(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),

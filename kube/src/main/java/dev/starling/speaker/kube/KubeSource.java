@@ -140,7 +140,9 @@ public final class KubeSource implements AutoCloseable {
             health),
         reflector(
             KubeResource.optional(
-                "ipaddresspools", metallb + "/ipaddresspools", new PoolReader(kept)),
+                "ipaddresspools",
+                metallb + "/ipaddresspools",
+                new PoolReader(kept, kept.test(PoolReader.SPEC))),
             pools,
             health),
         reflector(

@@ -303,6 +303,7 @@ final class RunningSpeaker {
         routers::problems,
         plans::keyProblems,
         plans::pingProblems,
+        plans::editProblems,
         () -> UnusedPeers.problems(inForce),
         () -> ProgramAudit.unusableRouteCommands(inForce),
         bgpMonitor::poll,

@@ -135,6 +135,12 @@ public interface PlanSource extends AutoCloseable {
   @Internal
   default void beginPing(Supplier<List<ReservedAddresses.Withheld>> reserved) {}
 
+  /** Returns the refused edits of pools, advertisements and BGP objects. It must not block. */
+  @Internal
+  default List<Problem> editProblems() {
+    return List.of();
+  }
+
   /** Returns why an IP answers no ping. It must not block. */
   @Internal
   default List<Problem> pingProblems() {

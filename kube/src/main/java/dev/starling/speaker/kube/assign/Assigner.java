@@ -97,8 +97,15 @@ public final class Assigner implements AutoCloseable {
     this.gateways = gateways;
     probing = segment != null;
     Segment asked = segment != null ? segment : _ -> Map.of();
-    sender = decorator.apply(new RequestSender(api, options, () -> settingsPools, asked)::send);
+    sender =
+        decorator.apply(
+            new RequestSender(api, options, () -> settingsPools, this::inForce, asked)::send);
     status = new Allocator(options.loadBalancerClasses(), probing).status();
+  }
+
+  private List<PoolSpec> inForce(List<PoolSpec> written) {
+    ClusterFacts facts = cluster;
+    return facts == null ? written : facts.inForce(written);
   }
 
   /** Whether a reason to wait is normal during start-up. */
@@ -118,8 +125,10 @@ public final class Assigner implements AutoCloseable {
   }
 
   public void setSettingsPools(List<PoolSpec> pools) {
-    settingsPools = List.copyOf(pools);
-    wakeUps.release();
+    if (!pools.equals(settingsPools)) {
+      settingsPools = List.copyOf(pools);
+      wakeUps.release();
+    }
   }
 
   /** Sets whether Services get the addresses of their {@code spec.externalIPs}. */

@@ -40,6 +40,7 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Sends the allocator's requests to the API server, each once. Thread-safe. */
 final class RequestSender {
@@ -51,6 +52,7 @@ final class RequestSender {
   private final ApiRequests api;
   private final AssignOptions options;
   private final Supplier<List<PoolSpec>> settingsPools;
+  private final UnaryOperator<List<PoolSpec>> inForce;
   private final Segment segment;
   private final String leases;
 
@@ -58,7 +60,9 @@ final class RequestSender {
       ApiConnection api,
       AssignOptions options,
       Supplier<List<PoolSpec>> settingsPools,
+      UnaryOperator<List<PoolSpec>> inForce,
       Segment segment) {
+    this.inForce = inForce;
     this.segment = segment;
     this.api = new ApiRequests(api, options.times());
     this.options = options;
@@ -168,7 +172,7 @@ final class RequestSender {
   /** Reads the pools. As in the snapshot, IPAddressPools apply if both CRDs and a pool exist. */
   private Pools readPools() throws IOException {
     try {
-      List<PoolSpec> objects = list(pools());
+      List<PoolSpec> objects = inForce.apply(list(pools()));
       if (!objects.isEmpty()) {
         write(ApiRequests.get(options.metallbPath("l2advertisements") + "?limit=1"));
         return PoolValidator.validate(objects, false);

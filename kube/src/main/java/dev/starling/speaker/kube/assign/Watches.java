@@ -52,6 +52,11 @@ final class Watches {
 
   private boolean waitsForMetallb;
 
+  private @Nullable AcceptedPools acceptedSent;
+
+  /** Whether the watch of the pools and the speaker's review differ, because one is ahead. */
+  private boolean reviewPending;
+
   Watches(ApiConnection api, AssignOptions options, ReentrantLock lock, Runnable wakeUp) {
     this.api = api;
     this.options = options;
@@ -101,6 +106,10 @@ final class Watches {
             cluster == null ? Assigner.NO_SNAPSHOT : clusterProblem,
             poolProblem,
             watch == null ? "" : watch.problem());
+    // A Service must not overtake a pool that was created before it.
+    if (reviewPending && problem.isEmpty()) {
+      return;
+    }
     boolean resumes = problem.isEmpty() && isSuspended();
     if (watch != null && resumes) {
       watch.objects().forEach(others::saw);
@@ -168,6 +177,8 @@ final class Watches {
         pools.close();
         pools = null;
       }
+      acceptedSent = null;
+      reviewPending = false;
       if (!settings.equals(settingsPoolsSent)) {
         settingsPoolsSent = settings;
         inputs.add(new Input.PoolsChanged(PoolValidator.validate(settings, true)));
@@ -180,8 +191,18 @@ final class Watches {
       pools =
           open(KubeResource.optional("ipaddresspools", path, new PoolSpecReader()), POOLS_BYTES);
     }
-    if (pools.takeNews().any()) {
-      inputs.add(new Input.PoolsChanged(PoolValidator.validate(pools.objects(), false)));
+    boolean news = pools.takeNews().any();
+    AcceptedPools accepted = cluster.accepted();
+    if (accepted == null) {
+      if (news) {
+        inputs.add(new Input.PoolsChanged(PoolValidator.validate(pools.objects(), false)));
+      }
+    } else if (news || !accepted.equals(acceptedSent)) {
+      reviewPending = !accepted.covers(pools.objects());
+      if (acceptedSent == null || !accepted.inForce().equals(acceptedSent.inForce())) {
+        inputs.add(new Input.PoolsChanged(PoolValidator.validate(accepted.inForce(), false)));
+      }
+      acceptedSent = accepted;
     }
     // Without a pool, the snapshot is about to switch to the pools of the settings.
     return firstOf(pools.problem(), pools.count() == 0 ? Assigner.LOADING : "");

@@ -1,25 +1,51 @@
 package dev.starling.speaker.kube.inputs;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.model.AddressPool;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads MetalLB's IPAddressPools (metallb.io/v1beta1). */
 public final class PoolReader implements ObjectReader<AddressPool> {
+  /**
+   * The key of the UID and the whole spec, as JSON, among the annotations. A released record takes
+   * no new component, and no object of the API can have a key with a space.
+   */
+  @Internal public static final String SPEC = "pool spec";
+
+  private static final JsonFactory FACTORY = Json.factory();
+
+  private final boolean keepsSpec;
   private final Predicate<String> annotationWanted;
   private final Shared<String> shared = new Shared<>();
 
   /** A reader that keeps the annotations whose name is wanted. */
   public PoolReader(Predicate<String> annotationWanted) {
+    this(annotationWanted, false);
+  }
+
+  /** A reader that may also keep {@link #SPEC}. */
+  @Internal
+  public PoolReader(Predicate<String> annotationWanted, boolean keepsSpec) {
+    this.keepsSpec = keepsSpec;
     this.annotationWanted = annotationWanted;
   }
 
   @Override
   public @Nullable ApiObject<AddressPool> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
+    if (keepsSpec) {
+      return draft.readWithSpec(json);
+    }
     draft.metadata.read(json, Json.in("spec", draft::spec));
     Metadata metadata = draft.metadata;
     return metadata.with(
@@ -31,6 +57,34 @@ public final class PoolReader implements ObjectReader<AddressPool> {
   private final class Draft {
     private final Metadata metadata = Metadata.whole(annotationWanted, shared);
     private List<String> addresses = List.of();
+
+    private @Nullable ApiObject<AddressPool> readWithSpec(JsonParser json) throws IOException {
+      var text = new StringWriter();
+      try (JsonGenerator copy = FACTORY.createGenerator(text)) {
+        copy.writeStartObject();
+        copy.writeObjectFieldStart("spec");
+        metadata.read(json, Json.in("spec", (name, value) -> copyField(name, value, copy)));
+        copy.writeEndObject();
+        copy.writeObjectFieldStart("metadata");
+        copy.writeStringField("name", metadata.name().name());
+        copy.writeStringField("uid", metadata.uid());
+      }
+      SortedMap<String, String> annotations = new TreeMap<>(metadata.annotations());
+      annotations.put(SPEC, text.toString());
+      return metadata.with(
+          new AddressPool(metadata.name().name(), metadata.labels(), annotations, addresses),
+          metadata.bytes() + Weight.of(addresses) + Weight.of(text.toString()));
+    }
+
+    private void copyField(String name, JsonParser json, JsonGenerator copy) throws IOException {
+      copy.writeFieldName(name);
+      if (name.equals("addresses") && json.hasToken(JsonToken.START_ARRAY)) {
+        addresses = Json.list(json, Json::textOrEmpty);
+        copy.writeArray(addresses.toArray(String[]::new), 0, addresses.size());
+      } else {
+        copy.copyCurrentStructure(json);
+      }
+    }
 
     private void spec(String name, JsonParser json) throws IOException {
       if (name.equals("addresses")) {

@@ -91,7 +91,7 @@ final class AssignCluster {
   }
 
   RequestSender sender(ApiConnection api) {
-    return new RequestSender(api, options("n0"), List::of, _ -> Map.of());
+    return new RequestSender(api, options("n0"), List::of, it -> it, _ -> Map.of());
   }
 
   void createPool(String name, String spec) {

@@ -14,12 +14,16 @@ import dev.starling.speaker.host.Gateways;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeSource;
 import dev.starling.speaker.kube.KubeTimes;
+import dev.starling.speaker.kube.accept.rules.Configuration;
+import dev.starling.speaker.kube.assign.AcceptedPools;
 import dev.starling.speaker.kube.assign.AssignOptions;
 import dev.starling.speaker.kube.assign.Assigner;
 import dev.starling.speaker.kube.assign.ClusterFacts;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
+import dev.starling.speaker.kube.assign.json.PoolSpecReader;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.plan.ClusterRules;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +36,11 @@ final class AssignFeed implements AutoCloseable {
   private final String node;
   private final long nodeHash;
   private final Supplier<Set<ServiceIp>> gateways;
-  private List<PoolSpec> pools;
+  private List<PoolSpec> pools = List.of();
+  private @Nullable ClusterFacts facts;
+  private @Nullable AcceptedPools accepted;
+  private @Nullable Configuration written;
+  private @Nullable Configuration inForce;
   private boolean externalIps;
   private List<MemberId> members = List.of();
   private Set<String> nodes = Set.of();
@@ -43,7 +51,6 @@ final class AssignFeed implements AutoCloseable {
     this.gateways = gateways;
     node = config.node();
     nodeHash = MemberId.hash(node);
-    pools = ClusterRules.pools(config);
     externalIps = allowsExternalIps(config);
   }
 
@@ -74,7 +81,6 @@ final class AssignFeed implements AutoCloseable {
     source.onStatusChange(started::kindsChanged);
     synchronized (this) {
       assigner = started;
-      started.setSettingsPools(pools);
       started.allowExternalIps(externalIps);
       started.setRole(role());
     }
@@ -83,21 +89,45 @@ final class AssignFeed implements AutoCloseable {
 
   /** Takes a snapshot from the API server. One from the cache file must not come here. */
   void snapshot(Snapshot snapshot) {
-    Assigner running = running();
-    if (running != null) {
-      running.setCluster(ClusterFacts.of(snapshot));
+    ClusterFacts next = ClusterFacts.of(snapshot);
+    synchronized (this) {
+      facts = next;
+      applyPools();
     }
   }
 
-  void configure(SpeakerSettings config) {
-    List<PoolSpec> next = ClusterRules.pools(config);
-    synchronized (this) {
-      pools = next;
-      externalIps = allowsExternalIps(config);
-      if (assigner != null) {
-        assigner.setSettingsPools(next);
-        assigner.allowExternalIps(externalIps);
+  /** Takes the pools of a live snapshot and of the settings: as written, and as accepted. */
+  synchronized void setPools(SpeakerSettings config, Configuration live, Configuration reviewed) {
+    if (!live.equals(written) || !reviewed.equals(inForce)) {
+      written = live;
+      inForce = reviewed;
+      accepted = new AcceptedPools(Set.copyOf(specs(live)), specs(reviewed));
+    }
+    pools = new ArrayList<>();
+    for (PoolSpec pool : ClusterRules.pools(config)) {
+      List<String> addresses = reviewed.addressesOf(pool.name());
+      if (addresses != null) {
+        pools.add(pool.withAddresses(addresses));
       }
+    }
+    applyPools();
+  }
+
+  private static List<PoolSpec> specs(Configuration all) {
+    return all.pools().stream().map(PoolSpecReader::of).toList();
+  }
+
+  private void applyPools() {
+    if (assigner != null && facts != null && accepted != null) {
+      assigner.setSettingsPools(pools);
+      assigner.setCluster(facts.with(accepted));
+    }
+  }
+
+  synchronized void configure(SpeakerSettings config) {
+    externalIps = allowsExternalIps(config);
+    if (assigner != null) {
+      assigner.allowExternalIps(externalIps);
     }
   }
 

@@ -16,6 +16,7 @@ import dev.starling.speaker.kube.KubeWrites;
 import dev.starling.speaker.kube.SecretWatch;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
 import dev.starling.speaker.kube.inputs.CountedSlice;
+import dev.starling.speaker.kube.inputs.PoolReader;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
@@ -75,6 +76,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private @Nullable BgpFeed bgp;
   private @Nullable RouteRecorder routes;
   private @Nullable AssignFeed assign;
+  private @Nullable EditGate gate;
   private @Nullable DeadNodes deadNodes;
   private SourceMonitor monitor = new SourceMonitor(_ -> {}, _ -> {});
   private final Object life = new Object();
@@ -196,6 +198,12 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     assign = feed;
   }
 
+  /** Also stores the accepted configuration. Call it before {@link #start}. */
+  void enableGate(EditGate enabled) {
+    annotations.add(PoolReader.SPEC);
+    gate = enabled;
+  }
+
   /** Also serves the marking of dead nodes' Pods. Call it before {@link #start}. */
   void enableDeadNodes(DeadNodes receiver) {
     annotations.add(Scope.ANNOTATION);
@@ -241,6 +249,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
 
   private void acceptLive(Snapshot snapshot) {
     monitor.changed();
+    if (gate != null) {
+      gate.expect(snapshot);
+    }
     if (assign != null) {
       assign.snapshot(snapshot);
     }
@@ -303,6 +314,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
             annotations,
             KubeTimes.DEFAULTS);
     KubeSource source = new KubeSource(api, settings, this::acceptLive, listeners.broken);
+    if (gate != null) {
+      gate.connect(api, node);
+    }
     if (assign != null) {
       source.allowBursts();
       assign.connect(api, config, source);

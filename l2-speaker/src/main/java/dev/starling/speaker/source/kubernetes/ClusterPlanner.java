@@ -88,6 +88,7 @@ final class ClusterPlanner {
   private final BgpPlanner bgpPlanner = new BgpPlanner();
   private volatile BgpObjects bgpObjects = BgpObjects.NONE;
   private @Nullable BgpObjects plannedObjects;
+  private PlanInputs.Source review = PlanInputs::asWritten;
   private @Nullable Retention retention;
   private @Nullable ProxyChecks proxyChecks;
   private Consumer<PingWorker.Wanted> pings = _ -> {};
@@ -146,6 +147,11 @@ final class ClusterPlanner {
     this.records = records;
     this.thread = thread;
     log = new UnplannedLog(clock, (level, line) -> LOG.atLevel(level).log(line));
+  }
+
+  /** Plans without the refused edits. Call it before the first snapshot. */
+  void enableReview(PlanInputs.Source enabled) {
+    review = enabled;
   }
 
   /** Keeps IPs announced until they are renumbered. Call it before the first snapshot. */
@@ -293,13 +299,17 @@ final class ClusterPlanner {
   }
 
   private void plan() {
-    Snapshot known = snapshot;
     KubernetesSection kubernetes = config.kubernetes();
-    if (known == null || kubernetes == null) {
-      return;
+    if (snapshot != null && kubernetes != null) {
+      BgpObjects objects = bgpObjects;
+      plannedObjects = objects;
+      plan(review.of(config, snapshot, objects), kubernetes);
     }
-    Snapshot marked =
-        retention == null ? known : retention.mark(known, ClusterRules.rules(kubernetes).pools());
+  }
+
+  private void plan(PlanInputs inputs, KubernetesSection kubernetes) {
+    Snapshot known = inputs.snapshot();
+    Snapshot marked = retention == null ? known : retention.mark(known, inputs.rules().pools());
     var keeper =
         new ConnectionPlanner(
             new ConnectionPlanner.Setting<>(config.connections().drain(), CommandValues::drain),
@@ -309,7 +319,7 @@ final class ClusterPlanner {
     boolean keeps = keeper.isNeeded(known);
     GatewayPlanner replies = ClusterRules.gateways(kubernetes);
     boolean admits = keeps || config.serviceProbes() || replies.isNeeded(known);
-    BgpPlanner.Result result = resolve(marked, kubernetes, admits);
+    BgpPlanner.Result result = resolve(marked, inputs, kubernetes, admits);
     gateways = replies.plan(known, result.admitted());
     connections =
         keeps
@@ -390,10 +400,11 @@ final class ClusterPlanner {
     return free::containsKey;
   }
 
-  private BgpPlanner.Result resolve(Snapshot known, KubernetesSection kubernetes, boolean admits) {
+  private BgpPlanner.Result resolve(
+      Snapshot known, PlanInputs inputs, KubernetesSection kubernetes, boolean admits) {
     BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
-      Rules rules = ClusterRules.rules(kubernetes);
+      Rules rules = inputs.rules();
       Admissions all =
           admits || kubernetes.ping()
               ? Resolver.admit(known, rules, config.node(), _ -> true)
@@ -409,10 +420,8 @@ final class ClusterPlanner {
           Set.of(),
           admitted);
     }
-    BgpObjects objects = bgpObjects;
-    plannedObjects = objects;
-    BgpPlanner.Result result =
-        bgpPlanner.plan(known, objects, ClusterRules.bgp(config, kubernetes));
+    BgpPlanner.Setup setup = ClusterRules.bgp(config, kubernetes).withRules(inputs.rules());
+    BgpPlanner.Result result = bgpPlanner.plan(known, inputs.bgp(), setup, inputs.refused());
     records.needSecrets(result.secrets());
     return result;
   }

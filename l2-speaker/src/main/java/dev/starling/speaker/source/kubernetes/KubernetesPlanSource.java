@@ -63,6 +63,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private final PingWorker pings = new PingWorker();
   private final @Nullable AssignFeed assign;
   private @Nullable Retention retention;
+  private volatile @Nullable EditGate gate;
   private volatile @Nullable ClusterConnection connection;
   private volatile boolean uninstalled;
   private @Nullable DeadNodes deadNodes;
@@ -120,6 +121,11 @@ public final class KubernetesPlanSource implements PlanSource {
       opened.enableAssign(assign);
       retention = new Retention(assign::readClaims, planner::replan, System::nanoTime, fatalErrors);
       planner.enableRetention(retention);
+      // Only an installation that assigns may write Leases. The others have MetalLB's webhook.
+      var edits = new EditGate(kubernetes, planner::replan, System::nanoTime, fatalErrors);
+      gate = edits;
+      opened.enableGate(edits);
+      planner.enableReview(PlanInputs.reviewedBy(edits, assign));
     }
     if (deadNodes != null) {
       opened.enableDeadNodes(deadNodes);
@@ -153,6 +159,13 @@ public final class KubernetesPlanSource implements PlanSource {
   public List<Problem> keyProblems() {
     ClusterConnection open = connection;
     return open == null ? List.of() : open.keyProblems();
+  }
+
+  @Internal
+  @Override
+  public List<Problem> editProblems() {
+    EditGate open = gate;
+    return open == null ? List.of() : open.problems();
   }
 
   @Internal
@@ -336,6 +349,7 @@ public final class KubernetesPlanSource implements PlanSource {
   public void close() {
     proxyChecks.close();
     planning.close();
+    Optional.ofNullable(gate).ifPresent(EditGate::close);
     if (retention != null) {
       retention.close();
     }

@@ -20,6 +20,10 @@ public record PoolSpec(
     @Nullable Allocation allocation,
     String malformed) {
 
+  public PoolSpec withAddresses(List<String> others) {
+    return new PoolSpec(name, uid, others, autoAssign, avoidBuggyIps, allocation, malformed);
+  }
+
   /** The fields of {@code serviceAllocation}. */
   public record Allocation(
       int priority,

@@ -1,13 +1,16 @@
 package dev.starling.speaker.kube.assign.json;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.Metadata;
 import dev.starling.speaker.kube.inputs.ObjectReader;
+import dev.starling.speaker.kube.inputs.PoolReader;
 import dev.starling.speaker.kube.inputs.SelectorReader;
 import dev.starling.speaker.kube.inputs.Weight;
+import dev.starling.speaker.kube.model.AddressPool;
 import dev.starling.speaker.kube.model.LabelSelector;
 import java.io.IOException;
 import java.util.List;
@@ -15,6 +18,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads MetalLB's IPAddressPools with the fields that assigning needs. */
 public final class PoolSpecReader implements ObjectReader<PoolSpec> {
+  private static final JsonFactory FACTORY = Json.factory();
+
+  /** Returns the spec that a pool has under {@link PoolReader#SPEC}, or else the defaults. */
+  public static PoolSpec of(AddressPool pool) {
+    String text = pool.annotations().get(PoolReader.SPEC);
+    if (text == null) {
+      return new PoolSpec(pool.name(), "", pool.addresses(), true, false, null, "");
+    }
+    Draft draft = new Draft();
+    try (JsonParser json = FACTORY.createParser(text)) {
+      json.nextToken();
+      draft.metadata.read(json, Json.in("spec", draft::spec));
+      return draft.pool();
+    } catch (IOException _) {
+      return new PoolSpec(pool.name(), "", pool.addresses(), true, false, null, "spec");
+    }
+  }
+
   @Override
   public @Nullable ApiObject<PoolSpec> read(JsonParser json) throws IOException {
     Draft draft = new Draft();

@@ -108,7 +108,8 @@ public final class PoolValidator {
     return List.copyOf(selectors);
   }
 
-  private static String clause(FaultReason reason) {
+  /** Returns what is wrong with a range or a selector, as the rest of a sentence about it. */
+  public static String clause(FaultReason reason) {
     return switch (reason) {
       case NO_RANGE -> "is neither address/length nor first-last";
       case PREFIX_LENGTH -> "has an invalid prefix length";

@@ -8,6 +8,7 @@ import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
 import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
+import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.kube.model.Admissions;
 import dev.starling.speaker.kube.model.Admitted;
@@ -63,7 +64,11 @@ public final class BgpPlanner {
       Rules rules,
       BgpSettings bgp,
       ClusterSettings cluster,
-      Set<String> peerNames) {}
+      Set<String> peerNames) {
+    public Setup withRules(Rules others) {
+      return new Setup(self, bind, namespace, metallbNamespace, others, bgp, cluster, peerNames);
+    }
+  }
 
   /**
    * The plans of this node.
@@ -88,10 +93,16 @@ public final class BgpPlanner {
   }
 
   public Result plan(Snapshot snapshot, BgpObjects objects, Setup setup) {
+    return plan(snapshot, objects, setup, List.of());
+  }
+
+  /** Plans from accepted objects, and reports the changes that were {@code refused}. */
+  public Result plan(Snapshot snapshot, BgpObjects objects, Setup setup, List<Rejection> refused) {
     String self = setup.self().node();
     // The sessions outlast a Node that is deleted and registered again.
     ownNode = snapshot.nodes().getOrDefault(self, ownNode);
     var round = new Round(objects, setup.metallbNamespace(), ownNode, new Rejections());
+    refused.forEach(it -> round.rejections().fault(it.what(), it.reason(), it.detail()));
     reportUnreadKinds(round);
     List<PeerCandidate> candidates = candidates(round, setup);
     Map<String, ClusterSettings.Pool> ownPools =

@@ -37,7 +37,8 @@ final class ObjectPeers {
               () ->
                   new Selected(
                       Spec.of(object).selectors("nodeSelectors"),
-                      new PeerSpec(object, round.namespace(), origin).candidate(byName, passwords)),
+                      new PeerSpec(object, round.namespace(), origin)
+                          .candidate(byName, passwords::ofPeer)),
               origin,
               round.rejections());
       if (selected != null && selected.nodes.matches(round.labels())) {
@@ -74,7 +75,7 @@ final class ObjectPeers {
     return byName;
   }
 
-  private static BfdProfile profile(Spec spec) {
+  static BfdProfile profile(Spec spec) {
     spec.only(
         "receiveInterval",
         "transmitInterval",

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ final class PeerSpec {
     spec = Spec.of(object);
   }
 
-  PeerCandidate candidate(Map<String, Profile> profiles, Passwords passwords) {
+  PeerCandidate candidate(Map<String, Profile> profiles, Function<ObjectName, Password> passwords) {
     spec.only(FIELDS);
     if (spec.has("vrf")) {
       throw spec.unsupported("vrf");
@@ -181,7 +182,7 @@ final class PeerSpec {
     return checked(spec.pathOf("connectTime"), () -> kept.with(null, null, connect));
   }
 
-  private @Nullable Password password(Passwords passwords) {
+  private @Nullable Password password(Function<ObjectName, Password> passwords) {
     Spec reference = spec.section("passwordSecret").only("name", "namespace");
     String secretName = reference.text("name");
     if (secretName.isEmpty()) {
@@ -198,7 +199,7 @@ final class PeerSpec {
     }
     var secret = new ObjectName(namespace, secretName);
     sources.put("password", "Secret " + secret);
-    return passwords.ofPeer(secret);
+    return passwords.apply(secret);
   }
 
   private @Nullable BfdProfile bfd(Map<String, Profile> profiles, PeerAddress address) {

@@ -27,7 +27,7 @@ final class RouteRules {
   private final LastValid<ForPools> advertisements = new LastValid<>();
   private final LastValid<RouteRule> fitting = new LastValid<>();
 
-  private record ForPools(Set<String> names, SelectorList selectors, RouteRule rule) {
+  record ForPools(Set<String> names, SelectorList selectors, RouteRule rule) {
     boolean selects(AddressPool pool) {
       return selectors.unconstrained()
           ? names.isEmpty() || names.contains(pool.name())
@@ -109,7 +109,7 @@ final class RouteRules {
     }
   }
 
-  private static ForPools convert(String title, Spec spec, Map<String, Community> aliases) {
+  static ForPools convert(String title, Spec spec, Map<String, Community> aliases) {
     spec.only(
         "aggregationLength",
         "aggregationLengthV6",
@@ -171,7 +171,7 @@ final class RouteRules {
     return all;
   }
 
-  private static Map<String, Community> aliasesOf(Spec spec, Map<String, Community> older) {
+  static Map<String, Community> aliasesOf(Spec spec, Map<String, Community> older) {
     Map<String, Community> own = new HashMap<>();
     for (Spec alias : spec.only("communities").sections("communities")) {
       String name = alias.only("name", "value").text("name");

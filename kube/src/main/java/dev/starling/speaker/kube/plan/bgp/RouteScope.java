@@ -112,7 +112,7 @@ final class RouteScope {
     }
   }
 
-  private static boolean losesTo(
+  static boolean losesTo(
       @Nullable Advertisement one, @Nullable Advertisement other, Pools.Pool pool) {
     if (one == null || other == null || preference(one) >= preference(other)) {
       return false;

@@ -23,6 +23,8 @@ import dev.starling.ipam.rules.Rules;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.ObjectReader;
+import dev.starling.speaker.kube.inputs.PoolReader;
+import dev.starling.speaker.kube.model.AddressPool;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,12 @@ final class AssignCheck {
     PoolSpec spec = kept(new PoolSpecReader(), text);
     if (spec != null) {
       check(spec, PoolValidator.validate(List.of(spec), false).all().getFirst());
+    }
+    AddressPool carrier = kept(new PoolReader(_ -> false, true), text);
+    if (carrier != null) {
+      PoolSpec carried = PoolSpecReader.of(carrier);
+      assertThat(carried.name()).isEqualTo(carrier.name());
+      check(carried, PoolValidator.validate(List.of(carried), false).all().getFirst());
     }
     Claim claim = kept(new ClaimReader(), text);
     if (claim != null) {

@@ -198,6 +198,15 @@ public final class BgpCluster {
   }
 
   BgpPlanner.Result plan(String node) {
+    return plan(
+        planners.computeIfAbsent(node, _ -> new BgpPlanner()),
+        node,
+        retention.apply(snapshot()),
+        new BgpObjects(objects, errors));
+  }
+
+  BgpPlanner.Result plan(
+      BgpPlanner planner, String node, Snapshot snapshot, BgpObjects bgpObjects) {
     var bgp = new BgpSettings(true, null, null, 0, false, Duration.ZERO, List.of(), List.of());
     var setup =
         new BgpPlanner.Setup(
@@ -209,9 +218,7 @@ public final class BgpCluster {
             bgp,
             settings,
             Set.of("elsewhere"));
-    return planners
-        .computeIfAbsent(node, _ -> new BgpPlanner())
-        .plan(retention.apply(snapshot()), new BgpObjects(objects, errors), setup);
+    return planner.plan(snapshot, bgpObjects, setup);
   }
 
   List<Neighbor> neighbors() {

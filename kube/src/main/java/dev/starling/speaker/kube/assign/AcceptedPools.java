@@ -1,0 +1,19 @@
+package dev.starling.speaker.kube.assign;
+
+import dev.starling.speaker.kube.assign.json.PoolSpec;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The outcome of the speaker's review of the IPAddressPools.
+ *
+ * @param written the pools that it reviewed
+ * @param inForce the same pools without the refused changes
+ */
+public record AcceptedPools(Set<PoolSpec> written, List<PoolSpec> inForce) {
+  /** Whether the review was of exactly these pools. */
+  boolean covers(Collection<PoolSpec> pools) {
+    return pools.size() == written.size() && written.containsAll(pools);
+  }
+}

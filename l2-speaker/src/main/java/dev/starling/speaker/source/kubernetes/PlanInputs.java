@@ -1,0 +1,69 @@
+package dev.starling.speaker.source.kubernetes;
+
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.bgp.plan.Rejection;
+import dev.starling.speaker.kube.accept.rules.Configuration;
+import dev.starling.speaker.kube.accept.rules.Refusal;
+import dev.starling.speaker.kube.model.Rules;
+import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.bgp.BgpKind;
+import dev.starling.speaker.kube.model.bgp.BgpObjects;
+import dev.starling.speaker.plan.ClusterRules;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * What one plan is made from.
+ *
+ * @param refused the changes of BGP objects that {@code bgp} lacks
+ */
+record PlanInputs(Snapshot snapshot, BgpObjects bgp, Rules rules, List<Rejection> refused) {
+  /** Makes the inputs from the settings and the objects as the user wrote them. */
+  @FunctionalInterface
+  interface Source {
+    PlanInputs of(SpeakerSettings config, Snapshot snapshot, BgpObjects bgp);
+  }
+
+  static PlanInputs asWritten(SpeakerSettings config, Snapshot snapshot, BgpObjects bgp) {
+    Rules rules = ClusterRules.rules(Objects.requireNonNull(config.kubernetes()));
+    return new PlanInputs(snapshot, bgp, rules, List.of());
+  }
+
+  /** Returns a source that leaves refused changes out, and gives the allocator the same pools. */
+  static Source reviewedBy(EditGate gate, AssignFeed assign) {
+    return (config, snapshot, bgp) -> {
+      KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
+      Rules rules = ClusterRules.rules(kubernetes);
+      Configuration written = Configuration.of(snapshot.metalLb(), bgp, rules.pools());
+      EditGate.Passed passed = gate.review(written, snapshot);
+      Configuration accepted = passed.outcome().accepted();
+      if (passed.fresh()) {
+        assign.setPools(config, written, accepted);
+      }
+      Configuration announced = passed.outcome().announced();
+      return new PlanInputs(
+          announced.applyTo(snapshot),
+          announced.applyTo(bgp),
+          new Rules(
+              rules.loadBalancerClass(),
+              rules.nodes(),
+              rules.policyAnnotation(),
+              accepted.applyTo(rules.pools())),
+          rejections(passed.outcome().refusals(), kubernetes.metallbNamespace()));
+    };
+  }
+
+  private static List<Rejection> rejections(List<Refusal> refusals, String namespace) {
+    List<String> kinds = Stream.of(BgpKind.values()).map(BgpKind::title).toList();
+    return refusals.stream()
+        .filter(it -> kinds.contains(it.object().kind()))
+        .map(
+            it -> {
+              String what = it.object().kind() + " " + namespace + "/" + it.object().name();
+              return new Rejection(what, it.reason(), it.text(), true);
+            })
+        .toList();
+  }
+}
