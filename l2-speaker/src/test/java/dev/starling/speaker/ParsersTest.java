@@ -178,6 +178,8 @@ class ParsersTest {
           Map.entry("dev.starling.netfilter.ConntrackSettings", "one number in each sysctl"),
           Map.entry("dev.starling.netfilter.ResetFilter", "reads configured addresses"),
           Map.entry("dev.starling.netfilter.ResetGuard", "only writes requests"),
+          Map.entry("dev.starling.netfilter.FlowSampler", "reads what it has written"),
+          Map.entry("dev.starling.netfilter.SampledFlow", "splits a kernel key of fixed size"),
           Map.entry(ARP_NDP + "link.OpenFiles", "hands over to InterfaceFiles"),
           Map.entry(ARP_NDP + "link.SolicitedNodeGroups", "reads configured addresses"),
           Map.entry(ARP_NDP + "pcap.CaptureFilter", "reads configured addresses"),

@@ -238,7 +238,7 @@ public enum ProblemCode {
   CONNECTIONS_OVN(Topic.CONNECTIONS, Severity.WARNING),
   /** The kernel is too old or restricts this container, or another program changes the table. */
   CONNECTIONS_RULES_REFUSED(Topic.CONNECTIONS, Severity.WARNING),
-  /** An eBPF proxy bypasses netfilter. Use kube-proxy, or turn `connections` off. */
+  /** An eBPF proxy bypasses netfilter, or an egress policy refuses the service IPs. */
   CONNECTIONS_EBPF(Topic.CONNECTIONS, Severity.WARNING),
   /** The peer does not forward. Upgrade it, give it the setting, or read its problems. */
   CONNECTIONS_PEER_UNABLE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
@@ -264,6 +264,8 @@ public enum ProblemCode {
   BALANCE_RULES_REFUSED(Topic.CONNECTIONS, Severity.WARNING),
   /** IPVS takes the flows. Use another mode of kube-proxy, or turn `balance` off. */
   BALANCE_FLOWS_TAKEN(Topic.CONNECTIONS, Severity.WARNING),
+  /** The node fails clients that the owner serves. Let its firewall and policies admit them. */
+  BALANCE_CLIENTS_FAIL(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
 
   // Table: bgp
   /** The message names the cause. A wrong password looks like a port that does not answer. */

@@ -40,6 +40,7 @@ public final class BalanceTable implements AutoCloseable {
   private static final class Written {
     final Map<Buckets, String> chains = new HashMap<>();
     final Set<ServiceIp> served = new HashSet<>();
+    Map<Buckets, Set<Flows>> flows = Map.of();
     String ips = "";
     int ttlMax;
   }
@@ -49,6 +50,7 @@ public final class BalanceTable implements AutoCloseable {
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Map<Family, Written> written = new EnumMap<>(Family.class);
   private final Map<Family, Sessions> sessions = new EnumMap<>(Family.class);
+  private final Map<Family, FlowSampler> samplers = new EnumMap<>(Family.class);
   private final Function<Boolean, Duration> idleTimes;
   private final TableListing listing;
   private final String name;
@@ -108,6 +110,7 @@ public final class BalanceTable implements AutoCloseable {
       if (own.isEmpty() || lifetime.toMillis() <= 0) {
         written.remove(family);
         sessions.remove(family);
+        samplers.remove(family);
         listing.remove(family);
       } else {
         write(family, own, ttlMax, lifetime);
@@ -123,11 +126,13 @@ public final class BalanceTable implements AutoCloseable {
     Written last = written.remove(family);
     var next = new Written();
     next.ttlMax = ttlMax;
+    next.flows = all;
     next.ips = "ips-" + Long.toHexString(++serial);
     var batch = new Batch(netlink, name);
     batch.add(Batch.NEW_TABLE, family);
     if (!intact) {
       sessionsOf(family).restore(batch);
+      FlowSampler.addSets(batch, family);
     }
     Map<String, Map<Flows, String>> byLink = new TreeMap<>();
     Set<ServiceIp> ips = new HashSet<>();
@@ -151,6 +156,28 @@ public final class BalanceTable implements AutoCloseable {
     sessionsOf(family).recordRequests(batch, Sessions.PREFIX + next.ips);
     batch.commit();
     written.put(family, next);
+    if (!intact || last == null || !last.flows.equals(all)) {
+      // Earlier flows may have gone by other buckets.
+      samplers.put(family, new FlowSampler(listing, family));
+    }
+  }
+
+  /**
+   * Returns a sample of the TCP flows that began between the two previous calls. The last write has
+   * the buckets that divided them.
+   */
+  public List<SampledFlow> sample() throws IOException {
+    List<SampledFlow> flows = new ArrayList<>();
+    for (var each : samplers.entrySet()) {
+      try {
+        flows.addAll(each.getValue().read());
+      } catch (IOException e) {
+        if (isIntact(each.getKey())) {
+          throw e;
+        }
+      }
+    }
+    return flows;
   }
 
   /** Renews the copy of the sessions from which a flushed table is restored. */
@@ -179,6 +206,7 @@ public final class BalanceTable implements AutoCloseable {
     Sessions.acceptReplies(rule.get());
     // nft cannot load an empty map.
     if (gateways.stream().anyMatch(Objects::nonNull)) {
+      FlowSampler.addRules(rule, ttlMax + 1);
       int map = Maps.addBuckets(batch, family, gateways);
       rule.get()
           .ttlAbove(ttlMax + 1)

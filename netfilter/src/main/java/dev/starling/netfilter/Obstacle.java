@@ -43,8 +43,10 @@ public enum Obstacle {
       "use kube-proxy, or turn connections off"),
   BYPASSED(
       "connections_ebpf",
-      "another program, such as an eBPF proxy, takes the services' packets before netfilter",
-      "use kube-proxy, or turn connections off"),
+      "an eBPF proxy takes the services' packets before netfilter, or a firewall or host policy"
+          + " drops those that this host forwards",
+      "use kube-proxy, and let the host's egress rules accept untracked packets or those for the"
+          + " service IPs; or turn connections and balance off"),
   OVN(
       "connections_ovn",
       "OVN-Kubernetes bypasses netfilter in its shared gateway mode",

@@ -21,6 +21,7 @@ final class Rule {
   static final int CT_UNTRACKED = 0x40;
   static final String LOOPBACK = "lo";
   static final int GOTO = -4;
+  static final int HASH_SEED = 1;
   static final byte TCP = 6;
   static final byte UDP = 17;
 
@@ -69,7 +70,6 @@ final class Rule {
   private static final int TCP_CHECKSUM = 16;
   private static final int TCP_FLAGS = 13;
   private static final int TCP_WINDOW = 14;
-  private static final int HASH_SEED = 1;
   private static final byte FIN = 0x1;
   private static final byte SYN = 0x2;
   private static final byte RST = 0x4;

@@ -14,6 +14,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -168,6 +169,55 @@ class BalanceIT extends ConnectionsCase {
     }
     awaitServers(nodes);
     NamedServers.close(open);
+  }
+
+  @Test
+  @Tag("long")
+  void aNodeWhosePolicyAdmitsOnlyTheNodesLosesItsShare() {
+    Namespace host = lab.network().node(heir);
+    addPolicy(host, "input", "saddr", "tcp dport " + NamedServers.PORT + " reject with tcp reset");
+    try {
+      // A refused connection ends the attempt.
+      Awaitility.await()
+          .atMost(LIMIT)
+          .pollInterval(Duration.ofMillis(20))
+          .ignoreExceptions()
+          .untilAsserted(() -> NamedServers.close(connect(60)));
+      assertThat(awaitProblem(owner, "balance_clients_fail"))
+          .contains(heir + " gets no flows", "port " + NamedServers.PORT);
+      awaitServers(others(heir));
+    } finally {
+      Command.run(host.command(List.of("nft", "delete table inet admission")));
+    }
+    drain(heir, true);
+    awaitServers(others(heir));
+    drain(heir, false);
+    awaitServers(nodes);
+  }
+
+  @Test
+  @Tag("long")
+  void anOwnerWhoseEgressPolicyAdmitsOnlyTheNodesServesAlone() {
+    Namespace host = lab.network().node(owner);
+    addPolicy(host, "output", "daddr", "meta l4proto tcp ct state untracked drop");
+    try {
+      assertThat(awaitProblem(owner, "connections_ebpf")).contains("host policy");
+      awaitServers(List.of(owner));
+    } finally {
+      Command.run(host.command(List.of("nft", "delete table inet admission")));
+    }
+    awaitServers(nodes);
+  }
+
+  /** Accepts the packets with a node's address in a {@code field}, before the {@code last} rule. */
+  private void addPolicy(Namespace host, String hook, String field, String last) {
+    var rules = new StringBuilder("type filter hook " + hook + " priority 0; ");
+    for (String node : nodes) {
+      rules.append("ip %s %s accept; ".formatted(field, Plan.ipv4Of(node)));
+      rules.append("ip6 %s %s accept; ".formatted(field, Plan.ipv6Of(node)));
+    }
+    String table = "table inet admission { chain hosts { " + rules + last + "; }; }";
+    Command.run(host.command(List.of("nft", table)));
   }
 
   @Test

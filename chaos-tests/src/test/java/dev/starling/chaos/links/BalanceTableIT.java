@@ -17,6 +17,8 @@ import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.balance.BucketTable.Server;
 import dev.starling.speaker.core.balance.BucketTable.Target;
+import dev.starling.speaker.core.balance.Handshake;
+import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -125,6 +127,29 @@ class BalanceTableIT extends KernelCase {
 
   private List<Served> connect(int count) {
     return servers.connect(client, TEXTS, NamedServers.PORT, count);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theSampleOfHandshakesNamesTheHostThatServesEach(boolean byClient) {
+    KernelHost owner = hosts.getFirst();
+    divide(owner, byClient, 1, 1, 1);
+    Map<String, String> served = new HashMap<>();
+    for (Served each : connect(40)) {
+      var from = new ServiceIp(each.socket().getLocalAddress());
+      served.put(from + " " + each.socket().getLocalPort(), each.node());
+    }
+    List<Handshake> sampled =
+        soon()
+            .until(
+                () ->
+                    owner.all(KernelReport.Handshakes.class).stream()
+                        .flatMap(it -> it.sample().stream())
+                        .toList(),
+                it -> it.size() > served.size() / 2);
+    assertThat(sampled)
+        .allMatch(Handshake::completed)
+        .allMatch(it -> it.node().equals(served.get(it.client() + " " + it.clientPort())));
   }
 
   @Test

@@ -29,6 +29,9 @@ final class MixedBalance {
     this.settings = settings;
     this.hosts = hosts;
     tcp = cluster.connections;
+    if (settings.balanced()) {
+      var _ = new SimHandshakes(cluster, MixedSettings.SHOP);
+    }
   }
 
   /** Returns the host that clients send to, if it answers for the IP. */

@@ -11,6 +11,7 @@ import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.health.CheckResult;
 import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.core.health.OwnerCheck;
@@ -270,10 +271,20 @@ final class MixedHost {
         && node().speaker.diagnosis().probes().failed() > 0) {
       return true;
     }
+    if (!hasClosedPorts() && isSuspendedByAPeer()) {
+      return true;
+    }
 
     return node().isAwake(cluster.nowNanos())
         && node().speaker.diagnosis().failbackDelays().stream()
             .anyMatch(it -> it.node().equals(name) && it.leftMillis(cluster.nowNanos()) != null);
+  }
+
+  private boolean isSuspendedByAPeer() {
+    return cluster.nodes.stream()
+        .filter(it -> it.isAwake(cluster.nowNanos()))
+        .flatMap(it -> it.speaker.diagnosis().balance().values().stream())
+        .anyMatch(it -> it.leftOut().get(name) == BalanceStatus.LeftOut.CLIENTS_FAIL);
   }
 
   /** Whether a delay of the damping waits for this host's recovery, and so outlasts a rest. */

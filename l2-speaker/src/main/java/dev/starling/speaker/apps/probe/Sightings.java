@@ -72,13 +72,13 @@ final class Sightings {
   }
 
   /**
-   * The probe of the unused port shows that the rules work, so that only the service's port can
-   * make a difference.
+   * A probe of the unused port, at the IP or at the node's address, shows that the rules work, so
+   * that only the service's IP and port can make a difference.
    */
   Forwarding forwarding(Entry own) {
     Set<Integer> arrived = new HashSet<>();
     Set<Integer> returned = new HashSet<>();
-    probes.forEach(it -> (leaves(it, own) ? returned : arrived).add(number(it)));
+    probes.forEach(it -> (it.from().mac().equals(own.mac()) ? returned : arrived).add(number(it)));
     if (!arrived.containsAll(List.of(0, 1)) || !returned.contains(2)) {
       return Forwarding.UNKNOWN;
     }

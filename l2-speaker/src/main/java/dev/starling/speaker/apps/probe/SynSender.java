@@ -166,19 +166,22 @@ final class SynSender implements AutoCloseable {
   }
 
   /**
-   * Sends the three segments that {@link Sightings#forwarding} looks for. They must be the first of
-   * the round.
+   * Sends the segments that {@link Sightings#forwarding} looks for. They must be the first of the
+   * round.
    */
   void testForwarding(Entry target, long token, ProbeRound.Kind kind) throws IOException {
     ProbedHost.Station station = host.beside(target.address(), target.port().ip());
     if (station != null) {
       int wave = kind.count;
       var unused = new End(target.mac(), target.port().ip(), PathPacket.PORT);
-      for (TcpFrame each :
-          List.of(
-              frame(target.end(false), station, wave, TcpFrame.SYN),
-              frame(target.end(false), station, wave + 1, TcpFrame.ACK),
-              frame(unused, station, wave, TcpFrame.ACK))) {
+      TcpFrame syn = frame(target.end(false), station, wave, TcpFrame.SYN);
+      TcpFrame ack = frame(target.end(false), station, wave + 1, TcpFrame.ACK);
+      TcpFrame control = frame(unused, station, wave, TcpFrame.ACK);
+      // An egress policy may admit only the nodes' addresses, and so pass the path probes too. The
+      // two controls share a number, because older peers take the next one for a service probe.
+      var node = new End(target.mac(), target.address(), PathPacket.PORT);
+      var atNode = new TcpFrame(control.from(), node, control.sequence(), 0, TcpFrame.ACK);
+      for (TcpFrame each : List.of(syn, ack, control, atNode)) {
         tap.send(each, token, station.link());
         tap.send(each.reset(), token, station.link());
       }

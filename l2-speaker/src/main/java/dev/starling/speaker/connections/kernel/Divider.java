@@ -5,16 +5,19 @@ import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.BalanceTable;
 import dev.starling.netfilter.Buckets;
+import dev.starling.netfilter.SampledFlow;
 import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.balance.BucketHashing;
 import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.balance.BucketTable.Target;
+import dev.starling.speaker.core.balance.Handshake;
 import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class Divider implements Upkeep.Keeper {
   private static final Logger LOG = LoggerFactory.getLogger(Divider.class);
   private static final long COPY_NANOS = 1_000_000_000L;
+
+  /** A client has at least this long to complete its handshake. */
+  private static final long SAMPLE_NANOS = 800_000_000L;
 
   /** Copying the sessions takes a fiftieth of a core at most. */
   private static final int COST_FACTOR = 50;
@@ -83,6 +89,7 @@ final class Divider implements Upkeep.Keeper {
   private @Nullable Wish written;
   private Map<BucketTable, Set<Target>> copied = Map.of();
   private long copyNanos = System.nanoTime();
+  private long sampleNanos = System.nanoTime();
 
   Divider(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
     table = new BalanceTable(cluster, BucketTable::idleTime);
@@ -116,12 +123,17 @@ final class Divider implements Upkeep.Keeper {
       return Routine.UNTIL_WOKEN;
     }
     if (!next.equals(written) || !table.isIntact()) {
+      if (written == null || !written.request.tables().equals(next.request.tables())) {
+        // The samples of new tables begin with the first read.
+        sampleNanos = System.nanoTime();
+      }
       written = null;
       write(next);
       written = next;
       reports.accept(new KernelReport.TablesWritten(next.request));
     }
     copySessionsIfDue(next);
+    sampleIfDue(next);
     setRefused(false);
     return Routine.UNTIL_WOKEN;
   }
@@ -154,6 +166,42 @@ final class Divider implements Upkeep.Keeper {
       long rest = current.searches() ? COPY_NANOS : 10 * COPY_NANOS;
       copyNanos = began + Math.max(rest, COST_FACTOR * (System.nanoTime() - began));
     }
+  }
+
+  private void sampleIfDue(Wish current) throws IOException {
+    if (System.nanoTime() - sampleNanos < 0) {
+      return;
+    }
+    List<SampledFlow> flows = table.sample();
+    sampleNanos = System.nanoTime() + SAMPLE_NANOS;
+    if (flows.isEmpty()) {
+      return;
+    }
+    Map<Target, List<BucketTable>> byTarget = new HashMap<>();
+    for (var each : current.request.tables().entrySet()) {
+      for (Target target : each.getValue()) {
+        byTarget.computeIfAbsent(target, _ -> new ArrayList<>()).add(each.getKey());
+      }
+    }
+    Map<BucketTable, List<BucketTable.Server>> servers = new HashMap<>();
+    List<Handshake> handshakes = new ArrayList<>();
+    for (SampledFlow flow : flows) {
+      List<BucketTable> ofAllPorts = byTarget.getOrDefault(new Target(flow.ip(), null), List.of());
+      var target = new Target(flow.ip(), new Balance.Port(false, flow.port()));
+      Set<String> nodes = new HashSet<>();
+      for (BucketTable each : byTarget.getOrDefault(target, ofAllPorts)) {
+        int bucket = flow.bucket(each.byClient(), each.buckets());
+        nodes.add(servers.computeIfAbsent(each, hashing::serversOf).get(bucket).node());
+      }
+      // The flow's link is unknown, so the tables of all links must agree.
+      if (nodes.size() == 1) {
+        String node = nodes.iterator().next();
+        handshakes.add(
+            new Handshake(
+                flow.client(), flow.clientPort(), flow.ip(), flow.port(), node, flow.continued()));
+      }
+    }
+    reports.accept(new KernelReport.Handshakes(handshakes));
   }
 
   private void write(Wish next) throws IOException {

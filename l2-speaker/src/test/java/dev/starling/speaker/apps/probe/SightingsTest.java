@@ -69,6 +69,15 @@ class SightingsTest {
   }
 
   @Test
+  void aPolicyThatLetsOutOnlyPacketsForTheNodesLetsNoServicePass() {
+    List.of(0, 1, 2).forEach(this::arrives);
+    var from = new End(OWN.mac(), PEER.ip(), PEER.port());
+    var to = new End(PEER.mac(), OWN.address(), 9);
+    seen.addProbes(List.of(new TcpFrame(from, to, ROUND + 4, 0, TcpFrame.ACK)));
+    assertThat(seen.forwarding(OWN)).isEqualTo(RoundResult.Forwarding.NONE);
+  }
+
+  @Test
   void theBytesOfARequestAreReleased() {
     var request =
         new ProbeMessage(

@@ -48,7 +48,9 @@ public record BalanceStatus(
     /** It fails the service probes that another node passes. */
     PROBE_FAILED,
     /** It has failed repeatedly, and waits out a delay of {@code failbackDamping}. */
-    DAMPED
+    DAMPED,
+    /** Its clients' handshakes have failed, while those that this node serves have completed. */
+    CLIENTS_FAIL
   }
 
   /** Why the owner serves alone. The names are released as codes. */

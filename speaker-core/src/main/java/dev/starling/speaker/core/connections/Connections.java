@@ -149,7 +149,7 @@ public final class Connections implements Part, FieldSource {
     inherited.handle(event);
     peers.handle(event);
     paths.handle(event, nowNanos);
-    input = balancing.handle(event) ? null : input;
+    input = balancing.handle(event, nowNanos) ? null : input;
     supportNanos = Instants.hasCome(supportNanos, nowNanos) ? Instants.NEVER : supportNanos;
     switch (event) {
       case Event.PlanChanged changed -> plan(changed, nowNanos);

@@ -6,6 +6,7 @@ import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.balance.BalanceStatus.LeftOut;
+import dev.starling.speaker.core.balance.Handshake;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ final class BalanceReports {
     }
     division.causes.forEach(
         (node, all) -> all.forEach(why -> problemOf(node, why).ifPresent(found::add)));
+    division.failures.values().forEach(it -> found.add(clientsFail(it)));
     fromNanos.keySet().retainAll(found);
     found.forEach(it -> fromNanos.putIfAbsent(it, nowNanos + LASTING_NANOS));
     problems = new ArrayList<>();
@@ -85,6 +87,18 @@ final class BalanceReports {
         peer,
         "the owners of balanced IPs serve alone, because " + peer + " runs an older release",
         "upgrade the speaker of " + peer);
+  }
+
+  private static Problem clientsFail(Handshake example) {
+    return ProblemCode.BALANCE_CLIENTS_FAIL.about(
+        example.node(),
+        "%s gets no flows of %s, because clients such as %s connect to port %s here, and not there"
+            .formatted(
+                example.node(), example.ip().text(), example.client().text(), example.port()),
+        ("let the firewall and the host and Pod policies of %s admit the clients and their replies,"
+                + " and this node's egress rules the IP; or do not balance that port. A drain and"
+                + " undrain of that node tries it again")
+            .formatted(example.node()));
   }
 
   /* The problems of a drain cover the kernel, the segment and the path. */

@@ -58,10 +58,13 @@ public final class Balancing {
   private final PeerOffers offers;
   private final OwnOffers own;
   private final ProvenPaths paths;
+  private final FailingPeers failing;
   private final BalanceRequests requests = new BalanceRequests();
   private final BalanceReports reports = new BalanceReports();
   private final FirstTables firstTables = new FirstTables();
   private List<KeptIp> ips = List.of();
+  private Map<ServiceIp, KeptIp> byIp = Map.of();
+  private Set<ServiceIp> arriving = Set.of();
   private Event.@Nullable PlanChanged plan;
   private KernelReport.Support support = KernelReport.Support.NONE;
   private KernelReport.ReturnRoutes routes = new KernelReport.ReturnRoutes(false, false);
@@ -99,10 +102,11 @@ public final class Balancing {
     offers = new PeerOffers(members, peers, graces);
     own = new OwnOffers(node, peers, admission.probes());
     paths = new ProvenPaths(tests, offers, members);
+    failing = new FailingPeers(node);
   }
 
   /** Returns whether the event calls for a new {@link #choose}. */
-  public boolean handle(Event event) {
+  public boolean handle(Event event, long nowNanos) {
     switch (event) {
       case Event.KernelReported(KernelReport.Support next) -> {
         support = next;
@@ -116,6 +120,12 @@ public final class Balancing {
         requests.written(request);
         return false;
       }
+      case Event.KernelReported(KernelReport.Handshakes(var sample)) -> {
+        if (failing.record(sample, nowNanos)) {
+          divideSoon(nowNanos);
+        }
+        return false;
+      }
       default -> {
         return false;
       }
@@ -127,6 +137,7 @@ public final class Balancing {
     plan = next;
     links = null;
     ips = all.stream().filter(KeptIp::isBalanced).toList();
+    byIp = ips.stream().collect(Collectors.toMap(KeptIp::ip, it -> it));
   }
 
   /** Returns a value that is equal while the inputs from other parts are. */
@@ -162,6 +173,7 @@ public final class Balancing {
     if (ips.isEmpty() && fitness == null && !first) {
       return Set.of();
     }
+    arriving = Set.copyOf(announced);
     offers.read(facts);
     older = members.nodesKnownToLack(Capability.BALANCE);
     var now = new Fitness(node, support.forwards(), admission, table, facts, peers, offers);
@@ -269,6 +281,7 @@ public final class Balancing {
 
   private void divide(Fitness known, long nowNanos, StepEffects out) {
     paths.refresh(support.cards(), admission.probes().awaitsDataPlane());
+    failing.review(this::passesFlows, nowNanos);
     int groups = ips.stream().mapToInt(it -> it.balance().groups().size()).sum();
     Alone alone = !support.forwards() ? Alone.CANNOT_FORWARD : null;
     alone = alone == null && !older.isEmpty() ? Alone.OLDER_SPEAKER : alone;
@@ -281,7 +294,7 @@ public final class Balancing {
             alone,
             BucketTable.bucketsFor(groups),
             members.nodesKnownToLack(Capability.BALANCE_SESSIONS).isEmpty());
-    var division = new Division(able, known, paths);
+    var division = new Division(able, known, paths, failing);
     for (KeptIp ip : ips) {
       division.add(ip, linksOf(ip), table.owners().get(ip.ip()));
     }
@@ -305,7 +318,14 @@ public final class Balancing {
     }
     reports.diagnose(division, older, nowNanos);
     divideNanos = Instants.earlier(requests.inheritNanos(), reports.deadlineNanos());
+    divideNanos = Instants.earlier(divideNanos, failing.deadlineNanos());
     fitness = ips.isEmpty() ? null : fitness;
+  }
+
+  /* Once the clients arrive at another node, that node's samples decide. */
+  private boolean passesFlows(String peer, ServiceIp ip) {
+    KeptIp kept = byIp.get(ip);
+    return kept != null && arriving.contains(ip) && offers.has(peer, kept);
   }
 
   private BalanceStatus refusedHere(ServiceIp ip, BalanceStatus planned) {

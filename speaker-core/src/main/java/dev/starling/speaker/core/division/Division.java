@@ -9,6 +9,7 @@ import dev.starling.speaker.core.balance.BalanceStatus.Shares;
 import dev.starling.speaker.core.balance.BucketTable;
 import dev.starling.speaker.core.balance.BucketTable.Server;
 import dev.starling.speaker.core.balance.BucketTable.Target;
+import dev.starling.speaker.core.balance.Handshake;
 import dev.starling.speaker.core.kernel.KeptIp;
 import dev.starling.speaker.core.kernel.KernelReport;
 import java.util.ArrayList;
@@ -55,18 +56,23 @@ final class Division {
   /** Why each node is left out of any IP, even one that it serves alone as the owner. */
   final SortedMap<String, Set<LeftOut>> causes = new TreeMap<>();
 
+  /** An example for each node that is left out for {@link LeftOut#CLIENTS_FAIL}. */
+  final SortedMap<String, Handshake> failures = new TreeMap<>();
+
   private final String node;
   private final Own own;
   private final Fitness fitness;
   private final PeerOffers offers;
   private final ProvenPaths paths;
+  private final FailingPeers failing;
   private final SortedSet<String> nodes;
 
   /** Most IPs have equal maps in their status, which 1,000 IPs should not repeat. */
   private final Map<SortedMap<String, Integer>, SortedMap<String, Integer>> knownWeights =
       new HashMap<>();
 
-  Division(Own own, Fitness fitness, ProvenPaths paths) {
+  Division(Own own, Fitness fitness, ProvenPaths paths, FailingPeers failing) {
+    this.failing = failing;
     this.own = own;
     this.fitness = fitness;
     this.paths = paths;
@@ -129,10 +135,14 @@ final class Division {
       var path =
           name.equals(node) ? new ProvenPaths.Verdict(null, null) : paths.of(name, link, ipv6);
       LeftOut obstacle = path.obstacle();
+      Handshake failure = failing.failureOf(name, ip.ip());
       if (obstacle != null) {
         servers.leftOut.put(name, obstacle);
       } else if (routed && !hasReturnRoute(name, ipv6)) {
         servers.leftOut.put(name, LeftOut.NO_RETURN_ROUTE);
+      } else if (failure != null) {
+        servers.leftOut.put(name, LeftOut.CLIENTS_FAIL);
+        failures.putIfAbsent(name, failure);
       } else {
         servers.addresses.put(name, Optional.ofNullable(path.address()));
       }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.kernel;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.balance.Handshake;
 import dev.starling.speaker.core.link.LinkAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,6 +32,9 @@ public sealed interface KernelReport {
 
   /** The tables of this request are in force. */
   public record TablesWritten(KernelRequest.Divide request) implements KernelReport {}
+
+  /** A sample of one second's handshakes, in no order; reported while this node divides flows. */
+  public record Handshakes(List<Handshake> sample) implements KernelReport {}
 
   /**
    * For each family, whether replies to clients behind a router leave by a link of a balanced IP;

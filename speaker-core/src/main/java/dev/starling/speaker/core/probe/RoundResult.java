@@ -22,7 +22,7 @@ public record RoundResult(
     ALL,
     /** Another program takes the first packet of each flow, as IPVS does. */
     NO_SYN,
-    /** Another program takes all packets, as an eBPF proxy does. */
+    /** An eBPF proxy takes all packets, or an egress policy drops their copies. */
     NONE
   }
 

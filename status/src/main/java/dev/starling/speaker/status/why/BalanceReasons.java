@@ -42,6 +42,10 @@ public final class BalanceReasons {
               "the node's default route does not leave by the IP's link",
               "Add the default route that the other nodes have on that link.");
       case "PROBE_FAILED" -> ElectionReasons.exclusion(code);
+      case "CLIENTS_FAIL" ->
+          new Reason(
+              "clients cannot connect there, although they can on the owner",
+              "Let the node's firewall and policies admit them, then drain and undrain it.");
       case "DAMPED" ->
           new Reason(
               "the node has failed repeatedly, and waits out a delay",
