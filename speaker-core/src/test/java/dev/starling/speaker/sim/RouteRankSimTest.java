@@ -24,6 +24,7 @@ class RouteRankSimTest {
   @ParameterizedTest
   @CsvSource({
     "CORDONED, nodeCordoned",
+    "NETWORK_UNAVAILABLE, nodeNetworkUnavailable",
     "PODS_TERMINATING, podsTerminating",
     "PROXY_NOT_READY, proxyNotReady"
   })
@@ -153,8 +154,9 @@ class RouteRankSimTest {
       return switch (demotions.get(index)) {
         case null -> 0;
         case CORDONED -> 1;
-        case PODS_TERMINATING -> 2;
-        case PROXY_NOT_READY -> 3;
+        case NETWORK_UNAVAILABLE -> 2;
+        case PODS_TERMINATING -> 3;
+        case PROXY_NOT_READY -> 4;
       };
     }
   }

@@ -588,4 +588,87 @@ class ServiceProbeSimTest {
           run.expectServers(List.of(0, 1, 2));
         });
   }
+
+  /** Sets or clears the condition NetworkUnavailable of one node. */
+  private static void hint(PlacedCluster placed, int index, boolean set) {
+    var before = placed.cluster.configuration.placement;
+    placed.cluster.configuration.placement =
+        node -> {
+          PlacementRules plain = before.apply(node);
+          return node.index == index
+              ? new PlacementRules(plain.defaults(), plain.services(), false, Map.of(), false, set)
+              : plain;
+        };
+    placed.reload(index);
+  }
+
+  @Test
+  void anUpgradeOfTheNetworkPluginMovesNoIpFromNodesThatPass() {
+    simulate(
+        _ -> false,
+        placed -> {
+          // A new Service has not been probed yet.
+          placed.cluster.configuration.probes = ProbePlan.NONE;
+          placed.reload(0);
+          placed.cluster.runMillis(100);
+          placed.cluster.configuration.probes = SimProbes.planOf(placed.cluster.ips.subList(0, 3));
+          for (int index = 0; index < placed.size; index++) {
+            hint(placed, index, true);
+            assertThat(watch(placed, 7_000)).containsExactly("n1");
+            hint(placed, index, false);
+            assertThat(watch(placed, 500)).containsExactly("n1");
+          }
+        });
+  }
+
+  @Test
+  void aHintedNodeKeepsItsIpsOnlyWhileItPassesAndIsTheLastResort() {
+    simulate(
+        _ -> false,
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.runMillis(6_000);
+          cluster.probes.answers.put(0, 0.0);
+          hint(placed, 0, true);
+          expectOwnerAfter(placed, 5_500, "n2");
+
+          cluster.probes.answers.clear();
+          assertThat(watch(placed, 8_000)).containsExactly("n2");
+          var status =
+              cluster.nodes.get(1).speaker.status(Long.MAX_VALUE, cluster.nowNanos()).get();
+          assertThat(status.ips().getFirst().excluded()).containsEntry("n1", "NETWORK_UNAVAILABLE");
+
+          IntStream.range(1, placed.size).forEach(index -> cluster.drain(index, true));
+          expectOwnerAfter(placed, 1_500, "n1");
+        });
+  }
+
+  @Test
+  void withoutProbesAHintMovesTheIpsUntilItEnds() {
+    simulate(
+        _ -> false,
+        placed -> {
+          placed.cluster.configuration.probes = ProbePlan.NONE;
+          hint(placed, 0, true);
+          expectOwnerAfter(placed, 500, "n2");
+          hint(placed, 0, false);
+          expectOwnerAfter(placed, 500, "n1");
+        });
+  }
+
+  @Test
+  void aHintedNodeLeavesItsShareToTheOthers() {
+    balanced(
+        run -> {
+          run.cluster.fromFiles = false;
+          run.placed.together = false;
+          run.startAll();
+          hint(run.placed, 2, true);
+          run.talk(2_000);
+          run.expectServers(List.of(0, 1));
+          hint(run.placed, 2, false);
+          run.talk(3_000);
+          run.expectServers(List.of(0, 1, 2));
+        });
+  }
 }

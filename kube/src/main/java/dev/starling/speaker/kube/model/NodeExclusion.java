@@ -7,7 +7,7 @@ package dev.starling.speaker.kube.model;
 public enum NodeExclusion {
   /** A speaker's Pod is bound to a Node that does not exist. */
   NO_NODE,
-  /** The Node's condition {@code NetworkUnavailable} is true. */
+  /** The Node's condition {@code NetworkUnavailable} is true; see {@link NetworkHints}. */
   NETWORK_UNAVAILABLE,
   /** The Node has the label {@code node.kubernetes.io/exclude-from-external-load-balancers}. */
   EXCLUDE_LABEL,

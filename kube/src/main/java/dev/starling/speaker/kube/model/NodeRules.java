@@ -29,7 +29,7 @@ public record NodeRules(
 
   /** Returns why the Node is excluded for all Services, or null. Missing conditions are ignored. */
   @Nullable NodeExclusion exclusionOf(KubeNode node) {
-    if (TRUE.equals(node.conditions().get("NetworkUnavailable"))) {
+    if (NetworkHints.isSetOn(node)) {
       return NodeExclusion.NETWORK_UNAVAILABLE;
     }
     if (!ignoreExcludeLabel && node.labels().containsKey(EXCLUDE_LABEL)) {

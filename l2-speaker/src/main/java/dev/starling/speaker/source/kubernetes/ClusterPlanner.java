@@ -18,6 +18,7 @@ import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.kube.model.Admissions;
 import dev.starling.speaker.kube.model.Admitted;
 import dev.starling.speaker.kube.model.BalanceFacts;
+import dev.starling.speaker.kube.model.NetworkHints;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Resolution;
 import dev.starling.speaker.kube.model.Resolver;
@@ -104,6 +105,7 @@ final class ClusterPlanner {
   private GatewayPlanner.Result gateways = GatewayPlanner.Result.NONE;
   private boolean begun;
   private boolean doubting;
+  private boolean excludesOnHint;
   private final UnplannedLog log;
   private volatile List<Unplanned> unplanned = List.of();
   private volatile Supplier<List<ClusterService>> services = List::of;
@@ -221,6 +223,10 @@ final class ClusterPlanner {
           Owners latest = elected.getAndSet(null);
           if (latest != null) {
             owners = latest;
+            if (excludesOnHint != latest.excludesOnHint()) {
+              excludesOnHint = !excludesOnHint;
+              plan();
+            }
             record();
           }
         });
@@ -356,7 +362,8 @@ final class ClusterPlanner {
               placement.rules().services(),
               config.evenSpread(),
               demotions,
-              !demotions.isEmpty() && kubernetes.nodeStates().cordonedLast() == null);
+              !demotions.isEmpty() && kubernetes.nodeStates().cordonedLast() == null,
+              NetworkHints.isSetOn(known.nodes().get(config.node())));
       planPings(kubernetes.ping(), known, result);
       apply(shared, rules, result.bgp(), kept, probes(known, result), kubernetes);
     }
@@ -401,7 +408,8 @@ final class ClusterPlanner {
   }
 
   private BgpPlanner.Result resolve(
-      Snapshot known, PlanInputs inputs, KubernetesSection kubernetes, boolean admits) {
+      Snapshot marked, PlanInputs inputs, KubernetesSection kubernetes, boolean admits) {
+    Snapshot known = excludesOnHint ? marked : NetworkHints.without(marked);
     BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
       Rules rules = inputs.rules();

@@ -172,6 +172,39 @@ class ClusterPlannerTest {
   }
 
   @Test
+  void networkUnavailableExcludesOnlyWhileAnOlderSpeakerIsAMember() {
+    planner.accept(withoutNetwork(Map.of()));
+    Plan hinted = changes.getLast().plan();
+    assertThat(hinted.drain()).isEmpty();
+    assertThat(hinted.services().getFirst().why()).isEmpty();
+    assertThat(changes.getLast().placement().networkUnavailable()).isTrue();
+
+    var nodes = hinted.expected();
+    planner.elected(
+        new Owners(new TreeMap<>(), new TreeSet<>(), hinted, nodes, true, Set.of(), true));
+    assertThat(changes.getLast().plan().drain()).isEqualTo("NETWORK_UNAVAILABLE");
+    assertThat(changes.getLast().plan().services().getFirst().why())
+        .containsEntry("n2", "NETWORK_UNAVAILABLE");
+
+    planner.elected(new Owners(new TreeMap<>(), new TreeSet<>(), hinted, nodes, true));
+    assertThat(changes.getLast().plan()).isEqualTo(hinted);
+    planner.accept(
+        withoutNetwork(Map.of("node.kubernetes.io/exclude-from-external-load-balancers", "")));
+    assertThat(changes.getLast().plan().drain()).isEqualTo("EXCLUDE_LABEL");
+  }
+
+  private static Snapshot withoutNetwork(Map<String, String> labels) {
+    Snapshot plain = snapshot("192.0.2.130", "n1", "n2");
+    var nodes = new TreeMap<>(plain.nodes());
+    var given = new TreeMap<>(labels);
+    var down = new TreeMap<>(Map.of("NetworkUnavailable", "True"));
+    nodes.replaceAll(
+        (name, it) ->
+            new KubeNode(name, given, it.annotations(), down, it.taints(), false, List.of()));
+    return new Snapshot(plain.services(), plain.endpoints(), nodes, plain.speakers(), null);
+  }
+
+  @Test
   void aListWithoutAnySpeakerIsAFailedOne() {
     planner.accept(snapshot("192.0.2.130", "n1", "n2"));
     planner.accept(snapshot("192.0.2.131"));

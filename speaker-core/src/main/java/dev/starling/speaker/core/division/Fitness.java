@@ -84,7 +84,7 @@ record Fitness(
           case null -> null;
           case PROBE_FAILED -> LeftOut.PROBE_FAILED;
           case PROBE_PENDING -> LeftOut.NOT_OFFERED;
-          case UNHEALTHY, CORDONED -> LeftOut.UNHEALTHY;
+          case UNHEALTHY, CORDONED, NETWORK_UNAVAILABLE -> LeftOut.UNHEALTHY;
           // On a shared IP these may be for a Service that the node has no Pod of.
           case PODS_TERMINATING, PROXY_NOT_READY ->
               ip.balance().shared() ? null : LeftOut.UNHEALTHY;

@@ -127,7 +127,7 @@ final class Claims {
   private static FlightRecord.Cause causeOfDemotion(@Nullable ClusterDemotion demotion) {
     return switch (demotion) {
       case null -> FlightRecord.Cause.UNHEALTHY;
-      case CORDONED -> FlightRecord.Cause.DRAIN;
+      case CORDONED, NETWORK_UNAVAILABLE -> FlightRecord.Cause.DRAIN;
       case PODS_TERMINATING, PROXY_NOT_READY -> FlightRecord.Cause.CONFIGURATION;
     };
   }

@@ -20,6 +20,7 @@ import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
 import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.wire.Capability;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -328,7 +329,8 @@ public final class OwnershipReconciler implements ElectionPart {
             Objects.requireNonNull(step.plan()),
             new TreeSet<>(members.names(members.members())),
             own.effective().settled() && members.isOldest(table.stale()),
-            unreachable);
+            unreachable,
+            !members.nodesKnownToLack(Capability.NETWORK_HINT).isEmpty());
     owners = next.equals(owners) ? owners : next;
   }
 

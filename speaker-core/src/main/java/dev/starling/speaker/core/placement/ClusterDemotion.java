@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 public enum ClusterDemotion {
   /** The Node is cordoned, so a reboot may follow. */
   CORDONED(64),
+  /** The Node has the condition NetworkUnavailable, although it may well forward. */
+  NETWORK_UNAVAILABLE(96),
   /** The traffic policy is Local, and every Pod on the node is terminating. */
   PODS_TERMINATING(128),
   /** The traffic policy is Local, and the node's service proxy forwards to no ready Pod yet. */

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.placement;
 
 import dev.starling.election.ServiceIp;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ public final class LocalRank {
   private final LocalHealth health;
   private PlacementRules rules = PlacementRules.NONE;
   private Map<ServiceIp, Unfitness> probed = Map.of();
-
+  private Set<ServiceIp> spared = Set.of();
   private boolean hasCordon;
   private boolean cordonApplies;
   private long recoveries;
@@ -29,6 +30,8 @@ public final class LocalRank {
   }
 
   void plan(PlacementRules next) {
+    recoveries += rules.networkUnavailable() && !next.networkUnavailable() ? 1 : 0;
+    revision += rules.networkUnavailable() == next.networkUnavailable() ? 0 : 1;
     rules = next;
     hasCordon = next.demotions().containsValue(ClusterDemotion.CORDONED);
   }
@@ -65,17 +68,32 @@ public final class LocalRank {
     }
   }
 
+  /** Whether this node's network plugin reports trouble. */
+  public boolean isNetworkUnavailable() {
+    return rules.networkUnavailable();
+  }
+
+  /** Sets the IPs for which that report does not lower the rank. */
+  public void spare(Set<ServiceIp> next) {
+    revision += next.equals(spared) ? 0 : 1;
+    spared = next;
+  }
+
   @Nullable Unfitness probeOf(ServiceIp ip) {
     return probed.get(ip);
   }
 
   /** Whether only health checks can lower this node's rank now. */
   boolean followsChecksAlone() {
-    return probed.isEmpty() && rules.demotions().isEmpty();
+    return probed.isEmpty() && rules.demotions().isEmpty() && !rules.networkUnavailable();
   }
 
   public @Nullable ClusterDemotion demotion(ServiceIp ip) {
     ClusterDemotion demotion = rules.demotions().get(ip);
+    if (rules.networkUnavailable() && !spared.contains(ip)) {
+      ClusterDemotion hint = ClusterDemotion.NETWORK_UNAVAILABLE;
+      return demotion == null ? hint : demotion.worst(hint);
+    }
     return demotion == ClusterDemotion.CORDONED && !cordonApplies ? null : demotion;
   }
 
@@ -93,7 +111,7 @@ public final class LocalRank {
     return demotion == null ? health.weight(service) : demotion.weight(false);
   }
 
-  /** Counts the ends of cordons and of failed probes. Each restarts the failback time. */
+  /** Counts the ends of cordons, hints and failed probes. Each restarts the failback time. */
   long recoveries() {
     return recoveries;
   }

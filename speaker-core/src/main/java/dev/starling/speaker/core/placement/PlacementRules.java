@@ -16,13 +16,15 @@ import java.util.TreeMap;
  * @param even whether the file has {@code spread: even}
  * @param demotions those of this node, on Kubernetes. Not copied
  * @param cordonIfFree whether a cordon counts only where a move keeps the connections
+ * @param networkUnavailable whether this node's network plugin reports trouble
  */
 public record PlacementRules(
     Preference defaults,
     SortedMap<String, ServiceRule> services,
     boolean even,
     Map<ServiceIp, ClusterDemotion> demotions,
-    boolean cordonIfFree) {
+    boolean cordonIfFree,
+    boolean networkUnavailable) {
   /** The hash alone selects the owners. */
   public static final PlacementRules NONE =
       new PlacementRules(Preference.NONE, Collections.emptySortedMap());
@@ -30,6 +32,15 @@ public record PlacementRules(
   /** Copies the map. */
   public PlacementRules {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
+  }
+
+  public PlacementRules(
+      Preference defaults,
+      SortedMap<String, ServiceRule> services,
+      boolean even,
+      Map<ServiceIp, ClusterDemotion> demotions,
+      boolean cordonIfFree) {
+    this(defaults, services, even, demotions, cordonIfFree, false);
   }
 
   public PlacementRules(

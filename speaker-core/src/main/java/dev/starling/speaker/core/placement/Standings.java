@@ -214,12 +214,13 @@ public final class Standings {
   }
 
   /**
-   * Whether a node would serve the IP's clients. A cordon or a minor check does not hinder that.
+   * Whether a node would serve the IP's clients. A cordon, a hint or a minor check does not hinder
+   * that.
    */
   public boolean canServe(String node, ServiceIp ip) {
     return switch (unfitness(node, ip)) {
       case null -> true;
-      case CORDONED -> true;
+      case CORDONED, NETWORK_UNAVAILABLE -> true;
       case UNHEALTHY -> weight(node, ip) < ServiceHealth.FULL_WEIGHT;
       case PROBE_FAILED, PROBE_PENDING, PODS_TERMINATING, PROXY_NOT_READY -> false;
     };

@@ -9,6 +9,7 @@ public enum Unfitness {
   UNHEALTHY("UNHEALTHY", "demoted"),
   PROXY_NOT_READY("PROXY_NOT_READY", "proxyNotReady"),
   PODS_TERMINATING("PODS_TERMINATING", "podsTerminating"),
+  NETWORK_UNAVAILABLE("NETWORK_UNAVAILABLE", "nodeNetworkUnavailable"),
   CORDONED("CORDONED", "nodeCordoned");
 
   /** The code in the status of an IP. */
@@ -31,6 +32,7 @@ public enum Unfitness {
     return switch (demotion) {
       case null -> health == ServiceHealth.HEALTHY ? null : UNHEALTHY;
       case CORDONED -> CORDONED;
+      case NETWORK_UNAVAILABLE -> NETWORK_UNAVAILABLE;
       case PODS_TERMINATING -> PODS_TERMINATING;
       case PROXY_NOT_READY -> PROXY_NOT_READY;
     };

@@ -51,6 +51,7 @@ public final class ServiceProbes implements Part {
   private final Predicate<ServiceIp> served;
   private final BooleanSupplier resuming;
   private final Rounds rounds;
+  private final NetworkHint hint = new NetworkHint();
   private final Set<ServicePort> proof = new HashSet<>();
 
   /** The ports that wait for the proof of others, because it has no room for them. */
@@ -151,6 +152,9 @@ public final class ServiceProbes implements Part {
       prove(_ -> true, nowNanos);
       rounds.askProxy(nowNanos);
     }
+    if (hint.begins(rank.isNetworkUnavailable()) && start == Start.OVER) {
+      prove(served, nowNanos);
+    }
     followReturns(nowNanos);
     proof.removeIf(port -> !rounds.verdicts.isUndecided(port));
     boolean proxyDecided = !rounds.proxy.isRunning() || rounds.proxy.hasFailed();
@@ -169,6 +173,7 @@ public final class ServiceProbes implements Part {
       stale = false;
       publish();
     }
+    rank.spare(hint.isRefuted(rounds) ? withCompanions(served) : Set.of());
   }
 
   /** Ends the wait for the Pod network where this node serves already. */
@@ -202,6 +207,7 @@ public final class ServiceProbes implements Part {
                 it ->
                     drained
                         || rank.demotion(it.ip()) == ClusterDemotion.CORDONED
+                        || rank.demotion(it.ip()) == ClusterDemotion.NETWORK_UNAVAILABLE
                         || rank.health().isDown(rounds.target(it).service()))
             .collect(Collectors.toSet());
     returned.removeAll(unfit);

@@ -64,7 +64,10 @@ public enum Capability {
    * The speaker keeps the UDP flows and sticky clients of balanced IPs, and passes searches for
    * them on.
    */
-  BALANCE_SESSIONS(23, "balance-sessions");
+  BALANCE_SESSIONS(23, "balance-sessions"),
+
+  /** The speaker keeps a Node with the condition NetworkUnavailable as a candidate. */
+  NETWORK_HINT(27, "network-hint");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;
