@@ -118,6 +118,7 @@ class ParsersTest {
           Map.entry("dev.starling.netfilter.probe.TcpFrame", "TcpFrameFuzzTest"),
           Map.entry(SPEAKER + "apps.probe.ProbeMessage", "ProbeMessageFuzzTest"),
           Map.entry(SPEAKER + "core.bgp.RouteReport", "RouteReportFuzzTest"),
+          Map.entry(SPEAKER + "core.restart.GraceProbes", "GraceProbesFuzzTest"),
           Map.entry(SPEAKER + "core.restart.RestartField", "RestartFieldFuzzTest"),
           Map.entry(SPEAKER + "core.damping.DampingField", "DampingFieldFuzzTest"),
           Map.entry(SPEAKER + "core.wire.ExtensionFields", "PeerMessageFuzzTest"),

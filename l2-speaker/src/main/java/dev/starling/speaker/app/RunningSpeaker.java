@@ -481,7 +481,7 @@ final class RunningSpeaker {
     executor.askKernelBy(kernel::ask);
     executor.askKernelBy(addresses::ask);
     executor.askKernelBy(control::ask);
-    executor.probeServicesBy(probes::run);
+    executor.probeServicesBy(probes::run, probes::probeAbsent);
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
     executor.routeIpsBy(

@@ -29,6 +29,7 @@ public final class EffectExecutor {
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
   private Consumer<KernelRequest> askKernel = _ -> {};
   private Consumer<ProbeRound> probeServices = _ -> {};
+  private Consumer<Effect.ProbePeer> probePeer = _ -> {};
   private Consumer<Effect.RouteIp> routeIp = _ -> {};
   private Consumer<Effect.PingHost> pingHost = _ -> {};
   private Runnable probeSource = () -> {};
@@ -96,8 +97,9 @@ public final class EffectExecutor {
   }
 
   /** Sets what hands a round to the service probes. Call it before the loop starts. */
-  public void probeServicesBy(Consumer<ProbeRound> handOver) {
+  public void probeServicesBy(Consumer<ProbeRound> handOver, Consumer<Effect.ProbePeer> ofPeer) {
     probeServices = handOver;
+    probePeer = ofPeer;
   }
 
   /** Sets the edges of the IPs that a provider routes. Call it before the loop starts. */
@@ -117,6 +119,7 @@ public final class EffectExecutor {
         case Effect.SetRoutes request -> setRoutes.accept(request);
         case Effect.AskKernel(KernelRequest request) -> askKernel.accept(request);
         case Effect.ProbeServices(ProbeRound round) -> probeServices.accept(round);
+        case Effect.ProbePeer request -> probePeer.accept(request);
         case Effect.RouteIp request -> routeIp.accept(request);
         case Effect.PingHost request -> pingHost.accept(request);
         case Effect.Announce announce -> announce(announce);

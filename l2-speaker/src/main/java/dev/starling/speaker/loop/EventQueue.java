@@ -192,6 +192,7 @@ public final class EventQueue {
       case Event.HealthChanged _ -> "HealthChanged";
       case Event.ChecksRan _ -> "ChecksRan";
       case Event.ServicesProbed _ -> "ServicesProbed";
+      case Event.PeerProbed _ -> "PeerProbed";
       case Event.ProbesWanted _ -> "ProbesWanted";
       case Event.ProviderConfigured _ -> "ProviderConfigured";
       case Event.RouteCommandEnded _ -> "RouteCommandEnded";

@@ -91,6 +91,7 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.PATHS + " has the token of the path probes");
     lines.add("field " + FieldCodec.OFFERS + " has the offers to serve balanced IPs");
     lines.add("field " + FieldCodec.PROVIDER_CALLS + " has the calls to a provider");
+    lines.add("field " + FieldCodec.NOT_SERVING + " has the absent nodes that do not serve");
     Baseline.assertKept("wire-extensions.txt", lines);
   }
 

@@ -13,6 +13,7 @@ import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.link.LinkPolicy;
+import dev.starling.speaker.core.probe.PeerPort;
 import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.provider.RouteCommand;
 import dev.starling.speaker.core.restart.RestartState;
@@ -139,6 +140,10 @@ public sealed interface Effect {
   /** Run a round of service probes, and post {@link Event.ServicesProbed}. */
   @Internal
   record ProbeServices(ProbeRound round) implements Effect {}
+
+  /** Probe the node of an absent speaker, and post {@link Event.PeerProbed}. */
+  @Internal
+  record ProbePeer(MemberId peer, List<PeerPort> ports) implements Effect {}
 
   /** Run the command for an IP, and post {@link Event.RouteCommandEnded}. */
   @Internal

@@ -17,6 +17,7 @@ import dev.starling.speaker.core.linkcheck.ReplyPath;
 import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.probe.PeerPort;
 import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.core.probe.RoundResult;
 import dev.starling.speaker.core.provider.RouteCommand;
@@ -191,6 +192,16 @@ public sealed interface Event {
   /** The end of an {@link Effect.ProbeServices}. */
   @Internal
   record ServicesProbed(RoundResult result) implements Event {}
+
+  /**
+   * This node has probed a peer, at its request or for an {@link Effect.ProbePeer}.
+   *
+   * @param servedHere whether a silent port has accepted a connection through this node
+   */
+  @Internal
+  record PeerProbed(
+      MemberId peer, List<PeerPort> answered, List<PeerPort> silent, boolean servedHere)
+      implements Event {}
 
   /** A tool prepares the drain of a node, and waits for new service probes on the others. */
   @Internal

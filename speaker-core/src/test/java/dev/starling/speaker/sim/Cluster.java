@@ -324,6 +324,7 @@ final class Cluster {
         case Effect.SetAddresses request -> addresses.submit(node, request);
         case Effect.RunChecks _, Effect.RouteIp _, Effect.PingHost _ -> {}
         case Effect.ProbeServices(var round) -> probes.run(node, round);
+        case Effect.ProbePeer request -> probes.probeAbsent(node, request);
         case Effect.AskKernel(var request) -> connections.ask(node, request);
         case Effect.SetRoutes request -> router.set(node, request);
         case Effect.Announce announce -> {

@@ -1,11 +1,14 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.probe.Observation;
 import dev.starling.speaker.core.probe.Observation.Clients;
 import dev.starling.speaker.core.probe.Observation.Listening;
 import dev.starling.speaker.core.probe.Observation.Replies;
+import dev.starling.speaker.core.probe.PeerPort;
 import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.probe.RoundResult;
@@ -84,9 +87,12 @@ final class SimProbes {
     }
     int count = round.kind().count;
     Map<ServicePort, Observation> seen = new LinkedHashMap<>();
+    List<PeerPort> answered = new ArrayList<>();
+    List<PeerPort> silent = new ArrayList<>();
     long millis = 2L * count;
     for (ServicePort port : round.ports()) {
       Replies own = replies(node.index, port, count);
+      (own.atIp() > 0 ? answered : silent).add(portOf(node, port));
       seen.put(
           port,
           new Observation(
@@ -98,6 +104,9 @@ final class SimProbes {
               round.exposed().contains(port) && !own.passes(count) && passesFromHost(node.index)));
       millis = own.passes(count) ? millis : round.kind().waitMillis;
     }
+    if (!onHosts && !cluster.fromFiles) {
+      post(partner, new Event.PeerProbed(node.id, answered, silent, false), millis);
+    }
     report(
         node,
         new RoundResult(round.number(), seen, false, forwarding, proxyOf(node), proxyOf(partner)),
@@ -106,6 +115,29 @@ final class SimProbes {
 
   private boolean passesFromHost(int host) {
     return onlyForwardingFails.contains(host) || answers.getOrDefault(host, 1.0) == 1;
+  }
+
+  private PeerPort portOf(SimNode node, ServicePort port) {
+    MacAddress mac = MacAddress.parse(cluster.segment.macOf(node.index)).orElseThrow();
+    return new PeerPort(port, mac, ServiceIp.of("198.51.100." + (node.index + 1)));
+  }
+
+  void probeAbsent(SimNode node, Effect.ProbePeer request) {
+    int host = Objects.requireNonNull(cluster.node(request.peer())).index;
+    boolean reached = cluster.faults.areConnected(node.index, host);
+    List<PeerPort> answered = new ArrayList<>();
+    List<PeerPort> silent = new ArrayList<>();
+    for (PeerPort each : request.ports()) {
+      boolean answers = reached && replies(host, each.port(), 16).atIp() > 0;
+      (answers ? answered : silent).add(each);
+    }
+    boolean here =
+        answered.isEmpty()
+            && silent.stream().anyMatch(it -> replies(node.index, it.port(), 1).atIp() > 0);
+    post(
+        node,
+        new Event.PeerProbed(request.peer(), answered, silent, here),
+        answered.isEmpty() ? 850 : 2);
   }
 
   private Replies replies(int host, ServicePort port, int count) {
@@ -134,8 +166,11 @@ final class SimProbes {
   }
 
   private void report(SimNode node, RoundResult result, long millis) {
+    post(node, new Event.ServicesProbed(result), millis);
+  }
+
+  private void post(SimNode node, Event event, long millis) {
     cluster.timeline.in(
-        millis * MS,
-        () -> cluster.whenAwake(node, () -> cluster.step(node, new Event.ServicesProbed(result))));
+        millis * MS, () -> cluster.whenAwake(node, () -> cluster.step(node, event)));
   }
 }

@@ -1,8 +1,10 @@
 package dev.starling.speaker.apps.probe;
 
 import dev.starling.membership.MemberId;
+import dev.starling.netfilter.probe.TcpTap;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.probe.ProbeRound;
 import dev.starling.speaker.core.probe.RoundResult;
@@ -108,6 +110,20 @@ public final class ServiceProber {
     return own.withoutProbes(Map.of());
   }
 
+  /** Hands over a round for a node whose speaker is absent. */
+  public void probeAbsent(Effect.ProbePeer request) {
+    rounds.execute(
+        () -> {
+          try {
+            int number = ThreadLocalRandom.current().nextInt() & TcpTap.ROUND_BITS;
+            events.accept(AbsentRound.run(host, request, number));
+          } catch (IOException e) {
+            host.doubt();
+            LOG.debug("cannot probe an absent node: {}", e.getMessage());
+          }
+        });
+  }
+
   /** Asks the core for new probes before a drain. */
   public void wantCheck() {
     events.accept(new Event.ProbesWanted());
@@ -130,7 +146,8 @@ public final class ServiceProber {
         sender.testForwarding(each, request.token(), request.kind());
       }
       List<Entry> entries = new ArrayList<>();
-      for (Entry each : sender.probe(request.entries(), request.kind())) {
+      List<Entry> results = sender.probe(request.entries(), request.kind());
+      for (Entry each : results) {
         ProbedHost.Station station = host.beside(each.address(), each.port().ip());
         // The peer needs this host's facts only to probe it in return.
 
@@ -143,6 +160,7 @@ public final class ServiceProber {
       if (entries.size() < request.entries().size()) {
         host.doubt();
       }
+      events.accept(AbsentRound.eventOf(peer, results, false));
       ProxyHealth proxy =
           request.proxy() == ProxyHealth.UNHEALTHY ? host.proxyHealth() : ProxyHealth.UNKNOWN;
       send.accept(

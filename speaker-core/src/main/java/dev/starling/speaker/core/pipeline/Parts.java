@@ -29,6 +29,7 @@ import dev.starling.speaker.core.ownership.OwnershipReconciler;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.probe.ServiceProbes;
 import dev.starling.speaker.core.provider.ProviderRoutes;
+import dev.starling.speaker.core.restart.GraceProbes;
 import dev.starling.speaker.core.restart.ProxyAdvertiser;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
@@ -147,6 +148,7 @@ final class Parts {
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
         // plan.
         quorums,
+        new GraceProbes(restarts, local.members(), table),
         restarts,
         ownership,
         new InputLog(step, local.members(), table),

@@ -72,6 +72,11 @@ final class AbsentNodes {
         out);
   }
 
+  /** Ends the grace of each speaker whose node has been shown not to serve. */
+  void stoppedServing(Predicate<MemberId> proven, StepEffects out) {
+    end(each -> proven.test(each.departure.member()), Grace.End.NOT_SERVING, out);
+  }
+
   /**
    * Begins a grace for each member that has left the view, or was replaced, to restart.
    *

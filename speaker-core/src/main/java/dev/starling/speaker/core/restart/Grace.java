@@ -36,6 +36,8 @@ public record Grace(
     /** The speaker has not crashed: a firewall rejects its peers' datagrams. */
     SPEAKER_ALIVE,
     /** Two groups have merged, and the other may have moved the IPs. */
-    MERGED
+    MERGED,
+    /** The node's kernel answers, but the ports that it served are silent. */
+    NOT_SERVING
   }
 }

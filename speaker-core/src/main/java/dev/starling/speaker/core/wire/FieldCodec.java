@@ -58,6 +58,9 @@ public final class FieldCodec {
   /** The field with a member's calls to a provider's API. */
   public static final int PROVIDER_CALLS = 20;
 
+  /** The field with the absent speakers whose nodes have failed a member's service probes. */
+  public static final int NOT_SERVING = 25;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

@@ -1,0 +1,63 @@
+package dev.starling.speaker.apps.probe;
+
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.probe.Observation.Listening;
+import dev.starling.speaker.core.probe.PeerPort;
+import dev.starling.speaker.core.probe.ProbeRound.Kind;
+import dev.starling.speaker.core.probe.ServicePort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.List;
+
+/** Probes a node whose speaker is absent, and then the same Services through this node. */
+final class AbsentRound {
+  private static final int CONNECT_MILLIS = 150;
+
+  private AbsentRound() {}
+
+  /** Takes a random {@code number}. */
+  static Event.PeerProbed run(ProbedHost host, Effect.ProbePeer request, int number)
+      throws IOException {
+    List<Entry> targets =
+        request.ports().stream()
+            .map(it -> new Entry(it.port(), it.mac(), it.address(), true, Listening.UNKNOWN, 0, 0))
+            .toList();
+    List<Entry> results = List.of();
+    // A node that serves gets one SYN for each port.
+    for (Kind kind : List.of(Kind.SAMPLE, Kind.COMPARE)) {
+      try (var sender = new SynSender(host, number)) {
+        results = sender.probe(targets, kind);
+      }
+      if (results.stream().anyMatch(it -> it.atIp() > 0)) {
+        return eventOf(request.peer(), results, false);
+      }
+    }
+    return eventOf(request.peer(), results, results.stream().anyMatch(it -> connects(it.port())));
+  }
+
+  static Event.PeerProbed eventOf(MemberId peer, List<Entry> results, boolean servedHere) {
+    return new Event.PeerProbed(peer, ports(results, true), ports(results, false), servedHere);
+  }
+
+  private static List<PeerPort> ports(List<Entry> results, boolean answered) {
+    return results.stream()
+        .filter(it -> (it.atIp() > 0) == answered)
+        .map(it -> new PeerPort(it.port(), it.mac(), it.address()))
+        .toList();
+  }
+
+  /* The last node of a pair has no partner to probe it, but its proxy serves its own sockets. */
+  private static boolean connects(ServicePort port) {
+    try (var socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(port.ip().address(), port.port()), CONNECT_MILLIS);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.seeds.Seeds;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Event;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** A Kubernetes node loses its grace on proof that it does not serve, and on nothing less. */
+class GraceProbesSimTest {
+  private static final long GRACE_NANOS = 30_000_000_000L;
+
+  @Test
+  void allPeersEndTheGraceOfANodeWhoseRulesHaveGone() {
+    simulate(
+        placed -> {
+          Cluster cluster = placed.cluster;
+          stopSpeaker(placed);
+          expectKept(placed, placed.random.nextInt(100, 8_000));
+          cluster.probes.answers.put(0, 0.0);
+          cluster.runMillis(4_500);
+          ServiceIp ip = cluster.ips.getFirst();
+          assertThat(placed.answering(ip)).containsExactly(last(placed));
+          assertThat(cluster.nodes).allMatch(node -> !node.alive || node.proxied.isEmpty());
+
+          cluster.probes.answers.clear();
+          placed.start(0);
+          cluster.runMillis(8_000);
+          stopSpeaker(placed);
+          expectKept(placed, 6_000);
+        });
+  }
+
+  @Test
+  void aSlowRestartWithShortLapsesAndDeadPodsMovesNothing() {
+    simulate(
+        placed -> {
+          stopSpeaker(placed);
+          for (int lapses = 0; lapses < 4; lapses++) {
+            placed.cluster.probes.answers.put(0, 0.0);
+            expectKept(placed, 2_000);
+            placed.cluster.probes.answers.put(0, 0.5);
+            expectKept(placed, 4_000);
+          }
+        });
+  }
+
+  @Test
+  void aServiceThatFailsEverywhereMovesNothing() {
+    simulate(
+        placed -> {
+          stopSpeaker(placed);
+          placed.cluster.probes.unusedPorts.add(80);
+          expectKept(placed, 20_000);
+        });
+  }
+
+  @Test
+  void probesThatTheNodeHasNeverPassedProveNothing() {
+    simulate(
+        cluster -> cluster.nodes.forEach(node -> cluster.probes.answers.put(node.index, 0.0)),
+        placed -> {
+          stopSpeaker(placed);
+          placed.cluster.probes.answers.keySet().retainAll(List.of(0));
+          expectKept(placed, 20_000);
+        });
+  }
+
+  @Test
+  void aServiceWhosePodHasLeftTheNodeProvesNothing() {
+    simulate(
+        placed -> {
+          Cluster cluster = placed.cluster;
+          stopSpeaker(placed);
+          cluster.allow(new TreeSet<>(List.of("n2", "n3")), 1);
+          cluster.probes.answers.put(0, 0.0);
+          cluster.runMillis(10_000);
+          assertThat(cluster.story()).doesNotContain("NOT_SERVING");
+        });
+  }
+
+  private static void simulate(Consumer<PlacedCluster> history) {
+    simulate(_ -> {}, history);
+  }
+
+  /** The node n1 owns the IPs, and n2 probes it. The last node is its successor. */
+  private static void simulate(Consumer<Cluster> setup, Consumer<PlacedCluster> history) {
+    Consumer<PlacedCluster> prepared =
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.fromFiles = false;
+          cluster.graceNanos = GRACE_NANOS;
+          cluster.timeline.eventsMax = 4_000_000;
+          cluster.configuration.probes = SimProbes.planOf(cluster.ips.subList(0, 3));
+          placed.together = false;
+          placed.failback = Duration.ZERO;
+          Collections.fill(placed.prefer, List.of("n1", last(placed)));
+          setup.accept(cluster);
+          placed.startAll();
+          cluster.runMillis(6_000);
+          history.accept(placed);
+        };
+    assertThat(
+            Histories.firstFailure(
+                Seeds.share(250), seed -> PlacedCluster.run(seed, 2, 3, prepared)))
+        .isEmpty();
+  }
+
+  private static String last(PlacedCluster placed) {
+    return SimNode.nameOf(placed.size - 1);
+  }
+
+  private static void stopSpeaker(PlacedCluster placed) {
+    Cluster cluster = placed.cluster;
+    SimNode node = cluster.nodes.getFirst();
+    if (placed.random.nextBoolean()) {
+      cluster.step(node, new Event.RestartRequested());
+    } else {
+      cluster.kill(0);
+      cluster.detectors.portClosed(cluster.nodes.get(1), node.id);
+    }
+    cluster.runMillis(1_000);
+  }
+
+  private static void expectKept(PlacedCluster placed, int millis) {
+    Cluster cluster = placed.cluster;
+    for (int passed = 0; passed < millis; passed += 50) {
+      cluster.runMillis(50);
+      assertThat(cluster.segment.given(cluster.ips.getFirst()))
+          .containsExactly(cluster.segment.macOf(0));
+    }
+  }
+}
