@@ -32,7 +32,7 @@ class CapabilityTest {
   void theCapabilitiesOfThisBuildAreOneMulticastAddress() {
     assertThat(Capability.addTo(MACS))
         .extracting(MacAddress::toString)
-        .containsExactly(Cast.MEMBERS_MAC, "53:00:00:f1:65:bf");
+        .containsExactly(Cast.MEMBERS_MAC, "53:00:08:f1:65:bf");
     assertThat(Capability.addTo(MACS).last().isUnicast()).isFalse();
   }
 
