@@ -278,6 +278,9 @@ public final class Loop {
 
   private void act(EventQueue.@Nullable Waiting item, long now) {
     switch (item) {
+      case EventQueue.Happened happened
+          when queue.peek() instanceof EventQueue.Happened next
+              && core.defer(happened.event(), next.event()) -> {}
       case EventQueue.Happened happened -> {
         step(happened.event(), happened.arrivedNanos(), now);
         if (happened.event() instanceof Event.ViewInstalled(View view)) {

@@ -66,6 +66,16 @@ public final class Speaker {
     return pipeline.step(event, arrivedNanos, nowNanos);
   }
 
+  /**
+   * Keeps {@code event} for the step of {@code next}, which waits behind it, if both are reports of
+   * peers. A speaker that falls behind then elects once for many. Returns false if the event needs
+   * a step of its own.
+   */
+  @Internal
+  public boolean defer(Event event, Event next) {
+    return pipeline.defer(event, next);
+  }
+
   /** Reports how long the last steps and their effects took. No reply was read in that time. */
   public void worked(long nanos) {
     pipeline.worked(nanos);

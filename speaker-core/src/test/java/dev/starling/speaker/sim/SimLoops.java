@@ -1,5 +1,6 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The event loops of the simulated speakers. A step takes no time, unless the loop is starved. */
 final class SimLoops {
@@ -23,6 +25,9 @@ final class SimLoops {
 
   private record Starvation(long stepNanos, long untilNanos) {}
 
+  /** Cores that all busy loops share equally, and what a step and a message take of one. */
+  record SharedCpu(int cores, long stepNanos, long messageNanos) {}
+
   /** The steps that a loop on a busy host manages before it loses its core. */
   private static final int STEPS_PER_SLICE = 16;
 
@@ -35,6 +40,13 @@ final class SimLoops {
 
   /** The longest wait for a core on each busy host, in ms, whichever speaker runs there. */
   final Map<Integer, Long> slowHosts = new HashMap<>();
+
+  @Nullable SharedCpu cpu;
+
+  /** How much of {@link #cpu} the speakers have used. */
+  long spentNanos;
+
+  private long messages;
 
   /** Hears of each speaker that starts. */
   Consumer<SimNode> onStart = _ -> {};
@@ -72,7 +84,7 @@ final class SimLoops {
     } else if (slowHosts.getOrDefault(node.index, 0L) > 0) {
       busy.put(node, new ArrayDeque<>(List.of(waiting)));
       cluster.timeline.in(waitNanos(node), () -> cluster.whenAwake(node, () -> turn(node, 1)));
-    } else if (stepNanos(node) == 0) {
+    } else if (stepNanos(node) == 0 && cpu == null) {
       step(node, event, arrivedNanos);
     } else {
       busy.put(node, new ArrayDeque<>(List.of(waiting)));
@@ -92,7 +104,15 @@ final class SimLoops {
   }
 
   private void turn(SimNode node, int steps) {
-    Waiting next = Objects.requireNonNull(busy.get(node)).poll();
+    Queue<Waiting> queue = Objects.requireNonNull(busy.get(node));
+    Waiting next = queue.poll();
+    messages = 1;
+    while (next != null
+        && !queue.isEmpty()
+        && node.speaker.defer(next.event, queue.element().event)) {
+      next = queue.poll();
+      messages++;
+    }
     if (next == null) {
       busy.remove(node);
       return;
@@ -101,13 +121,27 @@ final class SimLoops {
       node.speaker.fellBehind();
     }
     step(node, next.event, next.arrivedNanos);
-    long nanos = stepNanos(node) + (steps % STEPS_PER_SLICE == 0 ? waitNanos(node) : 0);
+    long nanos = stepNanos(node) + spend() + (steps % STEPS_PER_SLICE == 0 ? waitNanos(node) : 0);
     Runnable end =
         () -> {
           node.speaker.worked(nanos);
+          if (cpu != null) {
+            // The work has moved the deadline, and an early step would be charged as real work.
+            wakeSpeaker(node);
+          }
           turn(node, steps + 1);
         };
     cluster.timeline.in(nanos, () -> cluster.whenAwake(node, end));
+  }
+
+  /** Returns how long the last step and its messages take on the shared cores. */
+  private long spend() {
+    if (cpu == null) {
+      return 0;
+    }
+    long nanos = cpu.stepNanos + messages * cpu.messageNanos;
+    spentNanos += nanos;
+    return nanos * Math.max(cpu.cores, busy.size()) / cpu.cores;
   }
 
   /* Any event that waits also tells the time. */
@@ -123,8 +157,15 @@ final class SimLoops {
       node.permitHeld = held;
       cluster.act(node, node.step(new Event.PermitChanged(held), cluster.nowNanos()));
     }
-    cluster.act(node, node.step(event, arrivedNanos, cluster.nowNanos()));
-    wakeSpeaker(node);
+    List<Effect> effects = node.step(event, arrivedNanos, cluster.nowNanos());
+    for (Effect effect : effects) {
+      messages += effect instanceof Effect.Send ? 1 : 0;
+      messages += effect instanceof Effect.Broadcast ? cluster.nodes.size() : 0;
+    }
+    cluster.act(node, effects);
+    if (cpu == null) {
+      wakeSpeaker(node);
+    }
     if (event instanceof Event.ViewInstalled(var view)) {
       node.detector.viewTaken(view.members(), cluster.nowNanos());
       step(node, new Event.TimePassed(), cluster.nowNanos());

@@ -5,7 +5,6 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.step.StepEffects;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * view, so an unacknowledged description is also relayed through a third member.
  */
 public final class DescriptionExchange {
+  /** When more members are silent, they are late, and repetitions to all would make them later. */
+  private static final int REPEATED_MAX = 4;
+
   private final MemberId self;
   private final MemberTable memberTable;
   private final LocalMemberState own;
@@ -76,18 +78,25 @@ public final class DescriptionExchange {
   }
 
   /**
-   * Sends the description to each member that has not acknowledged it, through a member that has.
-   * Each call picks the next such relay in turn.
+   * Repeats the description to a few members that have not acknowledged it: directly, and through a
+   * member that has. Each call picks the next such members and relays in turn.
    */
-  public void relayToUnacknowledged(PeerMessage description, StepEffects out) {
-    List<MemberId> relays = new ArrayList<>(memberTable.others());
-    relays.removeIf(own::isUnacknowledgedBy);
-    if (relays.isEmpty()) {
-      return;
+  public void repeat(PeerMessage description, StepEffects out) {
+    List<MemberId> others = memberTable.others();
+    List<MemberId> relays = others.stream().filter(it -> !own.isUnacknowledgedBy(it)).toList();
+    List<MemberId> missing = others.stream().filter(own::isUnacknowledgedBy).toList();
+    boolean toAll = others.size() <= REPEATED_MAX;
+    if (toAll) {
+      out.sendFirst(new Effect.Broadcast(description));
     }
     int next = relayTurn++;
-    for (MemberId member : memberTable.others()) {
-      if (own.isUnacknowledgedBy(member)) {
+    int first = missing.size() <= REPEATED_MAX ? 0 : next * REPEATED_MAX;
+    for (int i = 0; i < Math.min(missing.size(), REPEATED_MAX); i++) {
+      MemberId member = missing.get(Math.floorMod(first + i, missing.size()));
+      if (!toAll) {
+        out.sendFirst(new Effect.Send(member, description));
+      }
+      if (!relays.isEmpty()) {
         send(member, relays.get(Math.floorMod(next++, relays.size())), description, out);
       }
     }

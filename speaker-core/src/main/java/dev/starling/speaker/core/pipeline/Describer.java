@@ -74,7 +74,7 @@ final class Describer implements ElectionPart {
     if (viewIsNew || changed) {
       send(out);
     } else if (own.isRepeatDue(nowNanos)) {
-      exchange.relayToUnacknowledged(send(out), out);
+      exchange.repeat(message(), out);
     }
     if (viewIsNew) {
       exchange.acknowledgeEarly(out);
@@ -119,14 +119,16 @@ final class Describer implements ElectionPart {
     return fields;
   }
 
-  private PeerMessage send(StepEffects out) {
+  private PeerMessage message() {
     ViewId view = step.viewChange().view().id();
-    PeerMessage message =
-        exchange.withFields(own.message(view, ownership.isEstablished(), links.macs()), fields());
+    return exchange.withFields(
+        own.message(view, ownership.isEstablished(), links.macs()), fields());
+  }
+
+  private void send(StepEffects out) {
     // Send the description first: a new member must have it before it counts an acknowledgement
     // that this step sends.
-    out.sendFirst(new Effect.Broadcast(message));
-    return message;
+    out.sendFirst(new Effect.Broadcast(message()));
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -24,6 +25,10 @@ import java.util.SortedMap;
  * and afterwards it adds the requests to the kernel.
  */
 public final class Pipeline {
+  /** Bounds the time of a step, and how long a busy queue can delay an election. */
+  private static final int DEFERRED_MAX = 128;
+
+  private final List<Event> deferred = new ArrayList<>();
   private final Parts parts;
   private final StepContext step;
   private final LocalNode local;
@@ -47,10 +52,25 @@ public final class Pipeline {
     gate = new KernelGate(parts);
   }
 
+  /** See {@link Speaker#defer}. */
+  public boolean defer(Event event, Event next) {
+    return isReport(event)
+        && isReport(next)
+        && deferred.size() < DEFERRED_MAX
+        && deferred.add(event);
+  }
+
+  /** Whether an event only updates what is known of a peer, so that a later one supersedes it. */
+  private static boolean isReport(Event event) {
+    return event instanceof Event.MessageReceived || event instanceof Event.OutsiderHeard;
+  }
+
   /** Takes an event, and returns the effects in the order in which they must be executed. */
   public List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
     var out = new StepEffects();
     step.arrived(arrivedNanos);
+    deferred.forEach(each -> record(each, nowNanos, out));
+    deferred.clear();
     record(event, nowNanos, out);
     if (isRunning()) {
       derive(nowNanos, out);

@@ -33,14 +33,28 @@ class DescriptionExchangeTest {
   void eachWhoHasConfirmedIsTriedAsTheWayToEachWhoHasNot() {
     own.acknowledged(member("b"), own.sequence());
     own.acknowledged(member("c"), own.sequence());
-    exchange.relayToUnacknowledged(SAID, out);
-    exchange.relayToUnacknowledged(SAID, out);
+    exchange.repeat(SAID, out);
+    exchange.repeat(SAID, out);
     assertThat(out.all())
         .containsExactlyInAnyOrder(
+            new Effect.Broadcast(SAID),
+            new Effect.Broadcast(SAID),
             send("b", relayed("a", "d", SAID)),
             send("c", relayed("a", "d", SAID)),
             send("b", relayed("a", "e", SAID)),
             send("c", relayed("a", "e", SAID)));
+  }
+
+  @Test
+  void aCrowdGetsFourRepetitionsAtATimeInTurn() {
+    memberTable.install(Cast.view(2, "a", "b", "c", "d", "e", "f", "g", "h", "i"));
+    own.restartAcknowledgements(memberTable.others(), 0);
+    exchange.repeat(SAID, out);
+    assertThat(out.all()).hasSize(4);
+    exchange.repeat(SAID, out);
+    assertThat(out.all())
+        .containsExactlyInAnyOrderElementsOf(
+            memberTable.others().stream().map(it -> new Effect.Send(it, SAID)).toList());
   }
 
   @Test
