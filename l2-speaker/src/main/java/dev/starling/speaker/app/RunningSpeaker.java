@@ -446,7 +446,7 @@ final class RunningSpeaker {
   private void warmUp() {
     boolean checks = inForce.services().stream().anyMatch(each -> !each.checks().isEmpty());
     WarmUps.failover(
-        loop::isCalm, loop::isBehind, kernel.isUsed() || inForce.keepsConnections(), checks, heap);
+        loop, membership::status, kernel.isUsed() || inForce.keepsConnections(), checks, heap);
   }
 
   private boolean isKeySettled(ConfigReloader reloading) {

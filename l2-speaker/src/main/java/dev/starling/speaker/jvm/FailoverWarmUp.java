@@ -68,9 +68,9 @@ import org.jspecify.annotations.Nullable;
 final class FailoverWarmUp {
   /**
    * Each round calls the hot methods dozens of times, and the JIT compiles a method after 200
-   * calls. Untimed tests set fewer rounds.
+   * calls. Further rounds cost far more CPU time than they save in a failover.
    */
-  private static final int ROUNDS = Integer.getInteger("starling.warmUpRounds", 30);
+  private static final int ROUNDS = Integer.getInteger("starling.warmUpRounds", 6);
 
   private static final long STEP_NANOS = 50_000_000;
   private static final long SETTLE_NANOS = 1_000_000_000;
@@ -91,6 +91,7 @@ final class FailoverWarmUp {
   private final Loop loop;
   private final InMemoryLink link;
   private final boolean connections;
+  private final Runnable giveWay;
   private final EffectExecutor executor;
   private @Nullable Throwable broken;
   private long views;
@@ -98,7 +99,9 @@ final class FailoverWarmUp {
   private long now;
   private int proxyRounds;
 
-  private FailoverWarmUp(NotificationDispatcher notifications, boolean connections) {
+  private FailoverWarmUp(
+      NotificationDispatcher notifications, boolean connections, Runnable giveWay) {
+    this.giveWay = giveWay;
     this.connections = connections;
     queue = new EventQueue(this::now, cause -> broken = cause);
     events = new MembershipEvents(queue);
@@ -193,12 +196,11 @@ final class FailoverWarmUp {
     return ips;
   }
 
-  /** Runs all rounds in a few hundred milliseconds, and calls {@code giveWay} before each. */
+  /** Runs all rounds in a few hundred milliseconds, and calls {@code giveWay} before each step. */
   static Result run(boolean connections, Runnable giveWay) throws InterruptedException {
     try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
-      FailoverWarmUp warmUp = new FailoverWarmUp(notifications, connections);
+      FailoverWarmUp warmUp = new FailoverWarmUp(notifications, connections, giveWay);
       for (int round = 0; round < ROUNDS; round++) {
-        giveWay.run();
         warmUp.runRound(/* crashes= */ round % 2 == 1);
       }
       if (warmUp.broken != null) {
@@ -216,11 +218,11 @@ final class FailoverWarmUp {
    */
   static int runChecks(Runnable giveWay) throws InterruptedException {
     try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
-      return new FailoverWarmUp(notifications, false).changeHealth(giveWay);
+      return new FailoverWarmUp(notifications, false, giveWay).changeHealth();
     }
   }
 
-  private int changeHealth(Runnable giveWay) throws InterruptedException {
+  private int changeHealth() throws InterruptedException {
     var runs = new AtomicInteger();
     RunHistory passing = RunHistory.NONE.after(CheckResult.PASSED, Thresholds.DEFAULT, 0, 0);
     Reruns<String> reruns = new Reruns<>(_ -> passing);
@@ -234,7 +236,6 @@ final class FailoverWarmUp {
     configure(ips(), new PlacementRules(Preference.NONE, new TreeMap<>(Map.of("web", rule))));
     ViewId view = install(members);
     for (int round = 0; round < 2 * ROUNDS; round++) {
-      giveWay.run();
       ServiceHealth health = round % 2 == 0 ? ServiceHealth.HEALTHY : ServiceHealth.DEMOTED;
       queue.post(new Event.HealthChanged("web", health, 1, round % 2, SETTLE_NANOS));
       // The peers send the challenge, the answer and the new standing.
@@ -319,6 +320,7 @@ final class FailoverWarmUp {
 
   private void turnAll() throws InterruptedException {
     while (queue.depth() > 0) {
+      giveWay.run();
       loop.turn();
     }
   }

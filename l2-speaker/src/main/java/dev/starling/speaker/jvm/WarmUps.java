@@ -1,11 +1,14 @@
 package dev.starling.speaker.jvm;
 
 import dev.starling.arpndp.pcap.PcapLink;
+import dev.starling.membership.MembershipStatus;
+import dev.starling.speaker.loop.Loop;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +19,8 @@ import org.slf4j.LoggerFactory;
 public final class WarmUps {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUps.class);
   private static final long GIVE_WAY_NANOS = 10_000_000_000L;
-  private static final long BACKLOG_NANOS = 60_000_000_000L;
+  private static final long BACKLOG_NANOS = 120_000_000_000L;
+  private static final int CROWD = 8;
   private static final long LOOK_NANOS = 100_000_000;
 
   private WarmUps() {}
@@ -46,16 +50,15 @@ public final class WarmUps {
 
   /**
    * Starts the failover warm-up on one thread, which yields to real work for the first ten seconds.
+   * It yields for two minutes to a backlog, and to a starved cluster of many speakers.
    *
-   * @param calm whether the speaker is idle
-   * @param behind whether its loop has a backlog, to which the warm-up yields for a minute
    * @param connections whether its failovers keep connections
    * @param checks whether a service has health checks
    * @param heap takes over the thread after the warm-up
    */
   public static void failover(
-      BooleanSupplier calm,
-      BooleanSupplier behind,
+      Loop loop,
+      Supplier<MembershipStatus> group,
       boolean connections,
       boolean checks,
       HeapKeeper heap) {
@@ -63,10 +66,16 @@ public final class WarmUps {
         () -> {
           try {
             long beganNanos = System.nanoTime();
+            var pace = new WarmUpPace();
+            long[] stepNanos = {beganNanos};
             Runnable giveWay =
                 () -> {
-                  giveWay(calm, beganNanos + GIVE_WAY_NANOS);
-                  giveWay(() -> !behind.getAsBoolean(), beganNanos + BACKLOG_NANOS);
+                  LockSupport.parkNanos(pace.pauseNanos(stepNanos[0], System.nanoTime()));
+                  giveWay(loop::isCalm, beganNanos + GIVE_WAY_NANOS);
+                  giveWay(
+                      () -> !loop.isBehind() && !isStarvedCrowd(group.get()),
+                      beganNanos + BACKLOG_NANOS);
+                  stepNanos[0] = System.nanoTime();
                 };
             var _ = FailoverWarmUp.run(connections, giveWay);
             if (checks) {
@@ -83,6 +92,10 @@ public final class WarmUps {
             Thread.currentThread().interrupt();
           }
         });
+  }
+
+  private static boolean isStarvedCrowd(MembershipStatus group) {
+    return group.strained() && group.peers().size() >= CROWD;
   }
 
   private static void giveWay(BooleanSupplier calm, long latestNanos) {
