@@ -39,6 +39,13 @@ final class BatchedExchange {
     routineRounds = urgent ? 0 : routineRounds + 1;
   }
 
+  /** Makes this round's heartbeat routine, although acknowledgements may be late. */
+  void beginRoutineRound() {
+    missed = false;
+    urgentRounds = 0;
+    routineRounds = 1;
+  }
+
   /** The peer has replied without a heartbeat, so it does not observe this member. */
   void acknowledgedAlone() {
     urgentRounds = URGENT_ROUNDS;

@@ -29,6 +29,8 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * and carries out the effects in order. Not thread-safe.
  */
 public final class Detector {
+  private static final long OVERLOAD_DELAY_NANOS = 1_500_000_000;
+
   private final MemberId self;
   private final DetectorSettings settings;
   private final Lease lease;
@@ -321,7 +323,7 @@ public final class Detector {
     boolean round = nowNanos - nextRoundNanos >= 0;
     subjects.endTemporaryProbes(nowNanos);
     if (round) {
-      heartbeats.beginRound(nowNanos);
+      heartbeats.beginRound(members.size(), nowNanos);
     }
     stalls.probe(nowNanos, effects);
     for (var each : subjects.entries()) {
@@ -379,7 +381,8 @@ public final class Detector {
 
   /** The median round trip of the heartbeats under congestion; 0 while they are prompt. */
   public long delayNanos() {
-    return subjects.delayNanos();
+    // Routine heartbeats bypass the queue in which the other datagrams of an overload wait.
+    return Math.max(subjects.delayNanos(), heartbeats.isOverloaded() ? OVERLOAD_DELAY_NANOS : 0);
   }
 
   /** Whether this member is CPU-starved, and requests four timeouts from its observers. */

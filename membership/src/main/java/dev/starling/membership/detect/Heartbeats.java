@@ -14,10 +14,20 @@ import java.util.List;
  * doing so for a while, because on a busy host two exchanges have twice the chance to succeed.
  */
 final class Heartbeats {
+  /** So few members cannot overload one another. */
+  private static final int SMALL_VIEW = 5;
+
   private final MemberId self;
   private final DetectorSettings settings;
   private final Subjects subjects;
   private final Lease lease;
+
+  /**
+   * Whether this member is starved, and has lost its lease since that began. Urgent heartbeats and
+   * the probes of kernels cost several times as much as routine ones, and would keep a crowd
+   * starved. Sending less can only shorten a lease.
+   */
+  private boolean overloaded;
 
   Heartbeats(MemberId self, DetectorSettings settings, Subjects subjects, Lease lease) {
     this.self = self;
@@ -31,14 +41,36 @@ final class Heartbeats {
     effects.add(new Effect.Send(id, next(id, subject, false, nowNanos)));
   }
 
-  /** Decides which of this round's heartbeats are routine. */
-  void beginRound(long nowNanos) {
+  /** Decides which of this round's heartbeats are routine, in a view of so many members. */
+  void beginRound(int members, long nowNanos) {
     boolean pressing = lease.isAgeing(nowNanos);
+    overloaded =
+        members > SMALL_VIEW
+            && subjects.isStrained()
+            && (overloaded || lease.untilNanos(nowNanos) - nowNanos <= 0);
     for (Subject subject : subjects.all()) {
-      if (subject.batched != null) {
+      if (subject.batched != null
+          && overloaded
+          && isMerelyLate(subject, subject.batched, nowNanos)) {
+        subject.batched.beginRoutineRound();
+      } else if (subject.batched != null) {
         subject.batched.beginRound(subject.lastAck, pressing || subject.kernel != null);
       }
     }
+  }
+
+  boolean isOverloaded() {
+    return overloaded;
+  }
+
+  /* Only under a stall grace, whose timeout does not run before the kernel has been probed. */
+  private boolean isMerelyLate(Subject subject, BatchedExchange batched, long nowNanos) {
+    long limitNanos = StarvationDetector.TIMEOUTS * settings.timeoutNanos();
+    return subjects.hasGrace(subject)
+        && subject.lastAck > 0
+        && subject.kernel == null
+        && nowNanos - subject.lastAckNanos < limitNanos
+        && nowNanos - batched.arrivedNanos < limitNanos;
   }
 
   /** Sends the heartbeat of this round. */

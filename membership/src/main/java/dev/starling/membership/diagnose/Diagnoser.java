@@ -23,8 +23,8 @@ public final class Diagnoser {
 
   private static final long WINDOW_NANOS = 1_250_000_000L;
 
-  /** With many peers, evidence counts this long for each, because they are contacted in turn. */
-  private static final long WINDOW_NANOS_PER_PEER = 40_000_000L;
+  /** With many peers, evidence counts for this part of the time in which all get an inquiry. */
+  private static final double WINDOW_TURNS = 1.25;
 
   /** How long a cause must last to be reported: longer than a single datagram counts. */
   private static final long REPORT_DELAY_NANOS = 1_500_000_000L;
@@ -45,12 +45,10 @@ public final class Diagnoser {
   private static final long INQUIRY_DELAY_NANOS = 750_000_000L;
 
   /**
-   * The most inquiries to silent peers in a round. Datagrams to a dead host wait in the kernel for
-   * three seconds and fill the socket.
+   * The most inquiries in a round. Each costs two replies, and those to a dead host wait in the
+   * kernel for three seconds and fill the socket.
    */
-  private static final int SILENT_PER_ROUND = 8;
-
-  private static final int ALIVE_PER_ROUND = 32;
+  private static final int PER_ROUND = 8;
 
   private final Peer self;
   private final ClusterNotice notice;
@@ -58,7 +56,9 @@ public final class Diagnoser {
   private final Evidence evidence;
   private Map<List<String>, Long> causeSinceNanos = Map.of();
   private Map<InetSocketAddress, Long> troubledSinceNanos = Map.of();
-  private long rounds;
+  private int turn;
+  private int budget = PER_ROUND;
+  private long slowUntilNanos;
 
   /**
    * The result of a round.
@@ -110,7 +110,24 @@ public final class Diagnoser {
     evidence.foreignHostsSince(context.sinceNanos()).stream()
         .map(messages::foreignHost)
         .forEach(found::add);
-    return inquire(lasting(found, nowNanos), troubled, nowNanos);
+    return inquire(lasting(found, nowNanos - context.sinceNanos(), nowNanos), troubled, nowNanos);
+  }
+
+  /**
+   * Divides the inquiries of the next rounds by {@code slowdown}, because this speaker runs late.
+   * Evidence counts as much longer, so that unread or rare replies do not look like a firewall.
+   */
+  public void slowDown(int slowdown, int peers, long nowNanos) {
+    int allowed = Math.max(1, PER_ROUND / slowdown);
+    // The evidence of the slow rounds must last until each peer has had a newer inquiry.
+    if (allowed <= budget || nowNanos - slowUntilNanos >= 0) {
+      budget = allowed;
+      slowUntilNanos = nowNanos + windowNanos(peers);
+    }
+  }
+
+  private long windowNanos(int peers) {
+    return Math.max(WINDOW_NANOS, (long) (WINDOW_TURNS * ROUND_MILLIS * 1e6 * peers / budget));
   }
 
   /** Whether the last round found no problem, not even a pending one, and no peer to inquire of. */
@@ -122,7 +139,7 @@ public final class Diagnoser {
     Map<String, Peer> byName = new HashMap<>();
     peers.forEach(facts -> byName.put(facts.peer().node(), facts.peer()));
     byName.put(self.node(), self);
-    long windowNanos = Math.max(WINDOW_NANOS, WINDOW_NANOS_PER_PEER * peers.size());
+    long windowNanos = windowNanos(peers.size());
     return new PeerCase.Context(self, notice, messages, byName, nowNanos - windowNanos);
   }
 
@@ -136,7 +153,7 @@ public final class Diagnoser {
         .toList();
   }
 
-  private List<Problem> lasting(List<Problem> found, long nowNanos) {
+  private List<Problem> lasting(List<Problem> found, long windowNanos, long nowNanos) {
     Map<List<String>, Long> next = new HashMap<>();
     List<Problem> lasting = new ArrayList<>();
     for (Problem problem : found) {
@@ -149,6 +166,8 @@ public final class Diagnoser {
             case UNEXPECTED_SENDER -> FOREIGN_HOST_DELAY_NANOS;
             default -> REPORT_DELAY_NANOS;
           };
+      // A single datagram counts for the whole window.
+      delayNanos += windowNanos - WINDOW_NANOS;
       if (nowNanos - sinceNanos >= delayNanos) {
         lasting.add(problem);
       }
@@ -160,22 +179,18 @@ public final class Diagnoser {
   private Round inquire(
       List<Problem> problems, Map<InetSocketAddress, PeerCase> troubled, long nowNanos) {
     Map<InetSocketAddress, Long> next = new HashMap<>();
-    List<Map.Entry<InetSocketAddress, PeerCase>> alive = new ArrayList<>();
-    List<Map.Entry<InetSocketAddress, PeerCase>> silent = new ArrayList<>();
+    List<Map.Entry<InetSocketAddress, PeerCase>> due = new ArrayList<>();
     for (Map.Entry<InetSocketAddress, PeerCase> peer : troubled.entrySet()) {
       long sinceNanos = troubledSinceNanos.getOrDefault(peer.getKey(), nowNanos);
       next.put(peer.getKey(), sinceNanos);
       if (nowNanos - sinceNanos >= INQUIRY_DELAY_NANOS) {
-        (peer.getValue().isAlive() ? alive : silent).add(peer);
+        due.add(peer);
       }
     }
     troubledSinceNanos = next;
-    List<Map.Entry<InetSocketAddress, PeerCase>> chosen = roundRobin(alive, ALIVE_PER_ROUND);
-    chosen.addAll(roundRobin(silent, SILENT_PER_ROUND));
-    rounds++;
     Map<InetSocketAddress, Inquiry> inquiries = new LinkedHashMap<>();
     List<InetSocketAddress> notices = new ArrayList<>();
-    for (Map.Entry<InetSocketAddress, PeerCase> peer : chosen) {
+    for (Map.Entry<InetSocketAddress, PeerCase> peer : inTurn(due)) {
       inquiries.put(peer.getKey(), peer.getValue().ownInquiry());
       if (peer.getValue().needsNotice()) {
         notices.add(peer.getKey());
@@ -184,10 +199,11 @@ public final class Diagnoser {
     return new Round(problems, inquiries, notices);
   }
 
-  private <T> List<T> roundRobin(List<T> all, int count) {
+  private <T> List<T> inTurn(List<T> all) {
     List<T> chosen = new ArrayList<>();
-    for (int i = 0; i < Math.min(count, all.size()); i++) {
-      chosen.add(all.get((int) ((rounds * count + i) % all.size())));
+    for (int i = 0; i < Math.min(budget, all.size()); i++) {
+      turn = (turn + 1) % all.size();
+      chosen.add(all.get(turn));
     }
     return chosen;
   }

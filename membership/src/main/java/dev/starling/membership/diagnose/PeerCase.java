@@ -53,11 +53,6 @@ final class PeerCase {
     return facts.role() == PeerFacts.Role.ABSENT || isSilent() || isRefused(DropReason.OTHER_NAME);
   }
 
-  /** Whether anything comes from its address, so that an inquiry will not wait in the kernel. */
-  boolean isAlive() {
-    return isHeard() || inquiry().isPresent() || isAnyRefused();
-  }
-
   /** Whether the peer seems to have no key in common with this speaker. */
   boolean needsNotice() {
     return !isAuthenticated() && isRefused(DropReason.UNKNOWN_KEY);

@@ -41,12 +41,21 @@ final class HostDiscovery extends Discovery {
   private @Nullable Responses joinResponses;
   private long joinBeganNanos;
   private int requestsSent;
+  private volatile long timeoutNanos;
   private long lastRequestNanos;
 
   HostDiscovery(Hosts hosts) {
     this.hosts = hosts;
     setId(WireIds.DISCOVERY);
     num_discovery_runs = REQUESTS;
+  }
+
+  /**
+   * Sets the time of one attempt to join. A long one makes the requests rarer, and the deadline
+   * later.
+   */
+  void joinTimeout(long millis) {
+    timeoutNanos = millis * 1_000_000;
   }
 
   /** Tells JGroups that the list of hosts may change, and that each gets requests directly. */
@@ -74,7 +83,7 @@ final class HostDiscovery extends Discovery {
     }
     long limitNanos =
         Math.min(JOIN_NANOS_MAX, JOIN_NANOS + JOIN_NANOS_PER_HOST * hosts.list().size());
-    if (System.nanoTime() - joinBeganNanos < limitNanos) {
+    if (System.nanoTime() - joinBeganNanos < limitNanos + 6 * extraNanos()) {
       return super.down(event);
     }
     first.clear();
@@ -108,8 +117,13 @@ final class HostDiscovery extends Discovery {
     }
   }
 
+  private long extraNanos() {
+    return Math.max(0, timeoutNanos - JOIN_NANOS);
+  }
+
   private synchronized boolean takeTurn(long nowNanos) {
-    if (requestsSent == REQUESTS && nowNanos - lastRequestNanos < LATER_GAP_NANOS) {
+    if (requestsSent == REQUESTS
+        && nowNanos - lastRequestNanos < LATER_GAP_NANOS + extraNanos() / 3) {
       return false;
     }
     requestsSent = Math.min(requestsSent + 1, REQUESTS);

@@ -13,7 +13,7 @@ record Pace(long delayMillis) {
 
   /** The interval at which the reliable protocols retransmit. */
   long retransmitMillis() {
-    return Math.clamp(2 * delayMillis, 50, 1_000);
+    return Math.clamp(2 * delayMillis, 50, 3_000);
   }
 
   /**

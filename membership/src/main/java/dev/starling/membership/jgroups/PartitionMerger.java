@@ -9,6 +9,7 @@ import dev.starling.membership.jgroups.peers.HelloTargets;
 import dev.starling.membership.jgroups.peers.Hosts;
 import dev.starling.membership.jgroups.peers.NeighbourRefresh;
 import dev.starling.membership.jgroups.peers.OutsiderState;
+import dev.starling.membership.jgroups.peers.Slowdown;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -74,6 +75,12 @@ final class PartitionMerger extends MERGE3 {
   /** The body of a hello that asks its receiver to take over as coordinator. */
   private static final byte HANDOVER = 1;
 
+  /** The body of a reply to a hello. It proves its sender, and asks for the same proof. */
+  private static final byte REPLY = 2;
+
+  /** The body of a reply to a reply. It gets none, or late speakers would never stop replying. */
+  private static final byte LAST_REPLY = 3;
+
   private final Hosts hosts;
   private final Membership.Listener listener;
   private final NeighbourRefresh neighbours;
@@ -85,6 +92,7 @@ final class PartitionMerger extends MERGE3 {
   private volatile @Nullable View abandonedIn;
   private volatile long viewSinceNanos = System.nanoTime();
   private final AtomicInteger deferrals = new AtomicInteger();
+  private final Slowdown slowdown = new Slowdown();
   private final HelloTargets targets = new HelloTargets();
   private final ExclusionDetector exclusion = new ExclusionDetector();
   private final HandoverRequests handovers = new HandoverRequests();
@@ -138,6 +146,23 @@ final class PartitionMerger extends MERGE3 {
     }
   }
 
+  /** See {@link Slowdown#factor}. */
+  int slowdown() {
+    return slowdown.factor(System.nanoTime());
+  }
+
+  /** See {@link Slowdown#crowdMillis}. */
+  long crowdMillis(int factor) {
+    return Slowdown.crowdMillis(factor, hosts.list().size() + 1);
+  }
+
+  /** A merge that ends too soon leaves members out, and causes further merges. */
+  private void adaptTimeouts() {
+    long lateMillis = crowdMillis(slowdown());
+    gms().setMergeTimeout(pace.get().mergeMillis() + lateMillis);
+    check_interval = CHECK_MILLIS + 3 * lateMillis;
+  }
+
   private List<Hosts.Host> absent(Set<Long> present) {
     return hosts.list().stream().filter(host -> !present.contains(host.node())).toList();
   }
@@ -145,22 +170,43 @@ final class PartitionMerger extends MERGE3 {
   /** Sends rounds of hellos until no host is absent. */
   private final class Hellos implements TimeScheduler.Task {
     private boolean begun;
+    private volatile long dueNanos;
     private volatile boolean ended;
 
     @Override
     public long nextInterval() {
       if (!begun) {
         begun = true;
-        return Util.random(Pace.USUAL.helloMillis());
+        return due(Util.random(Pace.USUAL.helloMillis() * stretch()));
       }
       // JGroups ends a task whose interval is 0.
       ended = !hellosNeeded;
-      return ended ? 0 : pace.get().helloMillis();
+      return ended
+          ? 0
+          : due(Math.max(pace.get().helloMillis(), Pace.USUAL.helloMillis() * stretch()));
+    }
+
+    private long due(long millis) {
+      dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+      return millis;
+    }
+
+    private int stretch() {
+      View current = view;
+      return current == null
+          ? 1
+          : HelloTargets.stretch(
+              Math.max(0, hosts.list().size() + 1 - current.size()),
+              current.size(),
+              current.getCoord().equals(local_addr),
+              slowdown());
     }
 
     @Override
     public void run() {
-      gms().setMergeTimeout(pace.get().mergeMillis());
+      long now = System.nanoTime();
+      slowdown.ran(now - dueNanos, now);
+      adaptTimeouts();
       sendHellos(absent -> targets.round(absent, creators()));
     }
   }
@@ -280,9 +326,8 @@ final class PartitionMerger extends MERGE3 {
     if (header == null) {
       return super.up(message);
     }
-    boolean requestsHandover =
-        message.getLength() > 0 && message.getArray()[message.getOffset()] == HANDOVER;
-    heard(message.getSrc(), header.hello(), requestsHandover);
+    byte body = message.getLength() > 0 ? message.getArray()[message.getOffset()] : 0;
+    heard(message.getSrc(), header.hello(), body);
     return true;
   }
 
@@ -300,7 +345,7 @@ final class PartitionMerger extends MERGE3 {
     }
   }
 
-  private void heard(Address sender, HelloHeader.Hello hello, boolean requestsHandover) {
+  private void heard(Address sender, HelloHeader.Hello hello, byte body) {
     View current = view;
     if (current == null || sender.equals(local_addr) || hello.view().equals(current.getViewId())) {
       return;
@@ -313,7 +358,8 @@ final class PartitionMerger extends MERGE3 {
       forgetOld(now);
       outside = outsiders.computeIfAbsent(sender, key -> new OutsiderState(hello, now));
       outside.heard(hello, now, now + numberOffset);
-      reply = !outside.replied || now - outside.repliedNanos >= REPLY_GAP_NANOS;
+      reply =
+          body != LAST_REPLY && (!outside.replied || now - outside.repliedNanos >= REPLY_GAP_NANOS);
       if (reply) {
         outside.replied = true;
         outside.repliedNanos = now;
@@ -321,13 +367,14 @@ final class PartitionMerger extends MERGE3 {
       proven = outside.isProven(now);
     }
     if (reply) {
-      send(new EmptyMessage(hello.address()), current, outside);
+      byte[] kind = {body == REPLY ? LAST_REPLY : REPLY};
+      send(new BytesMessage(hello.address(), kind), current, outside);
     }
     if (proven) {
       reportOutsider(sender, hello, current, now);
       arm(current);
       if (!current.containsMember(sender)) {
-        if (requestsHandover) {
+        if (body == HANDOVER) {
           handover.requested(gms(), current);
         } else if (isHandoverDue(hello, current, now)) {
           send(new BytesMessage(hello.address(), new byte[] {HANDOVER}), current, outside);
@@ -403,7 +450,7 @@ final class PartitionMerger extends MERGE3 {
   }
 
   private void arm(View current) {
-    gms().setMergeTimeout(pace.get().mergeMillis());
+    adaptTimeouts();
     long absent = Math.max(0, hosts.list().size() + 1 - current.size());
     long collectMillis =
         COLLECT_MILLIS

@@ -76,6 +76,7 @@ final class PeerDiagnostics implements AutoCloseable {
         peers.add(facts(host.name(), host.address(), PeerFacts.Role.ABSENT));
       }
     }
+    diagnoser.slowDown(stack.merger().slowdown(), peers.size(), System.nanoTime());
     Diagnoser.Round round = diagnoser.round(peers, members, System.nanoTime());
     problems = round.problems();
     socket.send(round, diagnoser.notice().encode());

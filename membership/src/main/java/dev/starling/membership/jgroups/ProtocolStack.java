@@ -28,6 +28,7 @@ record ProtocolStack(
   private static final int FRAGMENT_BYTES = 1200;
   private static final int JOIN_MILLIS = 500;
   private static final int JOIN_MILLIS_MAX = 2000;
+  private static final long SLOW_BUILD_NANOS = 300_000_000;
   private static final int LEAVE_MILLIS = 500;
   private static final int VIEW_ACK_MILLIS = 200;
   private static final int ALL_JOINING_RETRY_MILLIS = 50;
@@ -56,7 +57,10 @@ record ProtocolStack(
    */
   void adaptJoinTimeout(long buildNanos) {
     GMS views = transport.getProtocolStack().findProtocol(GMS.class);
-    views.setJoinTimeout(joinMillis(buildNanos));
+    long millis =
+        joinMillis(buildNanos) + merger.crowdMillis((int) (buildNanos / SLOW_BUILD_NANOS));
+    views.setJoinTimeout(millis);
+    discovery.joinTimeout(millis);
   }
 
   static long joinMillis(long buildNanos) {
@@ -86,7 +90,9 @@ record ProtocolStack(
   }
 
   private GMS views() {
-    GMS views = new RelayingGms(() -> detector.pace().retransmitMillis());
+    GMS views =
+        new RelayingGms(
+            () -> detector.pace().retransmitMillis(), () -> merger.crowdMillis(merger.slowdown()));
     views.setLeaveTimeout(LEAVE_MILLIS);
     views.setMergeTimeout(Pace.USUAL.mergeMillis());
     views.setViewAckCollectionTimeout(VIEW_ACK_MILLIS);

@@ -22,6 +22,9 @@ public final class HelloTargets {
   /** The most hosts that get a hello at once, through {@link #all}. */
   private static final int AT_ONCE = 100;
 
+  /** The members of a larger view share the hellos of this many, besides their coordinator's. */
+  private static final int SENDERS = 4;
+
   private final RoundRobin turns = new RoundRobin();
   private final RoundRobin creatorTurns = new RoundRobin();
 
@@ -51,6 +54,17 @@ public final class HelloTargets {
     Set<Hosts.Host> greeted = new LinkedHashSet<>(creatorTurns.next(creatorHosts, CREATORS));
     greeted.addAll(turns.next(absent, IN_TURN));
     return greeted;
+  }
+
+  /**
+   * Returns by how much the rounds are slowed. They never are while one round reaches all absent
+   * hosts of a small cluster, where a hello ends a time with two owners.
+   *
+   * @param slowdown that of {@link Slowdown}
+   */
+  public static int stretch(int absent, int members, boolean coordinates, int slowdown) {
+    int sharing = coordinates ? 1 : Math.ceilDiv(members, SENDERS);
+    return absent + members <= Slowdown.SMALL_CLUSTER ? 1 : sharing * slowdown;
   }
 
   /** Returns the absent hosts up to a limit, the most recent members first. */

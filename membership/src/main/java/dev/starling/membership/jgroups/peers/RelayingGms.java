@@ -1,5 +1,6 @@
 package dev.starling.membership.jgroups.peers;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -11,6 +12,7 @@ import org.jgroups.View;
 import org.jgroups.ViewId;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.protocols.pbcast.JoinRsp;
 import org.jgroups.util.ByteArray;
 import org.jgroups.util.Digest;
 import org.jgroups.util.MutableDigest;
@@ -30,10 +32,35 @@ public final class RelayingGms extends GMS {
   private static final int MEMBERS_PER_ROUND = 2;
 
   private final LongSupplier retransmitMillis;
+  private final LongSupplier lateMillis;
 
-  public RelayingGms(LongSupplier retransmitMillis) {
+  /** {@code lateMillis} is how much longer than usual a late crowd needs to answer. */
+  public RelayingGms(LongSupplier retransmitMillis, LongSupplier lateMillis) {
+    this.lateMillis = lateMillis;
     this.retransmitMillis = retransmitMillis;
     setId(ClassConfigurator.getProtocolId(GMS.class));
+  }
+
+  /**
+   * Lets late members take a view with joiners before the next is made. Each view costs messages
+   * between all members, and the joiners that arrive meanwhile share the next one.
+   */
+  @Override
+  public void castViewChangeAndSendJoinRsps(
+      View next,
+      Digest digest,
+      Collection<Address> acks,
+      Collection<Address> joiners,
+      JoinRsp reply) {
+    long usualMillis = view_ack_collection_timeout;
+    if (joiners != null && !joiners.isEmpty()) {
+      view_ack_collection_timeout += lateMillis.getAsLong() / 2;
+    }
+    try {
+      super.castViewChangeAndSendJoinRsps(next, digest, acks, joiners, reply);
+    } finally {
+      view_ack_collection_timeout = usualMillis;
+    }
   }
 
   @Override
