@@ -1,0 +1,75 @@
+package dev.starling.membership.detect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.membership.MemberId;
+import dev.starling.membership.StallPolicy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A member whose rounds are 100 ms late, and whose peers acknowledge one round too late. */
+class OverloadTest {
+  private static final long MS = 1_000_000;
+  private static final int ROUND_MILLIS = 150;
+
+  private final Map<MemberId, List<Long>> heartbeats = new HashMap<>();
+  private final MemberId self = MemberId.of("n0", 1);
+  private final Detector detector = new Detector(self, DetectorSettings.standard());
+  private long nowNanos;
+  private long number;
+
+  @Test
+  void aLargeViewKeepsItsHeartbeatsRoutineAndStillFindsDeadPeers() {
+    start(6);
+
+    assertThat(run(20, true)).isNotEmpty().allMatch(it -> it instanceof Effect.SendRoutine);
+    assertThat(run(20, false))
+        .anyMatch(it -> it instanceof Effect.Send send && send.signal() instanceof Signal.Alert);
+  }
+
+  @Test
+  void aSmallViewProbesItsLatePeersUrgently() {
+    start(5);
+
+    assertThat(run(20, true)).anyMatch(it -> it instanceof Effect.Send);
+  }
+
+  private void start(int size) {
+    List<MemberId> view = IntStream.range(0, size).mapToObj(i -> MemberId.of("n" + i, 1)).toList();
+    detector.stallPolicy(new StallPolicy(3_000 * MS, false, true), nowNanos);
+    var _ = detector.viewInstalled(view, nowNanos);
+    detector.viewTaken(view, nowNanos);
+    var _ = run(20, true);
+  }
+
+  private List<Effect> run(int rounds, boolean peersLive) {
+    List<Effect> all = new ArrayList<>();
+    for (int round = 0; round < rounds; round++) {
+      nowNanos += ROUND_MILLIS * MS;
+      for (MemberId peer : peersLive ? detector.subjects() : List.<MemberId>of()) {
+        List<Long> sent = heartbeats.getOrDefault(peer, List.of());
+        long answered = sent.isEmpty() ? 1 : sent.get(Math.max(0, sent.size() - 2));
+        var probe = new Signal.Probe(++number, 0, false, answered, true, true);
+        var _ = detector.receivedRoutine(peer, probe, nowNanos, nowNanos);
+      }
+      for (Effect effect : detector.tick(nowNanos)) {
+        switch (effect) {
+          case Effect.SendRoutine(MemberId to, Signal.Probe probe) -> sent(to, probe);
+          case Effect.Send(MemberId to, Signal.Probe probe) -> sent(to, probe);
+          case Effect.ProbeHost(_, long echo) when peersLive -> detector.hostReplied(echo, nowNanos);
+          default -> {}
+        }
+        all.add(effect);
+      }
+    }
+    return all;
+  }
+
+  private void sent(MemberId to, Signal.Probe probe) {
+    heartbeats.computeIfAbsent(to, _ -> new ArrayList<>()).add(probe.number());
+  }
+}
