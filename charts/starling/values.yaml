@@ -138,7 +138,7 @@ port: 7946
 # The TCP port of health checks, status and metrics.
 httpPort: 7473
 
-# Set no CPU limit: a throttled speaker loses its IPs.
+# A CPU limit slows starts and failovers. Below 100m, a speaker may lose its IPs.
 resources:
   requests:
     cpu: 250m
