@@ -190,7 +190,7 @@ class MemoryTest {
     assertThat(findings())
         .hasSize(2)
         .allMatch(text -> text.contains(Leftovers.FINALIZER + " of a cloud controller"))
-        .allMatch(text -> text.contains("kubectl -n default patch service old"));
+        .allMatch(text -> text.contains("kubectl -n default edit service old"));
     assertThat(server.notices).extracting(Notice::reason).contains("DeletionBlocked");
     delete("old");
     assertThat(next.ips).isEqualTo(ips("10.0.0.1"));

@@ -162,7 +162,7 @@ final class Chooser {
     Pool pool = table.named(service.requestedPool());
     if (pool == null) {
       return invalid(
-          "the requested pool %s does not exist; the pools are %s%s"
+          "the requested pool %s does not exist or is refused; the pools are %s%s"
               .formatted(
                   RequestedIps.quoted(service.requestedPool()),
                   joined(table.pools().all().stream().map(Pool::name).toList(), ", "),

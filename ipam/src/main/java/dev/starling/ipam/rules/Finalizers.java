@@ -45,8 +45,7 @@ public final class Finalizers {
       return "is deleted, but waits for the finalizer " + RequestedIps.quoted(names.getFirst());
     }
     return ("is deleted, but waits for the finalizer %1$s of a cloud controller, such as k3s's"
-            + " ServiceLB. If that is off, run: kubectl -n %2$s patch service %3$s"
-            + " -p '{\"metadata\":{\"$deleteFromPrimitiveList/finalizers\":[\"%1$s\"]}}'")
+            + " ServiceLB. If that is off, remove it with `kubectl -n %2$s edit service %3$s`")
         .formatted(Leftovers.FINALIZER, service.key().namespace(), service.key().name());
   }
 }

@@ -152,7 +152,7 @@ class ChoiceTest extends RulesCase {
     assertThat(decide(web)).endsWith("are both set; remove one");
     assertThat(decide(web.requesting(""))).as("the first prefix wins").isEqualTo("lan [10.0.0.2]");
     assertThat(decide(web.fromPool("wan"))).endsWith("not in the requested pool \"wan\"");
-    assertThat(decide(service("a").fromPool("wan"))).endsWith("does not exist; the pools are lan");
+    assertThat(decide(service("a").fromPool("wan"))).endsWith("or is refused; the pools are lan");
   }
 
   @Test
