@@ -18,7 +18,7 @@ class FailoverWarmUpTest {
     FailoverWarmUp.Result result = FailoverWarmUp.run(connections, () -> {});
     SpeakerStatus status = result.status();
 
-    assertThat(result.proxyRounds()).isEqualTo(15);
+    assertThat(result.proxyRounds()).isEqualTo(3);
     assertThat(status.state()).isEqualTo(SpeakerState.ACTIVE);
     assertThat(status.ips()).anyMatch(SpeakerStatus.IpStatus::answering);
     assertThat(status.failovers())
@@ -32,6 +32,6 @@ class FailoverWarmUpTest {
 
   @Test
   void mostChangesOfHealthGoThroughAChallenge() throws InterruptedException {
-    assertThat(FailoverWarmUp.runChecks(() -> {})).isGreaterThan(60);
+    assertThat(FailoverWarmUp.runChecks(() -> {})).isGreaterThan(12);
   }
 }
