@@ -60,7 +60,8 @@ class OverloadTest {
         switch (effect) {
           case Effect.SendRoutine(MemberId to, Signal.Probe probe) -> sent(to, probe);
           case Effect.Send(MemberId to, Signal.Probe probe) -> sent(to, probe);
-          case Effect.ProbeHost(_, long echo) when peersLive -> detector.hostReplied(echo, nowNanos);
+          case Effect.ProbeHost(_, long echo) when peersLive ->
+              detector.hostReplied(echo, nowNanos);
           default -> {}
         }
         all.add(effect);
