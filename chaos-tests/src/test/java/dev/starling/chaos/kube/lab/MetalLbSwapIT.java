@@ -49,6 +49,9 @@ class MetalLbSwapIT extends SwapCase {
   /** The pool's first address that MetalLB has not given out. */
   private static final String NEXT_FREE_IP = "10.77.0.135";
 
+  /** Starling passes over the next free IP, because a deleted Service may return for it. */
+  private static final String LATE_IP = "10.77.0.136";
+
   private static final String IN_METALLB = "--namespace=" + MetalLb.NAMESPACE;
 
   private String owner;
@@ -238,7 +241,7 @@ class MetalLbSwapIT extends SwapCase {
   private void assertPoolsAndPeersCanBeWritten() {
     assertThat(growPool("--dry-run=none").error()).isEmpty();
     cluster.addServiceToAssign("late", "SingleStack", "{}");
-    awaitIp("late", NEXT_FREE_IP);
+    awaitIp("late", LATE_IP);
     String added = "10.77.0.210";
     cluster.addServiceToAssign(
         "wish", "SingleStack", "{metallb.io/loadBalancerIPs: " + added + "}");
@@ -276,8 +279,8 @@ class MetalLbSwapIT extends SwapCase {
     awaitStarlingWaits();
     metalLb.startController(control);
     cluster.addServiceToAssign("back", "SingleStack", "{}");
-    awaitIp("back", "10.77.0.136");
-    assertThat(ipsOf("late")).as("MetalLB keeps what Starling gave").containsExactly(NEXT_FREE_IP);
+    awaitIp("back", NEXT_FREE_IP);
+    assertThat(ipsOf("late")).as("MetalLB keeps what Starling gave").containsExactly(LATE_IP);
     cluster.removeServices("late", "wish", "back");
     page.run("diff -w ips-before.txt");
   }
