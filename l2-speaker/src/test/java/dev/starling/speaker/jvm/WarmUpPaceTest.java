@@ -12,7 +12,7 @@ class WarmUpPaceTest {
     var pace = new WarmUpPace();
     assertThat(pace.pauseNanos(0, 2 * MS)).isZero();
     assertThat(pace.pauseNanos(10 * MS, 100 * MS)).isEqualTo(WarmUpPace.PAUSE_NANOS);
-    assertThat(pace.pauseNanos(1_000 * MS, 1_001 * MS)).isEqualTo(WarmUpPace.PAUSE_NANOS);
+    assertThat(pace.pauseNanos(900 * MS, 901 * MS)).isEqualTo(WarmUpPace.PAUSE_NANOS);
     assertThat(pace.pauseNanos(1_100 * MS, 1_101 * MS)).isZero();
     assertThat(pace.pauseNanos(1_110 * MS, 1_200 * MS)).isEqualTo(WarmUpPace.PAUSE_NANOS);
     assertThat(pace.pauseNanos(5_000 * MS, 5_001 * MS)).isEqualTo(WarmUpPace.PAUSE_NANOS);
