@@ -231,7 +231,10 @@ final class HelmInstallIT {
             "serviceaccount/default",
             "secret/memberlist",
             "secret/registry-login",
-            "lease.coordination.k8s.io/starling-ip-0a4d0064");
+            "lease.coordination.k8s.io/starling-accepted",
+            "lease.coordination.k8s.io/starling-ip-0a4d0064",
+            // The IP of the deleted Service "idle" is still remembered.
+            "lease.coordination.k8s.io/starling-ip-0a4d0065");
     assertThat(run("kubectl get clusterroles,clusterrolebindings")).doesNotContain("starling");
     assertThat(run(IP_OF_WEB)).isEqualTo(IP);
   }
