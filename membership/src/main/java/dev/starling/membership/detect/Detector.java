@@ -382,7 +382,8 @@ public final class Detector {
   /** The median round trip of the heartbeats under congestion; 0 while they are prompt. */
   public long delayNanos() {
     // Routine heartbeats bypass the queue in which the other datagrams of an overload wait.
-    return Math.max(subjects.delayNanos(), heartbeats.isOverloaded() ? OVERLOAD_DELAY_NANOS : 0);
+    boolean overloaded = isStrained() && heartbeats.isOverloaded();
+    return Math.max(subjects.delayNanos(), overloaded ? OVERLOAD_DELAY_NANOS : 0);
   }
 
   /** Whether this member is CPU-starved, and requests four timeouts from its observers. */

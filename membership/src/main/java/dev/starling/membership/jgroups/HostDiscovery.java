@@ -37,6 +37,9 @@ final class HostDiscovery extends Discovery {
   private static final long JOIN_NANOS_PER_HOST = 80_000_000;
   private static final long JOIN_NANOS_MAX = 10_000_000_000L;
 
+  /** With its last attempt, a join must end within the speaker's progress deadline of 45 s. */
+  private static final long STARVED_JOIN_NANOS_MAX = 30_000_000_000L;
+
   private final Hosts hosts;
   private @Nullable Responses joinResponses;
   private long joinBeganNanos;
@@ -83,7 +86,8 @@ final class HostDiscovery extends Discovery {
     }
     long limitNanos =
         Math.min(JOIN_NANOS_MAX, JOIN_NANOS + JOIN_NANOS_PER_HOST * hosts.list().size());
-    if (System.nanoTime() - joinBeganNanos < limitNanos + 6 * extraNanos()) {
+    limitNanos = Math.min(limitNanos + 6 * extraNanos(), STARVED_JOIN_NANOS_MAX);
+    if (System.nanoTime() - joinBeganNanos < limitNanos) {
       return super.down(event);
     }
     first.clear();

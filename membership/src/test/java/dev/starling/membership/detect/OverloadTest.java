@@ -38,6 +38,16 @@ class OverloadTest {
     assertThat(run(20, true)).anyMatch(it -> it instanceof Effect.Send);
   }
 
+  @Test
+  void theOverloadEndsWhenTheMemberIsLeftAlone() {
+    start(6);
+    assertThat(detector.delayNanos()).isGreaterThan(1_000 * MS);
+
+    var _ = detector.viewInstalled(List.of(self), nowNanos);
+
+    assertThat(detector.delayNanos()).isLessThanOrEqualTo(100 * MS);
+  }
+
   private void start(int size) {
     List<MemberId> view = IntStream.range(0, size).mapToObj(i -> MemberId.of("n" + i, 1)).toList();
     detector.stallPolicy(new StallPolicy(3_000 * MS, false, true), nowNanos);

@@ -165,7 +165,7 @@ final class PodRules {
           all -> all.stream().filter(it -> Family.of(it) == family).collect(Collectors.toSet());
       Set<ServiceIp> avoided = own.apply(next.avoided().keySet());
       if (!avoided.isEmpty() || !own.apply(written.avoided().keySet()).isEmpty()) {
-        // A dropped SYN is repeated and drawn anew, which is only better than a Pod that is down.
+        // If the firewall blocks it, avoidance costs a SYN retransmission; use it for dead Pods.
         Set<ServiceIp> spared =
             trials.isBlocked(family == Family.IPV6) ? own.apply(next.uncertain()) : Set.of();
         try {

@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One speaker's accepted configuration. The speakers share it through a stored copy: whoever finds
- * that another speaker has changed the copy adopts it, and reviews the live objects against it. For
- * one thread at a time.
+ * One speaker's accepted configuration, which the speakers share through a Lease. A speaker that
+ * finds the Lease changed adopts its content, and validates the live objects against that. Not
+ * thread-safe.
  */
 public final class Acceptance {
   /** How long announcements outlast a pool in use, so that its successor can be created. */
