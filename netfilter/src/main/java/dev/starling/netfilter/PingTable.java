@@ -13,8 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table that has the kernel answer echo requests for service IPs, by a DNAT to the node
- * (design-kubernetes.md). It is written as a {@link ForwardingTable} is. For one thread.
+ * The table that has the kernel answer echo requests for service IPs, by a DNAT to the node. It is
+ * written as a {@link ForwardingTable} is. For one thread.
+ *
+ * <p>The kernel replies, so no flood reaches the speaker. Every node has the rules for every IP, so
+ * a move writes nothing. Refused requests are counted and dropped before routing, which would send
+ * ICMP redirects. Without a speaker, the IPs expire within five minutes plus the restart grace.
  */
 public final class PingTable implements AutoCloseable {
   private static final String PREFIX = "starling_ping-";

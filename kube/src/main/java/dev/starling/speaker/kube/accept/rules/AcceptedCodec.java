@@ -26,6 +26,8 @@ import java.util.function.BiFunction;
 /**
  * The stored form of a configuration: a line with the version, a cache file with the pools and
  * L2Advertisements, a line break, and a BGP cache file with a list for each other known kind.
+ *
+ * <p>The Lease omits a BGPPeer's password, which a starting speaker takes from the edited object.
  */
 public final class AcceptedCodec {
   private static final String WORD = "starling-accepted ";
