@@ -36,6 +36,7 @@ mkdir -p %{buildroot}
 mv %{_sourcedir}/root/* %{buildroot}/
 
 %post
+# No script reloads firewalld, which would drop the runtime rules.
 [ -e /etc/starling ] || install -d -m 755 /etc/starling
 
 %triggerin -- systemd >= 244

@@ -1,6 +1,8 @@
 /**
- * Delays the failback to a node that keeps failing (docs/explanation/design-hosts.md). It changes
- * only what this node declares, and never the election.
+ * Delays the failback to a node that keeps failing. It changes only what this node declares, and
+ * never the election.
+ *
+ * <p>Only a failure that moved an IP counts, or a restart of the switch would damp every node.
  */
 @Internal
 @NullMarked

@@ -1,4 +1,9 @@
-/** IPs that a provider routes through its API (docs/explanation/design-hosts.md). */
+/**
+ * IPs that a provider routes through its API (docs/explanation/design-hosts.md).
+ *
+ * <p>A node that has stopped in order could only call after a start behind a partition, so it
+ * causes only the slowest refreshes. A minority refreshes as slowly.
+ */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.provider;

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds BGP to the plan of one node. It remembers the last valid version of each object, so it
  * serves one speaker and one thread. The plan for layer 2 passes through unchanged.
+ *
+ * <p>Speakers with and without BGP therefore elect the same owners.
  */
 public final class BgpPlanner {
   /** The annotation of a Service or an IPAddressPool that lets only the owner announce. */
