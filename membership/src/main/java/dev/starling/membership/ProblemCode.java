@@ -46,10 +46,7 @@ public enum ProblemCode {
   NOT_ANNOUNCED(Topic.SPEAKER, Severity.WARNING),
 
   // Table: peers
-  /**
-   * No datagram arrives from the peer. Check the peer's speaker, its `peers` and [the
-   * firewall](../guides/firewalls.md).
-   */
+  /** Check the peer's speaker, its `peers` and [the firewall](../guides/firewalls.md). */
   PEER_SILENT(Topic.PEER_PATH, Severity.FAILURE),
   /** Open the speakers' UDP port in that direction. */
   UDP_BLOCKED_OUTBOUND(Topic.PEER_PATH, Severity.FAILURE, Blame.KEEPS_OUT),
@@ -61,7 +58,7 @@ public enum ProblemCode {
   CLOCK_OFFSET(Topic.PEER_CLOCK, Severity.FAILURE, Blame.KEEPS_OUT),
   /** A speaker's `node` differs from its entry in `peers`. */
   NODE_NAME_MISMATCH(Topic.SETTINGS, Severity.FAILURE, Blame.KEEPS_OUT),
-  /** Two speakers have one name. Rename one. */
+  /** Rename one of the two speakers. */
   DUPLICATE_NODE_NAME(Topic.SETTINGS, Severity.FAILURE, Blame.KEEPS_OUT),
   /** Add the host to `peers`, or stop it (a hint). */
   UNEXPECTED_SENDER(Topic.SETTINGS, Severity.WARNING, Blame.NO_NODE),
@@ -97,21 +94,21 @@ public enum ProblemCode {
   SPEAKER_STUCK(Topic.SPEAKER, Severity.FAILURE),
 
   // Table: links
-  /** The link fails its check. Check the switch port's VLAN, uplink and spanning tree state. */
+  /** Check the switch port's VLAN, uplink and spanning tree state. */
   LINK_DEAD(Topic.ADDRESSES, Severity.FAILURE),
   /** No node gets a reply on this link. Check the switch, and give a pair a witness. */
   LINK_SILENT(Topic.ADDRESSES, Severity.FAILURE),
-  /** The kernel cannot send replies. Restore the route. */
+  /** Restore the route for the replies. */
   LINK_NO_ROUTE(Topic.ADDRESSES, Severity.FAILURE),
   /** Restore the link's address. If you removed the subnet everywhere, restart the speakers. */
   ADDRESS_LOST(Topic.ADDRESSES, Severity.FAILURE),
   /** The node owns an IP of another subnet. Make a node of that subnet eligible. */
   OWNER_OFF_SEGMENT(Topic.SPEAKER, Severity.FAILURE),
-  /** The node fails a service probe. Check its firewall, server or service proxy. */
+  /** Check the node's firewall, server or service proxy. */
   SERVICE_PROBE_FAILED(Topic.SPEAKER, Severity.FAILURE),
   /** A port fails its clients, and no node is better. Check the firewalls and the servers. */
   SERVICE_UNREACHABLE(Topic.SPEAKER, Severity.FAILURE),
-  /** The node's kube-proxy cannot apply changes. Read its log, and restart it. */
+  /** Read the log of the node's kube-proxy, and restart it. */
   SERVICE_PROXY_UNHEALTHY(Topic.SPEAKER, Severity.FAILURE),
   /**
    * A [router](../explanation/failover.md#routers-that-ignore-gratuitous-arp) does not send an IP's
@@ -124,14 +121,14 @@ public enum ProblemCode {
    */
   PROVIDER_PENDING(Topic.SPEAKER, Severity.WARNING),
   PROVIDER_UNROUTED(Topic.SPEAKER, Severity.FAILURE),
-  /** The node cannot start its `routeCommand`, so a failover to it would fail. */
+  /** The node cannot start its `routeCommand`. */
   ROUTE_COMMAND_UNUSABLE(Topic.SPEAKER, Severity.FAILURE),
   /**
    * [Another machine uses a service IP](../guides/troubleshooting.md#another-machine-has-the-ip).
    * `peer` is its MAC address.
    */
   ADDRESS_CONFLICT(Topic.ANNOUNCERS, Severity.FAILURE, Blame.NO_NODE),
-  /** The witness does not answer. Check that host, or correct `witness`. */
+  /** Check the witness, or correct `witness`. */
   WITNESS_SILENT(Topic.ADDRESSES, Severity.FAILURE),
   /**
    * A lone node serves on [weaker evidence](../explanation/failures.md#only-a-neighbour-answers).
@@ -196,19 +193,13 @@ public enum ProblemCode {
   ADDRESS_IS_GATEWAY(Topic.ADDRESSES, Severity.WARNING),
 
   // Table: routes
-  /**
-   * The kernel refuses a route, or the host lacks its interface or address. The message has the
-   * cause.
-   */
+  /** The kernel refuses a route, or the host lacks its interface or address. */
   ROUTE_FAILED(Topic.SPEAKER, Severity.FAILURE),
   /** Some IPv4 routes would outlive a killed speaker. Install iproute2. */
   ROUTE_UNGUARDED(Topic.SPEAKER, Severity.FAILURE),
-  /**
-   * A [`gateway`](../guides/second-network.md) cannot carry the replies. The message names the
-   * cause.
-   */
+  /** A [`gateway`](../guides/second-network.md) cannot carry the replies. */
   GATEWAY_UNREACHABLE(Topic.ADDRESSES, Severity.FAILURE),
-  /** The speaker cannot write the rules for a `gateway`. The message names the cause. */
+  /** The speaker cannot write the rules for a `gateway`. */
   GATEWAY_RULES_REFUSED(Topic.ADDRESSES, Severity.FAILURE),
 
   // Table: connections
@@ -220,9 +211,9 @@ public enum ProblemCode {
   CONNECTIONS_NOT_LISTED(Topic.CONNECTIONS, Severity.WARNING),
   /** Load the named kernel modules. On Talos, set `connections.drain: 0s`. */
   CONNECTIONS_NO_DUP(Topic.CONNECTIONS, Severity.WARNING),
-  /** This host drops forwarded packets. Let its firewall accept untracked output. */
+  /** Let this host's firewall accept untracked output. */
   CONNECTIONS_OUTPUT_FILTERED(Topic.CONNECTIONS, Severity.WARNING),
-  /** The queueing discipline `fq` can drop forwarded packets. Use `fq_codel`. */
+  /** Replace `fq`, which can drop forwarded packets, with `fq_codel`. */
   CONNECTIONS_QDISC_FQ(Topic.CONNECTIONS, Severity.WARNING),
   /** Large receive offload can stall forwarded uploads. Turn it off. */
   CONNECTIONS_LRO(Topic.CONNECTIONS, Severity.WARNING),
@@ -240,7 +231,7 @@ public enum ProblemCode {
   CONNECTIONS_RULES_REFUSED(Topic.CONNECTIONS, Severity.WARNING),
   /** An eBPF proxy bypasses netfilter, or an egress policy refuses the service IPs. */
   CONNECTIONS_EBPF(Topic.CONNECTIONS, Severity.WARNING),
-  /** The peer does not forward. Upgrade it, give it the setting, or read its problems. */
+  /** Upgrade the peer, give it the setting, or read its problems. */
   CONNECTIONS_PEER_UNABLE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
   /** See [the limits](../guides/connections.md#limits). */
   CONNECTIONS_NO_SEGMENT(Topic.CONNECTIONS, Severity.WARNING),
@@ -254,21 +245,21 @@ public enum ProblemCode {
   CONNECTIONS_LIST_FULL(Topic.CONNECTIONS, Severity.WARNING),
 
   // Table: balance
-  /** The owners serve alone. Upgrade the named speaker. */
+  /** Upgrade the named speaker. */
   BALANCE_OLDER_SPEAKER(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
-  /** The node does not offer to serve. Give all nodes the same `balance`. */
+  /** Give all nodes the same `balance`. */
   BALANCE_NODE_IDLE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
   /** Give the node the default route or `gateway` that the others have on the IP's link. */
   BALANCE_NO_RETURN_ROUTE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
-  /** The kernel refuses to divide the flows. Load the module `nft_hash`. */
+  /** Load the module `nft_hash`. */
   BALANCE_RULES_REFUSED(Topic.CONNECTIONS, Severity.WARNING),
   /** IPVS takes the flows. Use another mode of kube-proxy, or turn `balance` off. */
   BALANCE_FLOWS_TAKEN(Topic.CONNECTIONS, Severity.WARNING),
-  /** The node fails clients that the owner serves. Let its firewall and policies admit them. */
+  /** Let the node's firewall and policies admit the clients that the owner serves. */
   BALANCE_CLIENTS_FAIL(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
 
   // Table: bgp
-  /** The message names the cause. A wrong password looks like a port that does not answer. */
+  /** A session is down. A wrong password looks like a port that does not answer. */
   BGP_SESSION_DOWN(Topic.BGP, Severity.FAILURE),
   /** A new hold time needs a new session. Restart the speakers one at a time. */
   BGP_HOLD_TIME_PENDING(Topic.BGP, Severity.WARNING),
@@ -339,7 +330,7 @@ public enum ProblemCode {
   DEAD_NODE_MARKING_ENDED(Topic.SPEAKER, Severity.FAILURE),
   /** The message says what this node lacks. */
   DEAD_PODS_NOT_AVOIDED(Topic.SPEAKER, Severity.FAILURE),
-  /** New requests avoid the named node's Pods. The message says what may still fail. */
+  /** New requests avoid the named node's Pods. */
   DEAD_PODS_AVOIDED(Topic.SPEAKER, Severity.WARNING, Blame.NO_NODE),
 
   // The defaults for the codes of a newer speaker.

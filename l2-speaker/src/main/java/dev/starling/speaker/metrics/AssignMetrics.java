@@ -29,11 +29,11 @@ final class AssignMetrics {
   private static final Metric FAILED =
       TABLE.counter(
           "starling_allocator_failed_requests_total",
-          "Requests of the allocator that the API server refused or did not answer.");
+          "Refused or unanswered requests of the allocator.");
   private static final Metric FINDINGS =
       TABLE.gauge(
           "starling_allocator_findings",
-          "Services that do not have the IPs that they should, by cause. Only the leader has it.",
+          "Services that lack the IPs that they should have. Only the leader has it.",
           "cause");
   private static final Metric PENDING =
       TABLE.gauge(
@@ -43,7 +43,7 @@ final class AssignMetrics {
   private static final Metric ADDRESSES =
       TABLE.gauge(
           "starling_pool_addresses",
-          "Addresses of the pool, by family: ipv4 or ipv6. Only the leader has it.",
+          "The pool's ipv4 or ipv6 addresses. Only the leader has it.",
           "pool",
           "family");
   private static final Metric IN_USE =

@@ -17,8 +17,7 @@ final class BgpMetrics {
           "1 while the BGP session is established. `peer` is its address or interface.",
           "peer");
   private static final Metric SESSION_DROPS =
-      TABLE.counter(
-          "starling_bgp_session_drops_total", "Times that the established session ended.", "peer");
+      TABLE.counter("starling_bgp_session_drops_total", "Ends of the established session.", "peer");
   private static final Metric PREFIXES =
       TABLE.gauge(
           "starling_bgp_prefixes_sent", "Prefixes that the peer has from this node.", "peer");
@@ -35,7 +34,7 @@ final class BgpMetrics {
   private static final Metric WITHHELD =
       TABLE.gauge(
           "starling_bgp_routes_withheld",
-          "Service IPs that this node does not announce to routers, by reason.",
+          "Service IPs that this node withholds from routers.",
           "reason");
   private static final Metric IP_ANNOUNCED =
       TABLE.gauge(
@@ -49,9 +48,7 @@ final class BgpMetrics {
           "The MED of this node's routes; 0 while fast withdrawal is inactive.");
   private static final Metric REJECTED =
       TABLE.gauge(
-          "starling_bgp_rejected",
-          "Faulty peers and objects that have no effect, by reason.",
-          "reason");
+          "starling_bgp_rejected", "Faulty peers and objects that have no effect.", "reason");
   private static final Metric BFD_UP =
       TABLE.gauge("starling_bfd_session_up", "1 while the BFD session is up.", "peer");
   private static final Metric BFD_SHUTDOWN =
@@ -62,7 +59,7 @@ final class BgpMetrics {
   private static final Metric BFD_CHANGES =
       TABLE.counter(
           "starling_bfd_session_changes_total",
-          "Times that the BFD session went up or down.",
+          "Changes of the BFD session to up or down.",
           "peer",
           "to");
   private static final Metric BFD_PACKETS =
@@ -74,13 +71,11 @@ final class BgpMetrics {
   private static final Metric DAEMON_UP =
       TABLE.gauge(
           "starling_frr_daemon_up",
-          "1 while the speaker is connected to a daemon of FRR that it needs.",
+          "1 while the speaker is connected to a needed daemon.",
           "daemon");
   private static final Metric DAEMON_RESTARTS =
       TABLE.counter(
-          "starling_frr_daemon_restarts_total",
-          "Times that the connection to the daemon was lost.",
-          "daemon");
+          "starling_frr_daemon_restarts_total", "Lost connections to the daemon.", "daemon");
   private static final Metric ERRORS =
       TABLE.counter("starling_frr_errors_total", "Commands and connections to FRR that failed.");
 

@@ -23,8 +23,8 @@ final class ConnectionMetrics {
   private static final Metric PATH =
       TABLE.gauge(
           "starling_connection_path_up",
-          "1 if the test of the forwarding path to a peer has passed, 0 if it has failed. An"
-              + " untested path has no series.",
+          "1 if the forwarding path has passed its test, 0 if it has failed; absent if"
+              + " untested.",
           "peer",
           "link",
           "family");

@@ -8,12 +8,11 @@ final class DampingMetrics {
 
   static final Metric IMPOSED =
       TABLE.counter(
-          "starling_failback_delays_total",
-          "Failback delays that repeated failures have imposed on this node or on one of its services.");
+          "starling_failback_delays_total", "Damping delays of this node or its services.");
   private static final Metric LONGEST =
       TABLE.gauge(
           "starling_failback_delay_seconds",
-          "The full length of the longest such delay that is in force, or 0.");
+          "The full length of the longest such delay in force, or 0.");
 
   private DampingMetrics() {}
 

@@ -13,7 +13,7 @@ final class DeadNodeMetrics {
   private static final Metric WRITES =
       TABLE.counter(
           "starling_dead_node_writes_total",
-          "Attempts to mark a Pod of a dead node, by result: marked, logged, gone, refused or failed.",
+          "Attempts to mark a dead node's Pod: marked, logged, gone, refused or failed.",
           "result");
   private static final Metric SKIPS =
       TABLE.counter(

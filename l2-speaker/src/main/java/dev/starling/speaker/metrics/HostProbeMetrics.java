@@ -14,8 +14,7 @@ final class HostProbeMetrics {
   private static final Metric ACTIVE =
       TABLE.gauge(
           "starling_host_probe_active",
-          "1 while the host probe is in use: every member has the setting, and there are"
-              + " three or more.");
+          "1 while there are three or more members, all with the host probe.");
   private static final Metric HOSTS =
       TABLE.gauge(
           "starling_host_probe_hosts",
@@ -25,8 +24,7 @@ final class HostProbeMetrics {
       TABLE.counter("starling_host_probes_total", "Echo requests that the host probe has sent.");
   private static final Metric CHECKS =
       TABLE.counter(
-          "starling_host_probe_checks_total",
-          "Times that a kernel was probed because a heartbeat was late.");
+          "starling_host_probe_checks_total", "Checks of a kernel after a late heartbeat.");
   private static final Metric REPORTS =
       TABLE.counter(
           "starling_host_probe_reports_total",

@@ -8,24 +8,19 @@ public final class Metrics {
   private static final MetricTable TABLE = new MetricTable();
 
   static final Metric STATE =
-      TABLE.gauge(
-          "starling_state", "1 for the state that the speaker is in, 0 for the others.", "state");
+      TABLE.gauge("starling_state", "1 for the speaker's state, 0 for the others.", "state");
   static final Metric STATE_CHANGES =
       TABLE.counter("starling_state_changes_total", "Times entered.", "state");
   static final Metric START_TIME =
       TABLE.gauge("starling_start_time_seconds", "When the speaker started, in Unix time.");
   static final Metric PROBLEMS =
       TABLE.gauge(
-          "starling_problems",
-          "1 while the speaker diagnoses the problem; `starling status` gives the remedy.",
-          "cause",
-          "peer");
+          "starling_problems", "1 while the speaker diagnoses the problem.", "cause", "peer");
   static final Metric PERMIT_HELD =
       TABLE.gauge("starling_permit_held", "1 while the speaker may answer.");
   static final Metric PERMIT_LOST =
       TABLE.counter("starling_permit_lost_total", "Times the permit was lost.");
-  static final Metric VIEW_MEMBERS =
-      TABLE.gauge("starling_view_members", "Members of the view in force.");
+  static final Metric VIEW_MEMBERS = TABLE.gauge("starling_view_members", "Members of the view.");
   static final Metric EXPECTED =
       TABLE.gauge("starling_expected_speakers", "Speakers that ought to exist.");
   static final Metric VIEWS =
@@ -41,17 +36,13 @@ public final class Metrics {
           "ip");
   static final Metric SERVICE_IPS = TABLE.gauge("starling_service_ips", "Service IPs configured.");
   static final Metric UNOWNED_IPS =
-      TABLE.gauge(
-          "starling_unowned_ips",
-          "Service IPs without an owner in this view, by reason.",
-          "reason");
-  static final Metric CLAIMS =
-      TABLE.counter("starling_claims_total", "IPs claimed, by cause.", "cause");
+      TABLE.gauge("starling_unowned_ips", "Service IPs without an owner in this view.", "reason");
+  static final Metric CLAIMS = TABLE.counter("starling_claims_total", "IPs claimed.", "cause");
   static final Metric RELEASES = TABLE.counter("starling_releases_total", "IPs released.");
   static final Metric FAILOVER =
       TABLE.histogram(
           "starling_failover_duration_seconds",
-          "From the last that was heard of the old owner to our first frame.",
+          "From the old owner's last message to this node's first frame.",
           "cause");
   static final Metric FAILOVER_MAX =
       TABLE.gauge(
@@ -83,14 +74,13 @@ public final class Metrics {
   static final Metric CHECK_DURATION =
       TABLE.gauge(
           "starling_check_duration_seconds",
-          "How long the last run of a health check took.",
+          "Duration of the check's last run.",
           "service",
           "check");
   static final Metric SERVICE_DOWN =
       TABLE.gauge(
           "starling_service_down",
-          "1 if more than minor checks of the service fail on this node. Only a node that announces"
-              + " the service has it.",
+          "1 if more than minor checks fail; only on nodes that announce the service.",
           "service");
   static final Metric COMMAND_FAILED =
       TABLE.gauge(
@@ -110,7 +100,8 @@ public final class Metrics {
   static final Metric LINK_NEEDED =
       TABLE.gauge(
           "starling_link_needed",
-          "1 if a service needs the link on this node, or the link has been usable; 0 for a spare.",
+          "1 if the link has been usable since the start, if a service names it, or if"
+              + " it is in the subnet of a service that names none.",
           "link");
   static final Metric LINK_CHANGES =
       TABLE.counter("starling_link_changes_total", "Changes of a link.", "link");
@@ -122,27 +113,18 @@ public final class Metrics {
           "family");
   static final Metric FRAMES_DROPPED =
       TABLE.counter(
-          "starling_frames_dropped_total",
-          "Frames seen and not answered, by reason.",
-          "link",
-          "reason");
+          "starling_frames_dropped_total", "Frames seen and not answered.", "link", "reason");
   static final Metric ANNOUNCEMENTS =
-      TABLE.counter(
-          "starling_announcements_total",
-          "Gratuitous ARP frames and unsolicited neighbour advertisements sent.");
+      TABLE.counter("starling_announcements_total", "Gratuitous ARP and NDP frames sent.");
   static final Metric CONFLICTS =
       TABLE.counter(
           "starling_conflicts_total",
           "Claims of owned IPs by other hosts; at most one in ten seconds for each IP.",
           "link");
   static final Metric DATAGRAMS_DROPPED =
-      TABLE.counter(
-          "starling_datagrams_dropped_total",
-          "Datagrams of other speakers, or of strangers, refused.",
-          "reason");
+      TABLE.counter("starling_datagrams_dropped_total", "Datagrams refused.", "reason");
   static final Metric BAD_MESSAGES =
-      TABLE.counter(
-          "starling_bad_messages_total", "Messages of other speakers that could not be read.");
+      TABLE.counter("starling_bad_messages_total", "Unreadable messages of other speakers.");
   static final Metric ADDRESS_ERRORS =
       TABLE.counter(
           "starling_address_errors_total",
@@ -150,43 +132,37 @@ public final class Metrics {
   static final Metric KEY_HOLDERS =
       TABLE.gauge(
           "starling_key_holders",
-          "This speaker, plus the other members whose newest key is this one.",
+          "This speaker, plus the other members whose newest key it is.",
           "key_id");
   static final Metric CONFIG_RELOADS =
       TABLE.counter("starling_config_reload_total", "Configurations applied or refused.", "result");
   static final Metric CONFIG_REFUSED =
-      TABLE.gauge(
-          "starling_config_refused",
-          "1 while the settings files differ from what is in force, because they were refused.");
+      TABLE.gauge("starling_config_refused", "1 while the changed settings files are refused.");
   static final Metric LOST =
       TABLE.counter(
-          "starling_lost_total",
-          "Events, questions and notes dropped since a queue was full, by kind.",
-          "kind");
+          "starling_lost_total", "Events, questions and notes dropped from a full queue.", "kind");
   static final Metric QUEUE_DEPTH =
       TABLE.gauge("starling_queue_depth", "Events that wait for the loop.");
   static final Metric LOOP_LAG =
       TABLE.gauge("starling_loop_lag_seconds", "How long the last event waited for the loop.");
   static final Metric STRAINED =
-      TABLE.gauge(
-          "starling_strained",
-          "1 while this speaker is short of CPU, so that its timers are often late.");
+      TABLE.gauge("starling_strained", "1 while this speaker is short of CPU.");
   static final Metric KUBERNETES_WATCHING =
       TABLE.gauge(
           "starling_kubernetes_watching",
           "1 while the watch of this kind works. The `starling_kubernetes` metrics need Kubernetes.",
           "kind");
   static final Metric KUBERNETES_OBJECTS =
-      TABLE.gauge("starling_kubernetes_objects", "Objects of the cluster that are known.", "kind");
+      TABLE.gauge("starling_kubernetes_objects", "Known objects of the cluster.", "kind");
   static final Metric KUBERNETES_LEFT_OUT =
       TABLE.gauge(
           "starling_kubernetes_left_out",
-          "Objects that are left out, since they find no room or have too many labels; 2000 at most.",
+          "Objects that find no room or have too many labels; 2000 at most.",
           "kind");
   static final Metric KUBERNETES_REQUESTS =
       TABLE.counter(
           "starling_kubernetes_requests_total",
-          "Requests to the API server. The verb `ping` is the check of the connection.",
+          "Requests to the API server. The verb `ping` checks the connection.",
           "verb");
   static final Metric KUBERNETES_SNAPSHOTS =
       TABLE.counter(
@@ -194,14 +170,14 @@ public final class Metrics {
   static final Metric KUBERNETES_WRITES =
       TABLE.counter(
           "starling_kubernetes_writes_total",
-          "Attempts to write to the API server: status, event or key, and how it went; writer and"
-              + " ended once a fault of the program has ended them.",
+          "Attempts to write a status, event or key; writer and ended once a bug has"
+              + " ended them.",
           "kind",
           "result");
   static final Metric NOT_ANNOUNCED =
       TABLE.gauge(
           "starling_kubernetes_not_announced",
-          "Services and parts of objects that are not announced as the cluster asks, by reason.",
+          "Services and parts of objects that are not announced as asked.",
           "reason");
 
   /** Every metric, in the order of the page's table. */

@@ -10,14 +10,14 @@ final class RestartMetrics {
   static final Metric ENDED =
       TABLE.counter(
           "starling_restart_graces_total",
-          "Restart graces of peers that have ended, by result. After any but `returned` the IPs move.",
+          "Ended restart graces of peers. After any but `returned` the IPs move.",
           "result");
   private static final Metric RUNNING =
       TABLE.gauge("starling_restarting_nodes", "Peers that are within their restart grace.");
   private static final Metric PROXIED =
       TABLE.gauge(
           "starling_proxied_ips",
-          "IPs that this node answers for with the MAC address of a restarting node.");
+          "IPs that this node answers for with a restarting node's MAC address.");
 
   private RestartMetrics() {}
 

@@ -9,7 +9,7 @@ final class StallMetrics {
   static final Metric ENDED =
       TABLE.counter(
           "starling_stalls_total",
-          "Stalls of observed peers that have ended, by outcome. After any but `resumed` the IPs may move.",
+          "Ended stalls of observed peers. After any but `resumed` the IPs may move.",
           "outcome");
   static final Metric SECONDS =
       TABLE.counter("starling_stall_seconds_total", "The total length of those stalls.", "outcome");

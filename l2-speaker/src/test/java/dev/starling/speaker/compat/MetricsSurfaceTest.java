@@ -93,10 +93,12 @@ class MetricsSurfaceTest {
         Files.readAllLines(Baseline.repository().resolve("docs/reference/metrics.md"))) {
       if (row.startsWith("| `starling_")) {
         String[] cells = row.replace("`", "").split(" *\\| *", -1);
-        lines.add(cells[1] + " is " + cells[2]);
-        if (!cells[3].isEmpty()) {
-          for (String label : cells[3].split(", *", -1)) {
-            lines.add(cells[1] + " has " + label);
+        String name = cells[1].replace(" (histogram)", "");
+        String unmarked = name.endsWith("_total") ? "counter" : "gauge";
+        lines.add(name + " is " + (name.equals(cells[1]) ? unmarked : "histogram"));
+        if (!cells[2].isEmpty()) {
+          for (String label : cells[2].split(", *", -1)) {
+            lines.add(name + " has " + label);
           }
         }
       }

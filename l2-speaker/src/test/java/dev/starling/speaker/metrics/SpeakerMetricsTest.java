@@ -301,12 +301,15 @@ class SpeakerMetricsTest {
   @Test
   void thePageHasTheTable() throws IOException {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("Metric", "Kind", "Labels", "Meaning"));
+    rows.add(List.of("Metric", "Labels", "Meaning"));
     for (Metric metric : Metrics.ALL) {
+      String kind = metric.type().name().toLowerCase(Locale.ROOT);
+      assertThat(kind.equals("counter"))
+          .as("the page says that only counters end in _total: %s", metric.title())
+          .isEqualTo(metric.title().endsWith("_total"));
       rows.add(
           List.of(
-              "`" + metric.title() + "`",
-              metric.type().name().toLowerCase(Locale.ROOT),
+              "`" + metric.title() + "`" + (kind.equals("histogram") ? " (histogram)" : ""),
               String.join(", ", metric.labels()),
               metric.doc()));
     }

@@ -27,7 +27,7 @@ final class BalanceReader {
   static final Setting HASH =
       ROWS.row("balance.hash", Kind.BALANCE_HASH)
           .byDefault("flow")
-          .doc("`client` hashes the client's address alone, so that its flows reach one node.");
+          .doc("`client` sends all flows of an address to one node.");
   private static final Setting WEIGHTS =
       ROWS.row("balance.weights", Kind.WEIGHTS, 0, Balance.WEIGHT_MAX)
           .otherwise("`1` for each node")

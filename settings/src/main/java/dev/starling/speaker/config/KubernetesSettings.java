@@ -35,7 +35,7 @@ final class KubernetesSettings {
       ROWS.row("kubeconfig", Kind.TEXT, 1, 4_096)
           .otherwise("as a Pod does")
           .needsRestart()
-          .doc("A kubeconfig file, used in place of the service account.");
+          .doc("A kubeconfig file, instead of the service account.");
   static final Setting METALLB_NAMESPACE =
       ROWS.row("metallbNamespace", Kind.TEXT, 1, 63)
           .otherwise("`namespace`")
@@ -51,8 +51,8 @@ final class KubernetesSettings {
           .byDefault("memberlist")
           .needsRestart()
           .doc(
-              "Secret whose `secretkey` is the key. The speaker watches it, because the"
-                  + " kubelet may update `keyFile` a minute late. If empty, only the file counts.");
+              "Secret whose `secretkey` is the key. If empty, only `keyFile` counts, which"
+                  + " may be a minute late.");
   static final Setting LOAD_BALANCER_CLASS =
       ROWS.row("loadBalancerClass", Kind.TEXT, 1, 253)
           .otherwise("Services without one")
@@ -107,8 +107,7 @@ final class KubernetesSettings {
   static final Setting POOL_POLICY =
       ROWS.row("pools[].policy", Kind.CHOICE)
           .byDefault("available")
-          .doc(
-              "As `services[].policy`, for the Services that have no annotation `starling.dev/policy`.");
+          .doc("As `services[].policy`. A Service's `starling.dev/policy` overrides it.");
   static final Setting STATUS =
       ROWS.row("status", Kind.FLAG)
           .byDefault("true")
@@ -124,9 +123,7 @@ final class KubernetesSettings {
   static final Setting CACHE_FILE =
       ROWS.row("cacheFile", Kind.TEXT, 1, 4_096)
           .needsRestart()
-          .doc(
-              "File that keeps the last known peers and services, so that a start needs no API"
-                  + " server.");
+          .doc("File of the last plan, for a start without the API server.");
   static final Setting AUTO_ROTATE =
       ROWS.row("autoRotate", Kind.DURATION, 600_000, 366L * 24 * 3_600_000)
           .otherwise("`" + Variables.AUTO_ROTATE + "`, then never")

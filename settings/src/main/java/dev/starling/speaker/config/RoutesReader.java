@@ -22,8 +22,8 @@ final class RoutesReader {
   static final Setting ROUTES =
       ROWS.row("routes", Kind.SECTIONS, 0, ROUTES_MAX)
           .doc(
-              "[Kernel routes](../guides/addresses.md#routes) that only the owner has. At most 256"
-                  + " in all services together.");
+              "[Kernel routes](../guides/addresses.md#routes) that only the owner has. At"
+                  + " most 256 in all.");
   private static final Setting TO =
       ROWS.row("routes[].to", Kind.TEXT, 1, 64)
           .required()
@@ -33,7 +33,7 @@ final class RoutesReader {
   private static final Setting INTERFACE =
       ROWS.row("routes[].interface", Kind.NAME, 1, 15)
           .otherwise("the link of `via`")
-          .doc("The link by which the packets leave.");
+          .doc("The outgoing link.");
   private static final Setting SOURCE =
       ROWS.row("routes[].source", Kind.ADDRESS)
           .otherwise("the kernel's choice")
@@ -45,7 +45,7 @@ final class RoutesReader {
   private static final Setting TABLE =
       ROWS.row("routes[].table", Kind.INTEGER, 1, U32_MAX)
           .otherwise("`254`, the main table")
-          .doc("The number of the routing table.");
+          .doc("The routing table.");
   private static final Setting ON_LINK =
       ROWS.flag("routes[].onLink").doc("Accepts a gateway outside the subnets of `interface`.");
 

@@ -29,12 +29,12 @@ public final class Settings {
 
   static final Setting NODE =
       ROWS.row("node", Kind.NAME, 1, 253)
-          .otherwise("`STARLING_NODE` of the environment, then the host name")
+          .otherwise("`STARLING_NODE`, then the host name")
           .needsRestart()
           .doc("Name of this node. The election hashes it, so a renamed node owns other IPs.");
   static final Setting BIND =
       ROWS.row("bind", Kind.ADDRESS)
-          .otherwise("`STARLING_BIND` of the environment, then the address of this node in `peers`")
+          .otherwise("`STARLING_BIND`, then the address of this node in `peers`")
           .needsRestart()
           .doc("This node's address for traffic between speakers.");
   static final Setting PORT =
@@ -50,9 +50,7 @@ public final class Settings {
   static final Setting PEERS =
       ROWS.row("peers", Kind.SECTIONS, 1, 1_024)
           .otherwise("required, or `oneNodeCluster: true`, or `kubernetes`")
-          .doc(
-              "The expected speakers, which define the quorum. A node skips its own entry, so"
-                  + " one list serves all hosts.");
+          .doc("The expected speakers, which define the quorum. One list serves all hosts.");
   static final Setting PEER_NAME =
       ROWS.row("peers[].name", Kind.NAME, 1, 253).required().doc("The peer's `node`.");
   static final Setting PEER_ADDRESS =
@@ -78,11 +76,11 @@ public final class Settings {
   static final Setting SERVICE_NAME =
       ROWS.row("services[].name", Kind.NAME, 1, 253)
           .required()
-          .doc("Name of the service, for people. It may have spaces.");
+          .doc("Name of the service. It may have spaces.");
   static final Setting SERVICE_IPS =
       ROWS.row("services[].ips", Kind.ADDRESSES, 1, MAX_IPS)
           .required()
-          .doc("Its IPs, of either family. At most 20000 in all services together.");
+          .doc("Its IPs, of either family. At most 20000 in all services.");
   static final Setting IP_ADDRESS =
       ROWS.row("services[].ips[].ip", Kind.ADDRESS)
           .required()
@@ -95,7 +93,7 @@ public final class Settings {
   static final Setting SERVICE_INTERFACES =
       ROWS.row("services[].interfaces", Kind.NAMES, 1, 16)
           .otherwise("the link that has `bind`")
-          .doc("Links to answer on. A node where none of them is usable cannot own the IPs.");
+          .doc("Links to answer on. An owner needs a usable one.");
   static final Setting SERVICE_GATEWAY =
       ROWS.row("services[].gateway", Kind.ADDRESSES, 1, 2)
           .otherwise("the host's routes")
@@ -115,14 +113,14 @@ public final class Settings {
       ROWS.row("services[].policy", Kind.CHOICE)
           .byDefault("available")
           .doc(
-              "In a partition, `available` lets each side serve its own clients, and `unique`"
-                  + " only the side with a quorum.");
+              "In a partition, each side serves an `available` IP, and only a quorum a"
+                  + " `unique` one.");
   static final Setting SERVICE_ADDRESS =
       ROWS.row("services[].address", Kind.ADDRESS_MODE)
           .byDefault("none", "`none`; `owner` with `balance` or `routeCommand`")
           .doc(
-              "Where the speaker [adds the IPs to the host](../guides/addresses.md). All"
-                  + " modes but `none` need CAP_NET_ADMIN.");
+              "Where the speaker [adds the IPs](../guides/addresses.md). All modes but"
+                  + " `none` need CAP_NET_ADMIN.");
   static final Setting SERVICE_TOGETHER =
       ROWS.flag("services[].together").doc("Gives all IPs of the service one owner.");
   static final Setting SERVICE_PREFER =
@@ -133,8 +131,8 @@ public final class Settings {
       ROWS.row("services[].failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
           .otherwise("`failback`")
           .doc(
-              "How long a node that returns or recovers leaves the IPs with a healthy owner, or"
-                  + " `never`. If neither is set, a check with `when: owner` selects `never`.");
+              "How long a node that returns or recovers leaves the IPs with a healthy"
+                  + " owner, or `never`. If neither is set, `when: owner` selects `never`.");
 
   static {
     ROWS.row("services[].connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
@@ -166,14 +164,12 @@ public final class Settings {
       ROWS.row("failbackDamping", Kind.FLAG)
           .fromVariable(Variables.FAILBACK_DAMPING, "true")
           .doc(
-              "A node that keeps failing gets its IPs back after a [growing"
-                  + " delay](../guides/placement.md#damping).");
+              "[Delays the failback](../guides/placement.md#damping) to a node that keeps"
+                  + " failing.");
   static final Setting SERVICE_PROBES =
       ROWS.row("serviceProbes", Kind.FLAG)
           .byDefault("true")
-          .doc(
-              "Lets the peers [probe this node's services](../explanation/service-probes.md), and"
-                  + " ranks it last where it fails and they pass.");
+          .doc("Lets the peers [probe this node's services](../explanation/service-probes.md).");
   static final Setting SPREAD =
       ROWS.row("spread", Kind.SPREAD)
           .byDefault("hash")
@@ -194,24 +190,22 @@ public final class Settings {
           .otherwise("the default gateway of the link")
           .doc(
               "Neighbours that the speaker probes to [test its"
-                  + " links](../explanation/link-checks.md). One reply is enough. A speaker or a"
-                  + " service IP never counts as a witness.");
+                  + " links](../explanation/link-checks.md). One reply is enough. Speakers and"
+                  + " service IPs never count.");
   static final Setting DRAIN = ROWS.flag("drain").doc("[Drains](../guides/drain.md) this node.");
   static final Setting DETECTION_INTERVAL =
       ROWS.row("detection.interval", Kind.DURATION, 5, 5_000)
           .byDefault("50ms")
           .needsRestart()
-          .doc(
-              "Time between heartbeats. A shorter time tolerates more loss, and costs more"
-                  + " datagrams.");
+          .doc("Time between heartbeats. A shorter time tolerates more loss.");
   static final Setting DETECTION_TIMEOUT =
       ROWS.row("detection.timeout", Kind.DURATION, 20, 60_000)
           .byDefault("200ms")
           .needsRestart()
           .doc(
-              "Silence after which an observer suspects a member: at least 3.34 intervals. A"
-                  + " shorter time speeds up failover, and risks false ones. Use one value on all"
-                  + " nodes, or a node that is cut off may answer until the longest has passed.");
+              "Silence after which an observer suspects a member: at least 3.34 intervals."
+                  + " A shorter time risks false failovers. Use one value on all nodes, or a node"
+                  + " that is cut off may answer until the longest has passed.");
   static final Setting DETECTION_OBSERVERS =
       ROWS.row("detection.observers", Kind.INTEGER, 1, 16)
           .byDefault("4", "`4`; with Kubernetes `16` while an older speaker is a member")
@@ -238,20 +232,18 @@ public final class Settings {
           .byDefault("1s")
           .needsRestart()
           .doc(
-              "How long a starting speaker waits for missing peers. A longer time lowers the"
-                  + " risk that it takes an IP from a live owner.");
+              "How long a starting speaker waits for missing peers. A longer time protects"
+                  + " live owners.");
   static final Setting RESTART_GRACE =
       ROWS.row("restartGrace", Kind.DURATION, 0, 240_000)
           .fromVariable(Variables.RESTART_GRACE, "0s")
           .doc(
-              "How long this node keeps its IPs while its speaker restarts or has crashed, such as"
-                  + " `30s`; at least `1s`, or `0s` for never. No health check runs meanwhile.");
+              "How long this node keeps its IPs while its speaker restarts or has crashed:"
+                  + " at least `1s`, or `0s`. No health check runs meanwhile.");
   static final Setting REALTIME =
       ROWS.flag("realtime")
           .needsRestart()
-          .doc(
-              "Requests real-time priority (SCHED_RR), so that a busy node delays the speaker"
-                  + " less. It has no effect without CAP_SYS_NICE.");
+          .doc("Requests real-time priority (SCHED_RR), for busy nodes. Needs CAP_SYS_NICE.");
   static final Setting HTTP_ADDRESS =
       ROWS.row("http.address", Kind.ADDRESS)
           .fromVariable(Variables.HTTP_ADDRESS, "127.0.0.1")
@@ -266,8 +258,7 @@ public final class Settings {
       ROWS.row("http.hosts", Kind.NAMES, 0, 64)
           .byDefault("none")
           .doc(
-              "More host names under which a browser may open the"
-                  + " [status page](../guides/status-page.md#host-names)."
+              "More host names for the [status page](../guides/status-page.md#host-names)."
                   + " IP addresses, `localhost` and the node's name always work.");
 
   static {
@@ -281,16 +272,15 @@ public final class Settings {
           .fromVariable(Variables.DEAD_NODES, "ignore")
           .needsRestart()
           .doc(
-              "With `mark`, the Pods on a [dead node](../guides/dead-nodes.md) are set to not"
-                  + " ready, for Services"
-                  + " that opt in. `log` only logs which Pods that would be.");
+              "`mark` sets a [dead node's](../guides/dead-nodes.md) Pods to not ready, for"
+                  + " Services that opt in. `log` only names them.");
   static final Setting DEAD_NODES_ALL =
       ROWS.row("kubernetes.deadNodesAllServices", Kind.FLAG)
           .fromVariable(Variables.DEAD_NODES_ALL, "false")
           .needsRestart()
           .doc(
-              "Applies `deadNodes` to every Service that Starling serves, unless it"
-                  + " [opts out](../guides/dead-nodes.md#leave-out-a-service).");
+              "Applies `deadNodes` to every served Service, unless it [opts"
+                  + " out](../guides/dead-nodes.md#leave-out-a-service).");
 
   static final Setting DEAD_NODES_BACKENDS =
       ROWS.row("kubernetes.deadNodesBackends", Kind.FLAG)

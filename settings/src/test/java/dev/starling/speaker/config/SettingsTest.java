@@ -32,18 +32,27 @@ class SettingsTest {
   /** Settings that only repeat others get equal cells, so that they share a row. */
   private static List<String> cells(Setting setting) {
     String doc = setting.doc();
-    if (setting.key().contains(".serviceSelectors[].")) {
-      return List.of("", "", "As in `namespaceSelectors`.");
+    if (setting.key().contains("Selectors[].")) {
+      return List.of("", "", "As in a Kubernetes label selector.");
+    }
+    if (setting.key().matches("bgp\\.staticBfd\\[]\\.(nodes|source)")) {
+      return List.of("", "", "As in `bgp.peers[]`.");
     }
     if (doc.matches("As `[^`]+`\\.")) {
       return List.of("", "", doc.replaceFirst("As (.+)\\.\\w+`", "As in $1`"));
     }
     String limits = setting.limits();
     boolean plain = limits.isEmpty() || limits.endsWith(" bytes") || limits.endsWith(" elements");
+    String form =
+        (setting.kind().words() + (plain ? "" : ", " + limits))
+            .replace("true or false", "Boolean")
+            // A range shows the form by its units.
+            .replaceFirst("^(number|duration), (?=\\d)", "");
     return List.of(
-        setting.kind().words() + (plain ? "" : ", " + limits),
+        form,
         setting.fallback(),
-        doc.replaceFirst("that gives `\\w+`", "that gives this field of the peer"));
+        doc.replaceFirst("that gives `\\w+`", "that gives this field of the peer")
+            .replace(" A relative path starts at the folder of this file.", ""));
   }
 
   @Test

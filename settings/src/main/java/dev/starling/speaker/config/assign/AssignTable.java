@@ -18,9 +18,7 @@ public final class AssignTable {
   static final Setting AUTO_ASSIGN =
       ROWS.row("pools[].autoAssign", Kind.FLAG)
           .byDefault("true")
-          .doc(
-              "With `false`, only a Service that requests this pool or one of its IPs gets an IP from"
-                  + " it.");
+          .doc("With `false`, a Service must request this pool or one of its IPs.");
   static final Setting AVOID_BUGGY_IPS =
       ROWS.flag("pools[].avoidBuggyIPs").doc("Assign no IPv4 address that ends in `.0` or `.255`.");
   static final Setting PRIORITY =
@@ -32,28 +30,23 @@ public final class AssignTable {
           .otherwise("all, unless `namespaceSelectors` is given")
           .doc("Namespaces whose Services may use the pool.");
   static final SelectorRows NAMESPACE_SELECTORS =
-      SelectorRows.of(
-          "namespaceSelectors",
-          "none",
-          "Label selectors. A namespace that matches one of them counts as one of `namespaces`.");
+      SelectorRows.of("namespaceSelectors", "none", "Label selectors for further `namespaces`.");
   static final SelectorRows SERVICE_SELECTORS =
       SelectorRows.of(
           "serviceSelectors",
           "all Services",
-          "Label selectors. A Service must match one of them to use the pool.");
+          "Label selectors, of which a Service must match one.");
 
   public static final Setting ASSIGN =
       ROWS.flag("assign")
           .fromVariable(Variables.ASSIGN, "false")
           .needsRestart()
-          .doc(
-              "Assign IPs from the pools to Services of type LoadBalancer. Needs the rights of the"
-                  + " kustomize component `assign`.");
+          .doc("Assigns IPs to LoadBalancer Services. Needs the rights of the component `assign`.");
   public static final Setting EXTERNAL_IPS =
       ROWS.flag("externalIPs")
           .doc(
-              "Assign and announce the `spec.externalIPs` of a Service of type LoadBalancer, if a"
-                  + " pool has them. Needs `assign`.");
+              "Serves those `spec.externalIPs` of LoadBalancer Services that a pool has."
+                  + " Needs `assign`.");
   public static final Setting GENERATE_KEY =
       ROWS.flag("generateKey")
           .fromVariable(Variables.GENERATE_KEY, "false")

@@ -25,24 +25,22 @@ public record AnnounceTable(
         rows.row("announce", Kind.NAMES, 1, 3)
             .byDefault("l2")
             .doc(
-                "Any of `l2` (ARP and NDP), `bgp`, and `static`: routers have static routes, and the sessions of `bgp.staticBfd` are up only while the node can serve the IPs."
+                "Any of `l2` (ARP and NDP), `bgp` and `static` (with `bgp.staticBfd`)."
                     + (prefix.startsWith("services")
                         ? " Or only `provider`: the owner runs `routeCommand`."
                         : "")),
         rows.flag("bgp.ownerOnly")
-            .doc(
-                "Only the elected owner of an IP announces it to routers. Otherwise every healthy node does."),
+            .doc("Only the owner announces an IP to routers, not every healthy node."),
         rows.row("bgp.peers", Kind.NAMES, 0, 1_024)
             .otherwise("every peer")
-            .doc("Names of the BGP peers that get the routes."),
+            .doc("The BGP peers that get the routes."),
         rows.row("bgp.communities", Kind.NAMES, 0, Export.COMMUNITIES_MAX)
-            .doc(
-                "Communities of the routes: `65000:1`, `large:65000:1:2`, or a well-known name such as `no-export`."),
+            .doc("Communities of the routes, such as `65000:1`."),
         rows.row("bgp.localPref", Kind.INTEGER, 0, BgpTable.UNSIGNED_32_MAX)
-            .doc("Local preference of the routes. Only iBGP peers get it."),
+            .doc("Local preference, for iBGP peers."),
         rows.row("bgp.aggregationLength", Kind.INTEGER, 1, 32)
             .byDefault("32")
-            .doc("Length of the prefix that is announced for an IPv4 address."),
+            .doc("Announced prefix length for an IPv4 address."),
         rows.row("bgp.aggregationLengthV6", Kind.INTEGER, 1, 128)
             .byDefault("128")
             .doc("The same for an IPv6 address."));

@@ -25,19 +25,17 @@ public final class BgpTable {
   static final Setting ROUTER_ID =
       ROWS.row("routerId", Kind.ADDRESS)
           .otherwise("`bind`, or with IPv6 a hash of `node`")
-          .doc("BGP identifier of this node, as an IPv4 address. Each node needs its own.");
+          .doc("This node's unique BGP identifier, as an IPv4 address.");
   static final Setting LISTEN_PORT =
       ROWS.row("listenPort", Kind.INTEGER, 0, PORT_MAX)
-          .doc(
-              "TCP port on which the node accepts sessions. Without it, or with 0, the node only connects.");
+          .doc("TCP port for incoming sessions; 0 is none.");
   static final Setting FAST_WITHDRAWAL =
       ROWS.flag("fastWithdrawal")
-          .doc(
-              "When a node dies, the others lower their MED, so that a router without BFD stops using it before the hold time ends.");
+          .doc("Survivors lower their MED, so that a router without BFD stops using a dead node.");
   static final Setting ANNOUNCE_DELAY =
       ROWS.row("announceDelay", Kind.DURATION, 0, 600_000)
           .byDefault("0s")
-          .doc("How long a node must be able to serve an IP before it announces the route.");
+          .doc("How long a node must be fit before it announces a route.");
   static final Setting GUARD_TIMEOUT =
       ROWS.row("guardTimeout", Kind.DURATION, 200, 60_000)
           .byDefault("500ms", "`500ms`, or the stall grace while that is in force")
@@ -62,7 +60,8 @@ public final class BgpTable {
       ROWS.row("peers[].name", Kind.NAME, 1, 253)
           .otherwise("the address or the interface")
           .doc(
-              "Name in the status and in a service's `bgp.peers`. Peers of different nodes may share one.");
+              "Name for the status and `services[].bgp.peers`. Peers of different nodes may"
+                  + " share one.");
   static final Setting NODES =
       ROWS.row("peers[].nodes", Kind.NAMES, 1, NODES_MAX)
           .otherwise("every node")
@@ -88,30 +87,28 @@ public final class BgpTable {
   static final Setting KEEPALIVE_TIME =
       ROWS.row("peers[].keepaliveTime", Kind.DURATION, 1_000, TIMER_MILLIS_MAX / 3)
           .byDefault("3s", "`3s`, or a third of `holdTime`")
-          .doc("Time between two keepalive messages.");
+          .doc("Time between keepalives.");
   static final Setting CONNECT_TIME =
       ROWS.row("peers[].connectTime", Kind.DURATION, 1_000, TIMER_MILLIS_MAX)
           .byDefault("1s")
-          .doc("Time between two attempts to connect.");
+          .doc("Time between connection attempts.");
   static final Setting PASSWORD_FILE =
       ROWS.row("peers[].passwordFile", Kind.TEXT, 1, PATH_MAX)
           .doc(
               "File with the TCP MD5 password: up to 80 ASCII characters without a space. A relative path starts at the folder of this file. Only the nodes with this session read it.");
   static final Setting MULTIHOP =
       ROWS.flag("peers[].multihop")
-          .doc(
-              "For a router that is more than one hop away. With iBGP it only forces multihop BFD.");
+          .doc("For a router beyond one hop. With iBGP it only forces multihop BFD.");
   static final Setting BFD =
       ROWS.row("peers[].bfd", Kind.BFD, 1, 253)
           .byDefault("false")
-          .doc("Runs BFD with the router. `true` takes the defaults of a profile.");
+          .doc("Runs BFD with the router. `true` takes a profile's defaults.");
   static final Setting GRACEFUL_RESTART =
       ROWS.flag("peers[].gracefulRestart")
           .doc(
               "Asks the router to keep the routes while bgpd restarts. It then also keeps those of a dead node.");
   static final Setting DUAL_STACK =
-      ROWS.flag("peers[].dualStack")
-          .doc("Sends routes of both address families over this session.");
+      ROWS.flag("peers[].dualStack").doc("Sends routes of both address families.");
 
   static final Setting PROFILES =
       ROWS.row("bfdProfiles", Kind.SECTIONS, 0, 64).doc("Named sets of BFD parameters.");
@@ -120,11 +117,9 @@ public final class BgpTable {
           .required()
           .doc("The name that `bfd` refers to.");
   static final Setting RECEIVE_INTERVAL =
-      interval("receiveInterval", "300ms")
-          .doc("Shortest interval at which the node accepts packets.");
+      interval("receiveInterval", "300ms").doc("Shortest interval between received packets.");
   static final Setting TRANSMIT_INTERVAL =
-      interval("transmitInterval", "300ms")
-          .doc("Shortest interval at which the node sends packets.");
+      interval("transmitInterval", "300ms").doc("Shortest interval between sent packets.");
   static final Setting MULTIPLIER =
       ROWS.row("bfdProfiles[].multiplier", Kind.INTEGER, 2, 255)
           .byDefault("3")
@@ -139,11 +134,11 @@ public final class BgpTable {
   static final Setting MINIMUM_TTL =
       ROWS.row("bfdProfiles[].minimumTtl", Kind.INTEGER, 1, 254)
           .byDefault("254")
-          .doc("For multihop BFD: the lowest TTL of a packet that is accepted.");
+          .doc("For multihop BFD: the lowest accepted TTL.");
 
   static final Setting STATIC_BFD =
       ROWS.row("staticBfd", Kind.SECTIONS, 0, ENTRIES_MAX)
-          .doc("Routers with static routes that depend on a BFD session. At most 64 for one node.");
+          .doc("Routers whose static routes depend on BFD. At most 64 for one node.");
   static final Setting STATIC_ADDRESS =
       ROWS.row("staticBfd[].address", Kind.ADDRESS).required().doc("Address of the router.");
   static final Setting STATIC_NODES =
@@ -152,12 +147,11 @@ public final class BgpTable {
           .doc("Nodes that have this session.");
   static final Setting STATIC_SOURCE = source("staticBfd[]");
   static final Setting STATIC_MULTIHOP =
-      ROWS.flag("staticBfd[].multihop")
-          .doc("For a router that is more than one hop away. Needs `source`.");
+      ROWS.flag("staticBfd[].multihop").doc("For a router beyond one hop. Needs `source`.");
   static final Setting STATIC_PROFILE =
       ROWS.row("staticBfd[].bfd", Kind.BFD, 1, 253)
           .byDefault("true")
-          .doc("The profile of the session. `true` takes the defaults of a profile.");
+          .doc("The profile of the session. `true` takes a profile's defaults.");
 
   static final Setting BACKEND =
       ROWS.row("backend", Kind.BGP_BACKEND)
@@ -177,7 +171,7 @@ public final class BgpTable {
           .doc("Folder with FRR's daemons. The default also stands for `/usr/libexec/frr`.");
   static final Setting SOCKETS =
       ROWS.row("frr.sockets", Kind.TEXT, 1, SOCKETS_MAX)
-          .otherwise("`STARLING_FRR_SOCKETS` of the environment, then a private folder")
+          .otherwise("`STARLING_FRR_SOCKETS`, then a private folder")
           .needsRestart()
           .doc("Folder for the sockets of the daemons and their guard.");
   static final Setting EXTERNAL =

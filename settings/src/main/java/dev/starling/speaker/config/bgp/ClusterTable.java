@@ -30,8 +30,7 @@ public final class ClusterTable {
   static final Setting PEER_SELECTOR = selector(ROWS, "peers[].", "have this peer");
   static final Setting DISCOVERY =
       ROWS.row("autodiscovery", Kind.SECTIONS, 0, 16)
-          .doc(
-              "Kubernetes only: peers that each node takes from its own Node object. Give one section, or a list.");
+          .doc("Kubernetes only: peers that each node takes from its Node object.");
   static final Setting NAME =
       ROWS.row("autodiscovery[].name", Kind.NAME, 1, NAME_BYTES)
           .otherwise("each peer's address")

@@ -29,7 +29,7 @@ public final class HealthSettings {
                   + " A check has one of `tcp`,"
                   + " `http`, `dns` and `exec`. At most "
                   + TESTS_MAX
-                  + " different checks in all services together.");
+                  + " different checks in all.");
   static final Setting TCP =
       ROWS.row("checks[].tcp", Kind.TEXT, 1, 64)
           .doc(
@@ -47,11 +47,11 @@ public final class HealthSettings {
   static final Setting NAME =
       ROWS.row("checks[].name", Kind.NAME, 1, 100)
           .otherwise("the kind and the target")
-          .doc("Name of the check in status, metrics and log.");
+          .doc("Name in status, metrics and log.");
   static final Setting INTERVAL =
       ROWS.row("checks[].interval", Kind.DURATION, 50, HOUR_MILLIS)
           .byDefault("500ms")
-          .doc("Time from the start of one run to the start of the next. Runs never overlap.");
+          .doc("Time between the starts of two runs, which never overlap.");
   static final Setting TIMEOUT =
       ROWS.row("checks[].timeout", Kind.DURATION, 10, TIMEOUT_MILLIS_MAX)
           .byDefault("1s", "`1s`, or `3s` for `exec`")
@@ -74,15 +74,14 @@ public final class HealthSettings {
       ROWS.row("checks[].weight", Kind.INTEGER, 1, ServiceHealth.FULL_WEIGHT)
           .otherwise("`255`")
           .doc(
-              "For `demote`: if no node is healthy, the one whose failing checks"
-                  + " [weigh least](../guides/health-checks.md#weights) comes first.");
+              "For `demote`: the node whose failing checks [weigh"
+                  + " least](../guides/health-checks.md#weights) comes first.");
   static final Setting WHEN =
       ROWS.row("checks[].when", Kind.CHECK_SCOPE)
           .otherwise("`always`")
           .doc(
-              "`owner` runs the check"
-                  + " [only on the owner](../guides/health-checks.md#only-on-the-owner), for"
-                  + " an application that `onClaim` starts.");
+              "`owner` runs the check [only on the"
+                  + " owner](../guides/health-checks.md#only-on-the-owner), after `onClaim`.");
   static final Setting STARTUP =
       ROWS.row("checks[].startup", Kind.DURATION, 100, HOUR_MILLIS)
           .byDefault("30s")
@@ -104,7 +103,7 @@ public final class HealthSettings {
   static final Setting VERIFY =
       ROWS.row("checks[].verify", Kind.FLAG)
           .otherwise("`true` with `caFile`, else `false`")
-          .doc("For `https`: whether the server's certificate and name are verified.");
+          .doc("For `https`: verifies the server's certificate and name.");
   static final Setting CA_FILE =
       ROWS.row("checks[].caFile", Kind.TEXT, 1, PATH_MAX)
           .otherwise("the Java runtime's CAs")
@@ -115,7 +114,7 @@ public final class HealthSettings {
   static final Setting KEY_FILE =
       ROWS.row("checks[].keyFile", Kind.TEXT, 1, PATH_MAX)
           .otherwise("`certFile`")
-          .doc("For `https`: PEM file of the client certificate's private key.");
+          .doc("For `https`: PEM file of the client's key.");
   static final Setting SERVER =
       ROWS.row("checks[].server", Kind.TEXT, 1, 64)
           .otherwise("`127.0.0.1:53`")
@@ -130,17 +129,16 @@ public final class HealthSettings {
           .doc("For `exec`: `user` or `user:group` to run as. The speaker must run as root.");
   public static final Setting ON_CLAIM =
       ROWS.row("onClaim", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
-          .doc(
-              "[Command](../guides/commands.md) that runs after this node has claimed"
-                  + " IPs of the service.");
+          .doc("[Command](../guides/commands.md) that runs after a claim.");
   public static final Setting ON_RELEASE =
       ROWS.row("onRelease", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
-          .doc("Command that runs after this node has released them, or starts as a standby.");
+          .doc("Command that runs after a release, or a start as a standby.");
   public static final Setting ON_STATE_CHANGE =
       ROWS.row("onStateChange", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc(
-              "Command that [reports each change](../guides/commands.md#report-each-change-of-state)"
-                  + " between `owner`, `standby`, `faulty` and `stopped`.");
+              "Command that [reports each"
+                  + " change](../guides/commands.md#report-each-change-of-state) between `owner`,"
+                  + " `standby`, `faulty` and `stopped`.");
   public static final Setting ROUTE_COMMAND =
       ROWS.row("routeCommand", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc(

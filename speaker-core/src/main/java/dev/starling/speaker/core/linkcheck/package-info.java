@@ -9,6 +9,9 @@
  * <p>Each second a node sends one probe to a witness and four to a peer; heartbeats replace those
  * four on the link with the {@code bind} address. While that address is briefly lost, the speaker
  * answers ARP or NDP for it, which gives the host its stall grace.
+ *
+ * <p>The speaker asks the kernel for the routes every 2.5 s, and after each change of a link. A
+ * demotion for a lost address lasts at least 1 s.
  */
 @Internal
 @NullMarked

@@ -10,6 +10,9 @@
  * rank does not identify the last owner, because an unhealthy node can rank first. If the speaker
  * ranks first for an undeclared IP, it neither claims that IP nor answers for it until the proxy
  * returns.
+ *
+ * <p>A speaker that cannot tell a restart from a stop assumes a stop. That mistake only costs a
+ * move, whereas the opposite one would leave the IPs on a node that is going away.
  */
 @Internal
 @NullMarked
