@@ -3,6 +3,8 @@
  *
  * <p>A route without a MED beats all others, so no member sends a MED while one announces without
  * fast withdrawal.
+ *
+ * <p>A minority may not lower the MED, because it would attract all traffic.
  */
 @Internal
 @NullMarked

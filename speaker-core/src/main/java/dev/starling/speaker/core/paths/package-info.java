@@ -1,4 +1,8 @@
-/** Tests whether forwarded packets reach each peer. */
+/**
+ * Tests whether forwarded packets reach each peer.
+ *
+ * <p>A lost probe causes a warning, but changes no ring, because real packets may still pass.
+ */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.paths;

@@ -3,6 +3,8 @@
  *
  * <p>A node that has stopped in order could only call after a start behind a partition, so it
  * causes only the slowest refreshes. A minority refreshes as slowly.
+ *
+ * <p>A minority waits 3 s before it calls.
  */
 @Internal
 @NullMarked
