@@ -76,7 +76,7 @@ public final class Settings {
   static final Setting SERVICE_NAME =
       ROWS.row("services[].name", Kind.NAME, 1, 253)
           .required()
-          .doc("Name of the service. It may have spaces.");
+          .doc("Name of the service, for people. It may have spaces.");
   static final Setting SERVICE_IPS =
       ROWS.row("services[].ips", Kind.ADDRESSES, 1, MAX_IPS)
           .required()
