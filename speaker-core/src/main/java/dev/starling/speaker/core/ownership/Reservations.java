@@ -2,65 +2,96 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.time.Instants;
-import java.util.HashMap;
-import java.util.List;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The one list of reservations, with the end of each. */
 public final class Reservations {
-  private final Map<Reservation, Long> untilNanos = new HashMap<>();
+  /** By reason, because a joiner has one for each member, and each step asks for rare ones. */
+  private final Map<Reason, Map<Reservation, Long>> untilNanos = new EnumMap<>(Reason.class);
+
+  private @Nullable Set<Reservation> all;
+
+  private Map<Reservation, Long> of(Reason reason) {
+    return untilNanos.computeIfAbsent(reason, _ -> new LinkedHashMap<>());
+  }
+
+  private void changed(boolean changed) {
+    all = changed ? null : all;
+  }
 
   /** Adds a reservation, or moves its end. */
   public void put(Reservation reservation, long endNanos) {
-    untilNanos.put(reservation, endNanos);
+    changed(of(reservation.reason()).put(reservation, endNanos) == null);
   }
 
   void putIfAbsent(Reservation reservation, long endNanos) {
-    untilNanos.putIfAbsent(reservation, endNanos);
+    changed(of(reservation.reason()).putIfAbsent(reservation, endNanos) == null);
   }
 
   public void limit(Reason reason, ToLongFunction<String> endNanos) {
-    untilNanos.replaceAll(
-        (it, end) ->
-            it.reason() == reason ? Instants.earlier(end, endNanos.applyAsLong(it.node())) : end);
+    of(reason).replaceAll((it, end) -> Instants.earlier(end, endNanos.applyAsLong(it.node())));
   }
 
   void cancel(Predicate<String> nodes, Reason... reasons) {
-    untilNanos.keySet().removeIf(it -> matches(it, nodes, reasons));
+    for (Reason reason : reasons) {
+      changed(of(reason).keySet().removeIf(it -> nodes.test(it.node())));
+    }
   }
 
   boolean has(Predicate<String> nodes, Reason... reasons) {
-    return untilNanos.keySet().stream().anyMatch(it -> matches(it, nodes, reasons));
-  }
-
-  private static boolean matches(Reservation it, Predicate<String> nodes, Reason... reasons) {
-    return List.of(reasons).contains(it.reason()) && nodes.test(it.node());
+    for (Reason reason : reasons) {
+      for (Reservation each : of(reason).keySet()) {
+        if (nodes.test(each.node())) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   boolean hasReconnected() {
-    return !untilNanos.isEmpty() && has(_ -> true, Reason.RECONNECTED);
+    return !of(Reason.RECONNECTED).isEmpty();
   }
 
   public boolean hasHeadStart(String node) {
-    return hasReconnected() || has(node::equals, Reason.ABSENT);
+    return hasReconnected() || of(Reason.ABSENT).containsKey(Reason.ABSENT.of(node));
   }
 
   public boolean isHidden(String node) {
-    return untilNanos.containsKey(Reason.HIDDEN.of(node));
+    return of(Reason.HIDDEN).containsKey(Reason.HIDDEN.of(node));
   }
 
   void expire(long nowNanos) {
-    untilNanos.values().removeIf(end -> Instants.hasCome(end, nowNanos));
+    for (Map<Reservation, Long> each : untilNanos.values()) {
+      changed(!each.isEmpty() && each.values().removeIf(end -> Instants.hasCome(end, nowNanos)));
+    }
   }
 
+  /** Returns the reservations by reason and age; the same set until one begins or ends. */
   Set<Reservation> all() {
-    return Set.copyOf(untilNanos.keySet());
+    if (all == null) {
+      Set<Reservation> found = new LinkedHashSet<>();
+      untilNanos.values().forEach(each -> found.addAll(each.keySet()));
+      all = Collections.unmodifiableSet(found);
+    }
+    return all;
   }
 
   long deadlineNanos() {
-    return untilNanos.values().stream().reduce(Instants.NEVER, Instants::earlier);
+    long next = Instants.NEVER;
+    for (Map<Reservation, Long> each : untilNanos.values()) {
+      for (long endNanos : each.values()) {
+        next = Instants.earlier(next, endNanos);
+      }
+    }
+    return next;
   }
 }

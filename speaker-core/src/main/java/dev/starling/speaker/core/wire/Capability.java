@@ -123,8 +123,12 @@ public enum Capability {
 
   /** Whether the sender of a description supports this capability. */
   public boolean isIn(PeerMessage.Described description) {
-    return description.macs().stream()
-        .anyMatch(mac -> mac.value() >>> BITS == PREFIX && (mac.value() & mask) != 0);
+    for (MacAddress mac : description.macs()) {
+      if (mac.value() >>> BITS == PREFIX && (mac.value() & mask) != 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static MacAddress ofThisBuild() {
