@@ -167,11 +167,6 @@ public final class EventQueue {
     return next;
   }
 
-  /** Returns the item that {@link #poll} will take next, if any. */
-  @Nullable Waiting peek() {
-    return queue.peek();
-  }
-
   /** Whether the queue has dropped events lately, or is about to. */
   boolean isBacklogged() {
     return queue.size() >= CAPACITY / 4;

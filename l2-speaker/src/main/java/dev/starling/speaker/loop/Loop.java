@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The one thread that touches the core: takes an event, or notices that time has passed; steps;
  * performs the effects in their order. Looks at the permit before each step, when the membership
- * reports its end, and every {@link #REST_NANOS} while it is not held.
+ * reports its end or return, and every {@link #REST_NANOS} while it is not held.
  */
 @Internal
 public final class Loop {
-  /** How long the loop rests without a permit: bounds how late a new one is noticed. */
-  static final long REST_NANOS = 25_000_000;
+  /** How long the loop rests without a permit, in case the report of its return is lost. */
+  static final long REST_NANOS = 250_000_000;
 
   /** How long it rests while it is alone, and its turns renew the {@link FramePermit}. */
   private static final long REST_ALONE_NANOS = FramePermit.LONE_NANOS / 2;
@@ -279,8 +279,7 @@ public final class Loop {
   private void act(EventQueue.@Nullable Waiting item, long now) {
     switch (item) {
       case EventQueue.Happened happened
-          when queue.peek() instanceof EventQueue.Happened next
-              && core.defer(happened.event(), next.event()) -> {}
+          when core.defer(happened.event(), happened.arrivedNanos(), now) -> {}
       case EventQueue.Happened happened -> {
         step(happened.event(), happened.arrivedNanos(), now);
         if (happened.event() instanceof Event.ViewInstalled(View view)) {
@@ -362,7 +361,6 @@ public final class Loop {
     if (permitHeld != (until - now > 0)) {
       return REST_MIN_NANOS;
     }
-    // One that comes back is not announced by an event.
     return permitHeld ? REST_MAX_NANOS : REST_NANOS;
   }
 }

@@ -49,7 +49,7 @@ final class DetectorProtocol extends Protocol {
   private final Membership.Listener listener;
   private final SealedTransport transport;
   private final Batches batches;
-  private final Runnable onExpiry;
+  private final Runnable onLeaseChange;
   private final @Nullable HostProber prober;
   private final Supplier<Alarm> alarms;
   private final Runnable onTrouble;
@@ -76,11 +76,11 @@ final class DetectorProtocol extends Protocol {
       @Nullable HostProber prober,
       Supplier<Alarm> alarms,
       Runnable onTrouble,
-      Runnable onExpiry) {
+      Runnable onLeaseChange) {
     this.alarms = alarms;
     this.onTrouble = onTrouble;
     this.prober = prober;
-    this.onExpiry = onExpiry;
+    this.onLeaseChange = onLeaseChange;
     this.transport = transport;
     batches = new Batches(transport, detector);
     this.detector = detector;
@@ -99,7 +99,7 @@ final class DetectorProtocol extends Protocol {
     super.start();
     crashHint = new CrashHint(getTransport().getBindAddress(), this::portUnreachable);
     running = true;
-    lease.watch(alarms.get(), onExpiry);
+    lease.watch(alarms.get(), onLeaseChange);
     LongFunction<List<Effect>> tick = this::tick;
     timer.start("detector", alarms.get(), () -> step(tick));
   }
@@ -163,6 +163,7 @@ final class DetectorProtocol extends Protocol {
     List<Effect> effects;
     long now;
     boolean shortened;
+    boolean regained;
     lock.lock();
     try {
       effects = batches.read();
@@ -171,12 +172,16 @@ final class DetectorProtocol extends Protocol {
       applyInOrder(effects, now);
       detector.cancelIdleCheck();
       moveAlarm();
+      boolean held = lease.isValid(now);
       shortened = running && lease.moveTo(detector.permitUntilNanos(), now);
+      regained = !held && lease.isValid(now);
     } finally {
       lock.unlock();
     }
     if (shortened) {
       listener.permitShortened(now);
+    } else if (regained) {
+      onLeaseChange.run();
     }
     perform(effects);
   }

@@ -84,7 +84,7 @@ public final class JGroupsMembership implements Membership {
   private volatile boolean evictsEarly;
   private volatile Supplier<Optional<Alarm>> alarms = Optional::empty;
   private volatile HeartbeatSocket.@Nullable Opener batches;
-  private volatile Runnable onExpiry = () -> {};
+  private volatile Runnable onLeaseChange = () -> {};
   private volatile Seeker seeker = peer -> {};
   private volatile boolean inPod;
   private volatile String problem = "";
@@ -136,14 +136,14 @@ public final class JGroupsMembership implements Membership {
    * Sets what saves wake-ups. Call it before {@link #start}.
    *
    * @param timers if it returns none, a plain Java timer is used
-   * @param expired runs when the lease may have run out, and must not block
+   * @param leaseChanged runs when the lease may have run out or returned, and must not block
    */
   @Internal
   public void restBy(
-      Supplier<Optional<Alarm>> timers, HeartbeatSocket.Opener socket, Runnable expired) {
+      Supplier<Optional<Alarm>> timers, HeartbeatSocket.Opener socket, Runnable leaseChanged) {
     alarms = timers;
     batches = socket;
-    onExpiry = expired;
+    onLeaseChange = leaseChanged;
   }
 
   @Override
@@ -251,7 +251,7 @@ public final class JGroupsMembership implements Membership {
             probing,
             () -> alarms.get().orElseGet(ParkingAlarm::new),
             keeper::wake,
-            onExpiry);
+            onLeaseChange);
     ProtocolStack fresh =
         new ProtocolStack(
             transport,

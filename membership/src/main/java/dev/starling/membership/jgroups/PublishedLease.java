@@ -39,6 +39,11 @@ final class PublishedLease {
     expiry.stop();
   }
 
+  boolean isValid(long nowNanos) {
+    long endNanos = untilNanos;
+    return endNanos == Long.MAX_VALUE || endNanos - nowNanos > 0;
+  }
+
   long untilNanos() {
     return untilNanos;
   }

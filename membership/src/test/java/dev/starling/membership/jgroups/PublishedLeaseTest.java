@@ -21,6 +21,8 @@ final class PublishedLeaseTest {
   void showsWhatItWasMovedTo() {
     lease.moveTo(at(100), at(0));
     assertThat(lease.untilNanos()).isEqualTo(at(100));
+    assertThat(lease.isValid(at(99))).isTrue();
+    assertThat(lease.isValid(at(100))).isFalse();
   }
 
   @Test

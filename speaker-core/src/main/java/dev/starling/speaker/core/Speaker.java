@@ -67,13 +67,12 @@ public final class Speaker {
   }
 
   /**
-   * Keeps {@code event} for the step of {@code next}, which waits behind it, if both are reports of
-   * peers. A speaker that falls behind then elects once for many. Returns false if the event needs
-   * a step of its own.
+   * Keeps {@code event} for a later step if it is a report about a peer, and this speaker is late
+   * in a large view. Returns false if the event needs a step now.
    */
   @Internal
-  public boolean defer(Event event, Event next) {
-    return pipeline.defer(event, next);
+  public boolean defer(Event event, long arrivedNanos, long nowNanos) {
+    return pipeline.defer(event, arrivedNanos, nowNanos);
   }
 
   /** Reports how long the last steps and their effects took. No reply was read in that time. */

@@ -107,14 +107,15 @@ final class SimLoops {
     Queue<Waiting> queue = Objects.requireNonNull(busy.get(node));
     Waiting next = queue.poll();
     messages = 1;
-    while (next != null
-        && !queue.isEmpty()
-        && node.speaker.defer(next.event, queue.element().event)) {
+    while (next != null && node.speaker.defer(next.event, next.arrivedNanos, cluster.nowNanos())) {
       next = queue.poll();
       messages++;
     }
     if (next == null) {
       busy.remove(node);
+      if (messages > 1) {
+        wakeSpeaker(node);
+      }
       return;
     }
     if (cluster.nowNanos() - next.sinceNanos > BEHIND_NANOS) {

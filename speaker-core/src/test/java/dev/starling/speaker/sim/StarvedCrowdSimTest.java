@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,22 @@ class StarvedCrowdSimTest {
     assertThat(cluster.nodes).allMatch(node -> node.speaker.isSettled());
     assertThat(owners).allMatch(nodes -> nodes.size() == 1);
     assertThat(ips.stream().map(ip -> answering(cluster, ip))).isEqualTo(owners);
+  }
+
+  /** The cluster's invariants forbid a second owner of the unique IP at any time. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aUniqueIpHasOneOwnerThroughAPartitionOfStarvedSpeakers(long seed) {
+    var large = new LargeCluster(12, seed);
+    large.cluster.stallNanos = 3_000_000_000L;
+    large.start();
+    large.cluster.loops.cpu = new SimLoops.SharedCpu(1, 30_000_000, 400_000);
+    SimNode owner = large.owner();
+
+    large.cutOff(Set.of(owner.index));
+    large.cluster.runMillis(30_000);
+
+    assertThat(large.answering()).hasSize(1).doesNotContain(owner);
   }
 
   private static List<SimNode> answering(Cluster cluster, ServiceIp ip) {

@@ -42,8 +42,14 @@ public final class DescriptionExchange {
   /**
    * Applies or relays a message of {@code from}. A null message is one that could not be decoded.
    */
-  public void received(MemberId from, @Nullable PeerMessage message, StepEffects out) {
+  public void received(
+      MemberId from, @Nullable PeerMessage message, long nowNanos, StepEffects out) {
+    int missing = own.unacknowledged();
     handle(from, from, message, out);
+    if (memberTable.isLarge() && own.unacknowledged() < missing) {
+      // While acknowledgements arrive, the others are probably late and not lost.
+      own.postponeRepeat(nowNanos);
+    }
   }
 
   /**
@@ -85,7 +91,7 @@ public final class DescriptionExchange {
     List<MemberId> others = memberTable.others();
     List<MemberId> relays = others.stream().filter(it -> !own.isUnacknowledgedBy(it)).toList();
     List<MemberId> missing = others.stream().filter(own::isUnacknowledgedBy).toList();
-    boolean toAll = others.size() <= REPEATED_MAX;
+    boolean toAll = !memberTable.isLarge();
     if (toAll) {
       out.sendFirst(new Effect.Broadcast(description));
     }

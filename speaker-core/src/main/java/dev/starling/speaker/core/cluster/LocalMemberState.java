@@ -122,6 +122,13 @@ public final class LocalMemberState {
     return true;
   }
 
+  /** Lets at least {@link #REPEAT_NANOS} pass before the next repetition. */
+  void postponeRepeat(long nowNanos) {
+    if (repeatNanos != NEVER && repeatNanos - nowNanos < REPEAT_NANOS) {
+      repeatNanos = nowNanos + REPEAT_NANOS;
+    }
+  }
+
   /** Sets the description, and returns whether it has changed and must be broadcast. */
   public boolean describe(Description next, Collection<MemberId> others, long nowNanos) {
     if (next.equals(wanted)) {

@@ -4,6 +4,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.NodeFacts;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
+import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.Description;
@@ -36,6 +37,8 @@ public final class MemberTable {
   /** The most past views that are remembered. */
   private static final int PAST_VIEWS_MAX = 16;
 
+  private static final int SMALL_VIEW_PEERS = 4;
+
   private static final SortedMap<Integer, List<Byte>> NO_FIELDS = Collections.emptySortedMap();
 
   /** Facts about the members that each step reads several times, cached for one revision. */
@@ -55,6 +58,7 @@ public final class MemberTable {
   private List<MemberId> others = List.of();
   private int expectedMembers;
   private long revision;
+  private long fieldsRevision;
   private Summary summary = new Summary(-1, 0, false, false);
   private @Nullable View view;
   private @Nullable MemberTable previous;
@@ -72,6 +76,7 @@ public final class MemberTable {
 
   public void expect(SortedSet<String> expected) {
     revision++;
+    fieldsRevision++;
     nodes.clear();
     nodes.put(self.node(), selfNode);
     expected.forEach(node -> nodes.put(MemberId.hash(node), node));
@@ -124,7 +129,7 @@ public final class MemberTable {
               revision,
               countConfirmed(),
               others.stream().anyMatch(member -> knows(member) && !usesFields(member)),
-              others.stream().allMatch(it -> knows(it) ? usesFields(it) : isFullyCapable(it)));
+              others.stream().allMatch(it -> knows(it) ? usesFields(it) : takesFields(it)));
     }
     return summary;
   }
@@ -196,6 +201,7 @@ public final class MemberTable {
     mergeSequences.keySet().retainAll(next.members());
     fields.keySet().retainAll(next.members());
     revision++;
+    fieldsRevision++;
     // Remember the old view as ended, unless this merge has reached only some of its members, as
     // under packet loss. The rest continue in it, with valid leases, until the next merge.
     if (view != null && !partial) {
@@ -272,6 +278,9 @@ public final class MemberTable {
       // stored ones, which would be out of date when that member leaves.
       fields.clear();
     }
+    if (!usesFields(member) || (last != null && !last.macs().equals(message.macs()))) {
+      fieldsRevision++;
+    }
     return true;
   }
 
@@ -282,6 +291,7 @@ public final class MemberTable {
   void describe(MemberId member, PeerMessage.Extended message) {
     if (describe(member, message.described()) && !message.fields().equals(fields.get(member))) {
       fields.put(member, message.fields());
+      fieldsRevision++;
     }
   }
 
@@ -292,6 +302,11 @@ public final class MemberTable {
   public Set<String> nodesWithFields() {
     // Any description with fields has the link reports, so that field stands for all.
     return field(FieldCodec.LINK_REPORTS).keySet();
+  }
+
+  /** Returns a counter that grows when a result of {@link #field} may change. */
+  long fieldsRevision() {
+    return fieldsRevision;
   }
 
   /** Returns one field of each other node, for {@link PeerField}. */
@@ -329,6 +344,21 @@ public final class MemberTable {
   /** Whether this member's fields have arrived, or none will because of an older member. */
   public boolean hasFields(MemberId member) {
     return fields.containsKey(member) || hasOlderMember();
+  }
+
+  /**
+   * Whether a member may get fields before it has described itself. In a large view, one round of
+   * descriptions without fields would double the cost of each join. Every release that marks its
+   * incarnation reads fields, but some misjudge early ones after a merge.
+   */
+  private boolean takesFields(MemberId member) {
+    return isFullyCapable(member)
+        || (isLarge() && Observers.relays(member) && !mergeSequences.containsKey(member));
+  }
+
+  /** Whether messages between all members cost enough to make them late. */
+  public boolean isLarge() {
+    return others.size() > SMALL_VIEW_PEERS;
   }
 
   private boolean isFullyCapable(MemberId member) {

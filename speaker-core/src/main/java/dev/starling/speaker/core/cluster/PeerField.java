@@ -24,7 +24,7 @@ public final class PeerField<T> {
   private SortedMap<String, List<Byte>> bytes = Collections.emptySortedMap();
   private SortedMap<String, List<Byte>> previousBytes = bytes;
   private SortedMap<String, T> values = Collections.emptySortedMap();
-  private long membersRevision = -1;
+  private long fieldsRevision = -1;
 
   /**
    * Creates a reader that has no values yet.
@@ -46,10 +46,10 @@ public final class PeerField<T> {
    */
   public boolean update(MemberTable members) {
     previousBytes = bytes;
-    if (membersRevision == members.revision()) {
+    if (fieldsRevision == members.fieldsRevision()) {
       return false;
     }
-    membersRevision = members.revision();
+    fieldsRevision = members.fieldsRevision();
     bytes = members.field(type);
     if (bytes.equals(previousBytes)) {
       previousBytes = bytes;

@@ -59,7 +59,7 @@ final class Describer implements ElectionPart {
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
     if (event instanceof Event.MessageReceived(MemberId from, PeerMessage message)) {
-      exchange.received(from, message, out);
+      exchange.received(from, message, nowNanos, out);
     }
   }
 

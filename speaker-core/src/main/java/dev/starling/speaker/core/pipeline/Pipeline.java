@@ -15,7 +15,6 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -25,10 +24,7 @@ import java.util.SortedMap;
  * and afterwards it adds the requests to the kernel.
  */
 public final class Pipeline {
-  /** Bounds the time of a step, and how long a busy queue can delay an election. */
-  private static final int DEFERRED_MAX = 128;
-
-  private final List<Event> deferred = new ArrayList<>();
+  private final DeferredReports deferred = new DeferredReports();
   private final Parts parts;
   private final StepContext step;
   private final LocalNode local;
@@ -53,25 +49,19 @@ public final class Pipeline {
   }
 
   /** See {@link Speaker#defer}. */
-  public boolean defer(Event event, Event next) {
-    return isReport(event)
-        && isReport(next)
-        && deferred.size() < DEFERRED_MAX
-        && deferred.add(event);
-  }
-
-  /** Whether an event only updates what is known of a peer, so that a later one supersedes it. */
-  private static boolean isReport(Event event) {
-    return event instanceof Event.MessageReceived || event instanceof Event.OutsiderHeard;
+  public boolean defer(Event event, long arrivedNanos, long nowNanos) {
+    return isRunning()
+        && local.members().isLarge()
+        && deferred.add(event, !parts.ownership.owned().isEmpty(), arrivedNanos, nowNanos);
   }
 
   /** Takes an event, and returns the effects in the order in which they must be executed. */
   public List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
     var out = new StepEffects();
-    step.arrived(arrivedNanos);
-    deferred.forEach(each -> record(each, nowNanos, out));
-    deferred.clear();
-    record(event, nowNanos, out);
+    for (DeferredReports.Report each : deferred.take()) {
+      record(each.event(), each.arrivedNanos(), nowNanos, out);
+    }
+    record(event, arrivedNanos, nowNanos, out);
     if (isRunning()) {
       derive(nowNanos, out);
       ElectionInputs inputs = electionInputs(nowNanos);
@@ -90,7 +80,8 @@ public final class Pipeline {
     return step.plan() != null && local.members().view() != null && !local.drain().hasLeft();
   }
 
-  private void record(Event event, long nowNanos, StepEffects out) {
+  private void record(Event event, long arrivedNanos, long nowNanos, StepEffects out) {
+    step.arrived(arrivedNanos);
     recorder.record(event, nowNanos);
     for (Part part : parts.all) {
       part.record(event, nowNanos, out);
@@ -149,7 +140,10 @@ public final class Pipeline {
     if (!isRunning()) {
       return parts.addresses.deadlineNanos();
     }
-    long next = electionNanos;
+    if (deferred.isResting()) {
+      return deferred.deadlineNanos();
+    }
+    long next = Instants.earlier(electionNanos, deferred.deadlineNanos());
     for (Part part : parts.all) {
       next = Instants.earlier(next, part.deadlineNanos());
     }
@@ -159,6 +153,7 @@ public final class Pipeline {
   /** Records how long the event loop was busy; that time hardly counts towards probe timeouts. */
   public void worked(long nanos) {
     step.listening().worked(nanos);
+    deferred.worked(nanos);
   }
 
   /**

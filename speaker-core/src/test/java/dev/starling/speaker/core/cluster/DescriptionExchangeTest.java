@@ -3,11 +3,17 @@ package dev.starling.speaker.core.cluster;
 import static dev.starling.speaker.core.Cast.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.step.StepEffects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,8 +64,34 @@ class DescriptionExchangeTest {
   }
 
   @Test
+  void aCrowdThatKeepsAcknowledgingGetsNoRepetition() {
+    memberTable.install(Cast.view(2, "a", "b", "c", "d", "e", "f"));
+    own.restartAcknowledgements(memberTable.others(), 0);
+
+    exchange.received(member("b"), new PeerMessage.Applied(own.sequence()), 200_000_000, out);
+
+    assertThat(own.isRepeatDue(449_000_000)).isFalse();
+    assertThat(own.isRepeatDue(450_000_000)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, true, true", "6, false, false", "5, true, false"})
+  void inALargeViewAMarkedJoinerGetsFieldsAtOnce(int size, boolean marked, boolean expected) {
+    List<MemberId> members = new ArrayList<>(List.of(member("a")));
+    for (int i = 1; i < size; i++) {
+      boolean old = !marked && i == 1;
+      members.add(MemberId.of("n" + i, old ? 1 : Observers.incarnation(1, false)));
+    }
+    memberTable.install(new View(Cast.view(2, "a").id(), members, List.of()));
+
+    PeerMessage sent = exchange.withFields(SAID, new TreeMap<>(Map.of(1, List.of((byte) 1))));
+
+    assertThat(sent instanceof PeerMessage.Extended).isEqualTo(expected);
+  }
+
+  @Test
   void confirmationGoesBackTheWayTheDescriptionCame() {
-    exchange.received(member("b"), relayed("c", "a", SAID), out);
+    exchange.received(member("b"), relayed("c", "a", SAID), 0, out);
     assertThat(memberTable.descriptionOf(member("c"))).isEqualTo(Cast.GOOD);
     assertThat(out.all()).containsExactly(send("b", relayed("a", "c", new PeerMessage.Applied(1))));
   }
@@ -67,7 +99,7 @@ class DescriptionExchangeTest {
   @ParameterizedTest
   @CsvSource({"b, b, c, 1", "b, d, c, 0", "b, b, x, 0", "x, x, c, 0", "b, x, a, 0", "b, a, a, 0"})
   void onlyTheFirstHopBetweenMembersIsPassedOn(String hop, String origin, String to, int sent) {
-    exchange.received(member(hop), relayed(origin, to, SAID), out);
+    exchange.received(member(hop), relayed(origin, to, SAID), 0, out);
     assertThat(out.all()).hasSize(sent).allMatch(send(to, relayed(origin, to, SAID))::equals);
     assertThat(memberTable.knows(member(origin))).isFalse();
   }
