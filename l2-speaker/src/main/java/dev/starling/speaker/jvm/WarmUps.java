@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
 public final class WarmUps {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUps.class);
   private static final long GIVE_WAY_NANOS = 10_000_000_000L;
-  private static final long BACKLOG_NANOS = 120_000_000_000L;
+  private static final long BACKLOG_NANOS = 600_000_000_000L;
   private static final int CROWD = 8;
   private static final long LOOK_NANOS = 100_000_000;
+  private static final long CROWD_LOOK_NANOS = 2_000_000_000;
 
   private WarmUps() {}
 
@@ -50,7 +51,7 @@ public final class WarmUps {
 
   /**
    * Starts the failover warm-up on one thread, which yields to real work for the first ten seconds.
-   * It yields for two minutes to a backlog, and to a starved cluster of many speakers.
+   * It yields for ten minutes to a backlog, and to a starved cluster of many speakers.
    *
    * @param connections whether its failovers keep connections
    * @param checks whether a service has health checks
@@ -71,9 +72,10 @@ public final class WarmUps {
             Runnable giveWay =
                 () -> {
                   LockSupport.parkNanos(pace.pauseNanos(stepNanos[0], System.nanoTime()));
-                  giveWay(loop::isCalm, beganNanos + GIVE_WAY_NANOS);
+                  giveWay(loop::isCalm, LOOK_NANOS, beganNanos + GIVE_WAY_NANOS);
                   giveWay(
                       () -> !loop.isBehind() && !isStarvedCrowd(group.get()),
+                      CROWD_LOOK_NANOS,
                       beganNanos + BACKLOG_NANOS);
                   stepNanos[0] = System.nanoTime();
                 };
@@ -98,9 +100,9 @@ public final class WarmUps {
     return group.strained() && group.peers().size() >= CROWD;
   }
 
-  private static void giveWay(BooleanSupplier calm, long latestNanos) {
+  private static void giveWay(BooleanSupplier calm, long lookNanos, long latestNanos) {
     while (!calm.getAsBoolean() && System.nanoTime() - latestNanos < 0) {
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(lookNanos);
     }
   }
 

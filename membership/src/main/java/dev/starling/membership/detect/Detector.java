@@ -30,6 +30,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  */
 public final class Detector {
   private static final long OVERLOAD_DELAY_NANOS = 1_500_000_000;
+  private static final long DELAY_NANOS_MAX = 500_000_000;
 
   private final MemberId self;
   private final DetectorSettings settings;
@@ -319,7 +320,7 @@ public final class Detector {
     if (lease.awaitFirstPeer(nowNanos)) {
       updateLeaseEnd(nowNanos);
     }
-    subjects.reviewJoiners(leaseEnd.nanos(), nowNanos);
+    subjects.reviewJoiners(members.size(), leaseEnd.nanos(), nowNanos);
     boolean round = nowNanos - nextRoundNanos >= 0;
     subjects.endTemporaryProbes(nowNanos);
     if (round) {
@@ -383,7 +384,7 @@ public final class Detector {
   public long delayNanos() {
     // Routine heartbeats bypass the queue in which the other datagrams of an overload wait.
     boolean overloaded = isStrained() && heartbeats.isOverloaded();
-    return Math.max(subjects.delayNanos(), overloaded ? OVERLOAD_DELAY_NANOS : 0);
+    return overloaded ? OVERLOAD_DELAY_NANOS : Math.min(subjects.delayNanos(), DELAY_NANOS_MAX);
   }
 
   /** Whether this member is CPU-starved, and requests four timeouts from its observers. */

@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class Heartbeats {
   /** So few members cannot overload one another. */
-  private static final int SMALL_VIEW = 5;
+  static final int SMALL_VIEW = 5;
 
   private final MemberId self;
   private final DetectorSettings settings;
@@ -44,10 +44,9 @@ final class Heartbeats {
   /** Decides which of this round's heartbeats are routine, in a view of so many members. */
   void beginRound(int members, long nowNanos) {
     boolean pressing = lease.isAgeing(nowNanos);
-    overloaded =
-        members > SMALL_VIEW
-            && subjects.isStrained()
-            && (overloaded || lease.untilNanos(nowNanos) - nowNanos <= 0);
+    boolean crowded = members > SMALL_VIEW && subjects.isStrained();
+    subjects.crowded(crowded);
+    overloaded = crowded && (overloaded || lease.untilNanos(nowNanos) - nowNanos <= 0);
     for (Subject subject : subjects.all()) {
       if (subject.batched != null
           && overloaded

@@ -28,12 +28,15 @@ final class Subjects {
   /** The round trip that is assumed until a subject has replied promptly. */
   private static final long ASSUMED_DELAY_NANOS = 100_000_000;
 
+  private static final int CROWDED_GRACES = 5;
+
   private final DetectorSettings settings;
   private final long timeoutNanos;
   private final StarvationDetector starvation;
   final OwnOutage outage;
   private boolean pauseAhead;
   private long graceNanos;
+  private boolean crowded;
   private final SortedMap<MemberId, Subject> probed = new TreeMap<>();
   private long highestProbe;
   private long tickedNanos;
@@ -102,9 +105,15 @@ final class Subjects {
     probed.forEach((member, subject) -> subject.elder = member.node() != self.node());
   }
 
-  /** Ends the joiners' grace once this member lacks its lease, which they may be withholding. */
-  void reviewJoiners(long leaseEndNanos, long nowNanos) {
-    if (leaseEndNanos == Long.MAX_VALUE || leaseEndNanos - nowNanos > 0) {
+  /**
+   * Ends the joiners' grace once this member lacks its lease, which they may be withholding. In a
+   * large view they are too few for that, and an overload is the likely cause.
+   */
+  void reviewJoiners(int members, long leaseEndNanos, long nowNanos) {
+    if (leaseEndNanos == Long.MAX_VALUE
+        || leaseEndNanos - nowNanos > 0
+        || (members > Heartbeats.SMALL_VIEW
+            && 2 * all().stream().filter(it -> it.joining).count() <= probed.size())) {
       return;
     }
     probed.forEach(
@@ -265,7 +274,7 @@ final class Subjects {
     if (kernel != null && kernel.revoked) {
       return plainNanos;
     }
-    long longestNanos = Math.max(graceNanos, plainNanos);
+    long longestNanos = Math.max(graceNanos * (crowded ? CROWDED_GRACES : 1), plainNanos);
     if (kernel == null || !kernel.isSilent()) {
       return longestNanos;
     }
@@ -274,6 +283,17 @@ final class Subjects {
     // A firewall may drop the pings, and a late event loop has not sent its ARP requests yet.
     int timeouts = kernel.linksSilent ? 1 : StarvationDetector.TIMEOUTS;
     return Math.clamp(answeredNanos + timeouts * timeoutNanos, plainNanos, longestNanos);
+  }
+
+  /**
+   * Sets whether this member is starved in a large view. Its peers are then probably starved too,
+   * and an eviction with its merge would add to the load, so their graces last longer.
+   */
+  void crowded(boolean now) {
+    if (crowded && !now) {
+      shortened.addAll(probed.keySet());
+    }
+    crowded = now;
   }
 
   /** Sets how long a member may be silent while its kernel answers. */

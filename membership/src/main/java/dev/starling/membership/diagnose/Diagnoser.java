@@ -50,6 +50,15 @@ public final class Diagnoser {
    */
   private static final int PER_ROUND = 8;
 
+  /** A round is late if it begins this long after the one before. */
+  private static final long LATE_ROUND_NANOS = (ROUND_MILLIS + 50) * 1_000_000;
+
+  /** A late round adds two to the lateness, and any other subtracts one. */
+  private static final int LATENESS_STARVED = 5;
+
+  private static final int LATENESS_MAX = 20;
+  private static final int SMALL_PEERS = 4;
+
   private final Peer self;
   private final ClusterNotice notice;
   private final Messages messages;
@@ -59,6 +68,9 @@ public final class Diagnoser {
   private int turn;
   private int budget = PER_ROUND;
   private long slowUntilNanos;
+  private long roundNanos;
+  private int lateness;
+  private boolean starved;
 
   /**
    * The result of a round.
@@ -124,6 +136,25 @@ public final class Diagnoser {
       budget = allowed;
       slowUntilNanos = nowNanos + windowNanos(peers);
     }
+  }
+
+  /**
+   * Returns whether to leave this round out, because most recent rounds of a large cluster began
+   * late. Unread datagrams would then look like a firewall, and inquiries would add to the load.
+   * Call it before each round.
+   */
+  public boolean isStarved(int peers, long nowNanos) {
+    // Rounds are rare while there is no work.
+    boolean late = (starved || !isIdle()) && nowNanos - roundNanos > LATE_ROUND_NANOS;
+    roundNanos = nowNanos;
+    lateness = late ? Math.min(lateness + 2, LATENESS_MAX) : Math.max(lateness - 1, 0);
+    starved = peers > SMALL_PEERS && lateness > (starved ? 0 : LATENESS_STARVED);
+    if (starved) {
+      causeSinceNanos = Map.of();
+      troubledSinceNanos = Map.of();
+      evidence.restart(nowNanos);
+    }
+    return starved;
   }
 
   private long windowNanos(int peers) {

@@ -64,6 +64,11 @@ public final class Evidence {
     return peers.computeIfAbsent(address, _ -> new PeerEvidence(nowNanos));
   }
 
+  /** Lets the silence of each peer count from now. */
+  void restart(long nowNanos) {
+    peers.values().forEach(peer -> peer.trackedSinceNanos = nowNanos);
+  }
+
   void retain(Set<InetSocketAddress> addresses) {
     peers.keySet().retainAll(addresses);
   }

@@ -14,7 +14,9 @@ final class PeerEvidence {
    */
   private static final int CLOCK_JITTER_SECONDS = 2;
 
-  final long trackedSinceNanos;
+  /** Only for the diagnoser's thread. */
+  long trackedSinceNanos;
+
   final Map<DropReason, Seen<Integer>> refusals = new ConcurrentHashMap<>();
   volatile @Nullable Seen<ClusterNotice> notice;
   volatile @Nullable Seen<Inquiry> inquiry;

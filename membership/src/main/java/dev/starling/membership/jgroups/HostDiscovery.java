@@ -2,6 +2,7 @@ package dev.starling.membership.jgroups;
 
 import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.JoinBatches;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,7 +43,7 @@ final class HostDiscovery extends Discovery {
 
   private final Hosts hosts;
   private @Nullable Responses joinResponses;
-  private long joinBeganNanos;
+  private volatile long joinBeganNanos;
   private int requestsSent;
   private volatile long timeoutNanos;
   private long lastRequestNanos;
@@ -86,6 +87,12 @@ final class HostDiscovery extends Discovery {
     }
     long limitNanos =
         Math.min(JOIN_NANOS_MAX, JOIN_NANOS + JOIN_NANOS_PER_HOST * hosts.list().size());
+    for (PingData response : first) {
+      if (response.isCoord()) {
+        limitNanos += 1_000_000 * JoinBatches.gapMillis(hosts.list().size());
+        break;
+      }
+    }
     limitNanos = Math.min(limitNanos + 6 * extraNanos(), STARVED_JOIN_NANOS_MAX);
     if (System.nanoTime() - joinBeganNanos < limitNanos) {
       return super.down(event);
@@ -126,8 +133,10 @@ final class HostDiscovery extends Discovery {
   }
 
   private synchronized boolean takeTurn(long nowNanos) {
+    // A joiner that waits for its batch has the answers already.
+    long waitedNanos = Math.max(0, nowNanos - joinBeganNanos - JOIN_NANOS);
     if (requestsSent == REQUESTS
-        && nowNanos - lastRequestNanos < LATER_GAP_NANOS + extraNanos() / 3) {
+        && nowNanos - lastRequestNanos < LATER_GAP_NANOS + (extraNanos() + waitedNanos) / 3) {
       return false;
     }
     requestsSent = Math.min(requestsSent + 1, REQUESTS);

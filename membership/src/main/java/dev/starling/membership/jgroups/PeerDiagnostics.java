@@ -47,6 +47,10 @@ final class PeerDiagnostics implements AutoCloseable {
       return false;
     }
     socket.receive();
+    if (diagnoser.isStarved(hosts.list().size(), System.nanoTime())) {
+      problems = List.of();
+      return true;
+    }
     View view = stack.transport().view();
     List<MemberId> ids = view == null ? List.of() : Addresses.members(view.getMembers().stream());
     Set<MemberId> observed = stack.detector().observed();

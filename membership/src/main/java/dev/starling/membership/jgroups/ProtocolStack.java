@@ -36,7 +36,7 @@ record ProtocolStack(
   /** All protocols, bottom first. */
   List<Protocol> protocols(Config config) {
     configureTransport(config);
-    Retransmission reliable = new Retransmission(detector::pace, transport::isHeard);
+    Retransmission reliable = new Retransmission(this::retransmitMillis, transport::isHeard);
     return List.of(
         transport,
         detector,
@@ -75,6 +75,11 @@ record ProtocolStack(
     }
   }
 
+  /** In a late crowd, a missing acknowledgement is more often late than lost. */
+  private long retransmitMillis() {
+    return Math.max(detector.pace().retransmitMillis(), merger.crowdMillis(merger.slowdown()) / 4);
+  }
+
   private void configureTransport(Config config) {
     transport.setBindAddress(config.bind().getAddress());
     transport.setBindPort(config.bind().getPort());
@@ -90,9 +95,7 @@ record ProtocolStack(
   }
 
   private GMS views() {
-    GMS views =
-        new RelayingGms(
-            () -> detector.pace().retransmitMillis(), () -> merger.crowdMillis(merger.slowdown()));
+    GMS views = new RelayingGms(() -> detector.pace().retransmitMillis(), detector::isStrained);
     views.setLeaveTimeout(LEAVE_MILLIS);
     views.setMergeTimeout(Pace.USUAL.mergeMillis());
     views.setViewAckCollectionTimeout(VIEW_ACK_MILLIS);

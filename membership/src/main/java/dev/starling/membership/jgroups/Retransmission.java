@@ -2,8 +2,8 @@ package dev.starling.membership.jgroups;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.Message;
@@ -36,7 +36,7 @@ final class Retransmission {
   private static final short MULTICASTS = ClassConfigurator.getProtocolId(NAKACK2.class);
   private static final short UNICASTS = ClassConfigurator.getProtocolId(UNICAST3.class);
 
-  private final Supplier<Pace> pace;
+  private final LongSupplier intervalMillis;
   private final Predicate<Address> heard;
   private final NAKACK2 multicasts = new Multicasts();
   private final Unicasts unicasts = new Unicasts();
@@ -47,8 +47,8 @@ final class Retransmission {
   private long waitedMillis;
 
   /** {@code heard} returns whether a datagram has recently come from a speaker's address. */
-  Retransmission(Supplier<Pace> pace, Predicate<Address> heard) {
-    this.pace = pace;
+  Retransmission(LongSupplier intervalMillis, Predicate<Address> heard) {
+    this.intervalMillis = intervalMillis;
     this.heard = heard;
   }
 
@@ -94,7 +94,7 @@ final class Retransmission {
    */
   private void sendWhatIsDue() {
     waitedMillis += TICK_MILLIS;
-    if (waitedMillis < pace.get().retransmitMillis()) {
+    if (waitedMillis < intervalMillis.getAsLong()) {
       unicasts.sendPendingAcks();
       // Gives this tick back: only ticks that retransmit bring the timer closer to stopping.
       ticksLeft.incrementAndGet();

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member whose rounds are 100 ms late, and whose peers acknowledge one round too late. */
 class OverloadTest {
@@ -21,14 +23,29 @@ class OverloadTest {
   private final Detector detector = new Detector(self, DetectorSettings.standard());
   private long nowNanos;
   private long number;
+  private boolean kernelsLive;
 
   @Test
   void aLargeViewKeepsItsHeartbeatsRoutineAndStillFindsDeadPeers() {
     start(6);
 
     assertThat(run(20, true)).isNotEmpty().allMatch(it -> it instanceof Effect.SendRoutine);
-    assertThat(run(20, false))
-        .anyMatch(it -> it instanceof Effect.Send send && send.signal() instanceof Signal.Alert);
+    assertThat(run(20, false)).anyMatch(OverloadTest::isAlert);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 3", "6, 15"})
+  void aLargeViewWaitsLongerForStalledPeers(int size, int graceSeconds) {
+    start(size);
+    kernelsLive = true;
+
+    assertThat(run((graceSeconds - 1) * 1_000 / ROUND_MILLIS, false))
+        .noneMatch(OverloadTest::isAlert);
+    assertThat(run(2_000 / ROUND_MILLIS, false)).anyMatch(OverloadTest::isAlert);
+  }
+
+  private static boolean isAlert(Effect effect) {
+    return effect instanceof Effect.Send send && send.signal() instanceof Signal.Alert;
   }
 
   @Test
@@ -70,7 +87,7 @@ class OverloadTest {
         switch (effect) {
           case Effect.SendRoutine(MemberId to, Signal.Probe probe) -> sent(to, probe);
           case Effect.Send(MemberId to, Signal.Probe probe) -> sent(to, probe);
-          case Effect.ProbeHost(_, long echo) when peersLive ->
+          case Effect.ProbeHost(_, long echo) when peersLive || kernelsLive ->
               detector.hostReplied(echo, nowNanos);
           default -> {}
         }

@@ -97,6 +97,30 @@ final class DiagnoserTest {
   }
 
   @Test
+  void aStarvedSpeakerOfALargeClusterBlamesNoFirewallUntilItIsOnTimeAgain() {
+    assertThat(run(4, () -> {})).hasSize(1);
+    assertThat(starvedRounds(49, 250, 8)).isZero();
+    assertThat(starvedRounds(49, 900, 1)).as("one pause").isZero();
+    assertThat(starvedRounds(49, 250, 8)).isZero();
+    assertThat(starvedRounds(4, 400, 20)).as("a small cluster").isZero();
+
+    assertThat(starvedRounds(49, 400, 20)).isEqualTo(20);
+    assertThat(starvedRounds(49, 250, 20)).isEqualTo(19);
+
+    assertThat(run(2, () -> {})).as("the silence counts anew").isEmpty();
+    assertThat(run(2, () -> {})).hasSize(1);
+  }
+
+  private int starvedRounds(int peers, long gapMillis, int count) {
+    int starved = 0;
+    for (int i = 0; i < count; i++) {
+      now += gapMillis * 1_000_000;
+      starved += diagnoser.isStarved(peers, now) ? 1 : 0;
+    }
+    return starved;
+  }
+
+  @Test
   void aSilentPeerMayBeOffOrBlocked() {
     assertThat(run(2.5, () -> {})).isEmpty();
     assertThat(only(run(1, () -> {})).message()).contains("is off", "UDP is blocked");

@@ -1,8 +1,11 @@
 package dev.starling.membership.jgroups.peers;
 
-import java.util.Collection;
+import dev.starling.membership.MemberId;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
@@ -12,7 +15,7 @@ import org.jgroups.View;
 import org.jgroups.ViewId;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.pbcast.GMS;
-import org.jgroups.protocols.pbcast.JoinRsp;
+import org.jgroups.protocols.pbcast.GmsImpl.Request;
 import org.jgroups.util.ByteArray;
 import org.jgroups.util.Digest;
 import org.jgroups.util.MutableDigest;
@@ -26,47 +29,30 @@ import org.jspecify.annotations.Nullable;
  * <p>After each view change a member sends the view's id to a few others. If two ids differ, the
  * member with the newer view sends that view in full. Both messages are JGroups' own, and an older
  * speaker ignores an id that is ahead of its own.
+ *
+ * <p>A starved coordinator admits joiners in batches.
  */
 public final class RelayingGms extends GMS {
   private static final int ROUNDS = 4;
   private static final int MEMBERS_PER_ROUND = 2;
 
   private final LongSupplier retransmitMillis;
-  private final LongSupplier lateMillis;
+  private final BooleanSupplier starved;
+  private final JoinBatches batches = new JoinBatches();
+  private final Set<Address> heldJoiners = new LinkedHashSet<>();
 
-  /** {@code lateMillis} is how much longer than usual a late crowd needs to answer. */
-  public RelayingGms(LongSupplier retransmitMillis, LongSupplier lateMillis) {
-    this.lateMillis = lateMillis;
+  /** {@code starved} returns whether this speaker is short of CPU time. */
+  public RelayingGms(LongSupplier retransmitMillis, BooleanSupplier starved) {
+    this.starved = starved;
     this.retransmitMillis = retransmitMillis;
     setId(ClassConfigurator.getProtocolId(GMS.class));
-  }
-
-  /**
-   * Lets late members take a view with joiners before the next is made. Each view costs messages
-   * between all members, and the joiners that arrive meanwhile share the next one.
-   */
-  @Override
-  public void castViewChangeAndSendJoinRsps(
-      View next,
-      Digest digest,
-      Collection<Address> acks,
-      Collection<Address> joiners,
-      JoinRsp reply) {
-    long usualMillis = view_ack_collection_timeout;
-    if (joiners != null && !joiners.isEmpty()) {
-      view_ack_collection_timeout += lateMillis.getAsLong() / 2;
-    }
-    try {
-      super.castViewChangeAndSendJoinRsps(next, digest, acks, joiners, reply);
-    } finally {
-      view_ack_collection_timeout = usualMillis;
-    }
   }
 
   @Override
   public void installView(View next, Digest digest) {
     ViewId before = getViewId();
     super.installView(next, digest);
+    batches.viewInstalled(NeighbourRefresh.nodes(next), System.nanoTime());
     if (!next.getViewId().equals(before) && next.size() > 2) {
       schedule(next, 0);
     }
@@ -122,6 +108,9 @@ public final class RelayingGms extends GMS {
       // JGroups would fail on the missing view. The merge leader goes on without this speaker.
       return true;
     }
+    if (header.getType() == GmsHeader.JOIN_REQ && holds(header.getMember())) {
+      return true;
+    }
     boolean isReply =
         header.getType() == GmsHeader.VIEW
             && message.getDest() != null
@@ -130,6 +119,39 @@ public final class RelayingGms extends GMS {
       return true;
     }
     return super.handle(header, message);
+  }
+
+  /** Returns whether {@code joiner} must wait for its batch, and if so schedules it. */
+  private boolean holds(Address joiner) {
+    MemberId member = Addresses.member(joiner).orElse(null);
+    long millis =
+        member == null || !starved.getAsBoolean()
+            ? 0
+            : batches.waitMillis(member.node(), System.nanoTime());
+    synchronized (heldJoiners) {
+      if (millis == 0 && heldJoiners.isEmpty()) {
+        return false;
+      }
+      if (heldJoiners.isEmpty() || millis == 0) {
+        var _ = timer.schedule(this::admit, millis, TimeUnit.MILLISECONDS);
+      }
+      // A joiner that does not fit repeats its request.
+      if (heldJoiners.size() < Hosts.PEERS_MAX) {
+        heldJoiners.add(joiner);
+      }
+      return true;
+    }
+  }
+
+  private void admit() {
+    List<Request> requests;
+    synchronized (heldJoiners) {
+      requests = heldJoiners.stream().map(joiner -> new Request(Request.JOIN, joiner)).toList();
+      heldJoiners.clear();
+    }
+    if (!requests.isEmpty()) {
+      view_handler.add(requests);
+    }
   }
 
   private void compare(Address member, @Nullable ViewId theirs) {
