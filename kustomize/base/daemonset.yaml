@@ -103,7 +103,7 @@ spec:
               drop: [ALL]
               # ARP and neighbour discovery, read and written as raw frames.
               add: [NET_RAW]
-          # No CPU limit: throttling is a pause, and a paused speaker loses its IPs. The memory
+          # A CPU limit of 100m works, but slows starts and failovers, so none is set. The memory
           # request covers 500 Services (docs/explanation/measurements.md); the limit leaves room for more, and
           # for `starling status`. The CPU request is the speaker's weight on a busy node: with
           # 100m, its peers suspect it while it starts among 500 Services.
