@@ -11,34 +11,49 @@ import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.nodes.LogEvent;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** A lab with many speakers, started a few at a time. */
+/**
+ * A lab with many speakers. It follows them by their logs, because requests for their status would
+ * take much of the CPU time that they compete for.
+ */
 public final class Crowd implements AutoCloseable {
   private static final Duration EXIT_LIMIT = Duration.ofSeconds(8);
   private static final Duration TAKEOVER_LIMIT = Duration.ofSeconds(20);
   private static final int AT_ONCE = 4;
-  private static final int LOOK_MILLIS = 50;
+  private static final int LOOK_MILLIS = 250;
+  private static final int REST_MILLIS = 3_000;
   private static final int AFTERMATH_MILLIS = 500;
 
   private final Lab lab;
+  private final Duration limit;
   private final double joinedSeconds;
+  private final double servedPercent;
 
-  /** Builds the lab of {@code setup} and waits, {@code limit} at most, until it is steady. */
+  /** The same as the other constructor, with at most four speakers starting at a time. */
   public Crowd(LabSetup setup, Duration limit) {
+    this(setup, limit, null);
+  }
+
+  /**
+   * Builds the lab of {@code setup} and waits, {@code limit} at most, until it is steady.
+   *
+   * @param gap the time between two starts; null starts at most four at a time
+   */
+  public Crowd(LabSetup setup, Duration limit, @Nullable Duration gap) {
     this.lab = new Lab(setup);
+    this.limit = limit;
     try {
       long begun = System.nanoTime();
-      start(begun, limit);
-      Set<String> all = new HashSet<>(lab.plan().nodes());
-      awaitAll(begun, limit, all);
+      start(begun, gap);
+      awaitOneView(begun);
       joinedSeconds = (System.nanoTime() - begun) / 1e9;
-      Steadiness.await(lab);
+      servedPercent = servedPercent(begun);
+      awaitRest(begun);
     } catch (RuntimeException e) {
       lab.close();
       throw e;
@@ -50,9 +65,14 @@ public final class Crowd implements AutoCloseable {
     return lab;
   }
 
-  /** From the first exec until a view of all was in force at all; at most four started at once. */
+  /** From the first exec until a view of all was in force at all. */
   public double joinedSeconds() {
     return joinedSeconds;
+  }
+
+  /** The share of the client's probes that were answered, from the first answer to that view. */
+  public double servedPercent() {
+    return servedPercent;
   }
 
   /** The median of the memory of all speakers, in MiB. */
@@ -82,8 +102,10 @@ public final class Crowd implements AutoCloseable {
     Millis millis = heir == null ? Millis.NONE : observed.phases(cause, heir);
     lab.network().heal();
     lab.speaker(owner).awaitEnd(EXIT_LIMIT);
+    long begun = System.nanoTime();
     lab.speaker(owner).startAgain();
-    Steadiness.await(lab);
+    awaitOneView(begun);
+    awaitRest(begun);
     return millis;
   }
 
@@ -92,39 +114,66 @@ public final class Crowd implements AutoCloseable {
     lab.close();
   }
 
-  private void start(long begun, Duration limit) {
+  private void start(long begun, @Nullable Duration gap) {
     Set<String> starting = new HashSet<>();
     for (String node : lab.plan().nodes()) {
       lab.startSpeaker(node);
+      if (gap != null) {
+        Patience.pause(gap.toMillis());
+        continue;
+      }
       starting.add(node);
       while (starting.size() >= AT_ONCE) {
-        starting.removeIf(each -> views(each, begun).findAny().isPresent());
-        look(begun, limit);
+        starting.removeIf(each -> viewSize(each, begun) > 0);
+        look(begun);
       }
     }
   }
 
-  private void awaitAll(long begun, Duration limit, Set<String> all) {
-    Set<String> waiting = new HashSet<>(all);
-    while (!waiting.isEmpty()) {
-      waiting.removeIf(
-          node -> views(node, begun).anyMatch(members -> new HashSet<>(members).equals(all)));
-      look(begun, limit);
+  private void awaitOneView(long begun) {
+    List<String> nodes = lab.plan().nodes();
+    while (!nodes.stream().allMatch(node -> viewSize(node, begun) == nodes.size())) {
+      look(begun);
     }
   }
 
-  private void look(long begun, Duration limit) {
+  /** Waits until all speakers are warm, and none has logged anything for a while. */
+  private void awaitRest(long begun) {
+    long sinceNanos;
+    do {
+      sinceNanos = System.nanoTime();
+      Patience.pause(REST_MILLIS);
+      awaitOneView(begun);
+      look(begun);
+    } while (!lab.plan().nodes().stream().allMatch(node -> lab.speaker(node).hasWarmedUp())
+        || Quiet.count(lab, sinceNanos, _ -> true) > 0
+        || Steadiness.servedBy(lab, lab.plan().ipv4()).equals("nobody"));
+  }
+
+  private void look(long begun) {
     lab.checkAlive();
     if (System.nanoTime() - begun > limit.toNanos()) {
+      List<Integer> sizes = lab.plan().nodes().stream().map(node -> viewSize(node, begun)).toList();
       throw new LabException(
-          "no view of all after " + limit.toSeconds() + " s:" + Steadiness.describe(lab));
+          "no rest in one view after " + limit.toSeconds() + " s; the views have " + sizes);
     }
     Patience.pause(LOOK_MILLIS);
   }
 
-  private Stream<List<String>> views(String node, long since) {
-    return lab.speaker(node).log().eventsSince(since).stream()
-        .map(LogEvent::members)
-        .filter(members -> !members.isEmpty());
+  /** Returns the size of the node's latest view since then, or 0. */
+  private int viewSize(String node, long since) {
+    return lab.speaker(node).log().eventsSince(since).reversed().stream()
+        .mapToInt(event -> event.members().size())
+        .filter(size -> size > 0)
+        .findFirst()
+        .orElse(0);
+  }
+
+  private double servedPercent(long since) {
+    return lab.prober().log(lab.plan().ipv4()).since(since).stream()
+        .dropWhile(probe -> probe.answer().isEmpty())
+        .mapToInt(probe -> probe.answer().isPresent() ? 100 : 0)
+        .average()
+        .orElse(0);
   }
 }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     footer = {"", "Exit code: 0 all measured, 1 the lab failed, 2 wrong options."})
 public final class ScaleCommand implements Callable<Integer> {
   private static final int NODES = 5;
-  private static final Duration START_LIMIT = Duration.ofMinutes(5);
+  private static final Duration START_LIMIT = Duration.ofMinutes(10);
 
   @Option(
       names = "--answers",
@@ -73,6 +73,19 @@ public final class ScaleCommand implements Callable<Integer> {
   private int observers;
 
   @Option(
+      names = "--start-gap",
+      paramLabel = "SECONDS",
+      description = "The time between the starts of --nodes (default: four start at a time).")
+  private @Nullable Integer startGap;
+
+  @Option(
+      names = "--interval",
+      defaultValue = "50",
+      paramLabel = "MS",
+      description = "Their detection.interval; the timeout is four (default: ${DEFAULT-VALUE}).")
+  private int intervalMillis;
+
+  @Option(
       names = "--runs",
       defaultValue = "5",
       paramLabel = "N",
@@ -107,6 +120,10 @@ public final class ScaleCommand implements Callable<Integer> {
     if (!fits || runs < 1 || quietSeconds < 1 || answers < 0 || answers > ANSWERS_LIMIT) {
       System.err.println(
           "--nodes is from 3 to 100, --runs from 1, --answers to 16000; see bin/scale --help");
+      return 2;
+    }
+    if ((startGap != null && startGap < 0) || intervalMillis < 25 || intervalMillis > 500) {
+      System.err.println("--start-gap is from 0, --interval from 25 to 500; see bin/scale --help");
       return 2;
     }
     Runtime.getRuntime().addShutdownHook(new Thread(this::interrupt, "interrupt"));
@@ -165,16 +182,25 @@ public final class ScaleCommand implements Callable<Integer> {
 
   private void crowd(int count) {
     out.printf(Locale.ROOT, "%d speakers, each watched by %d%n", count, observers);
-    LabSetup setup =
-        LabSetup.of(count, home)
-            .with(each -> each.with("detection", "{observers: " + observers + "}"));
-    try (Crowd crowd = new Crowd(setup, START_LIMIT)) {
+    String detection =
+        "{observers: %d, interval: %dms, timeout: %dms}"
+            .formatted(observers, intervalMillis, 4 * intervalMillis);
+    LabSetup setup = LabSetup.of(count, home).with(each -> each.with("detection", detection));
+    Duration gap = startGap == null ? null : Duration.ofSeconds(startGap);
+    try (Crowd crowd = new Crowd(setup, START_LIMIT, gap)) {
       current.set(crowd.lab());
+      out.printf(
+          Locale.ROOT,
+          "  one view after %.0f s; %.0f %% of the probes were answered meanwhile%n",
+          crowd.joinedSeconds(),
+          crowd.servedPercent());
       Quiet quiet = Quiet.watch(crowd.lab(), quietSeconds);
       out.println("  " + quiet.story());
       double memory = crowd.residentMegabytes();
       List<Millis> powerOffs = repeat(crowd::powerOff);
-      report.add(new ScaleReport.Speakers(count, crowd.joinedSeconds(), memory, quiet, powerOffs));
+      report.add(
+          new ScaleReport.Speakers(
+              count, crowd.joinedSeconds(), crowd.servedPercent(), memory, quiet, powerOffs));
     }
   }
 
