@@ -180,10 +180,11 @@
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>1.7.0</version>
       </dependency>
+      <!-- Version 8 needs Jackson 3, and Starling's released types have Jackson 2 in their API. -->
       <dependency>
         <groupId>io.fabric8</groupId>
         <artifactId>kubernetes-client-bom</artifactId>
-        <version>8.0.0</version>
+        <version>7.9.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -382,6 +383,7 @@
                     <exclude>junit:junit</exclude>
                     <exclude>commons-logging:*</exclude>
                     <exclude>log4j:log4j</exclude>
+                    <exclude>tools.jackson.core:*</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

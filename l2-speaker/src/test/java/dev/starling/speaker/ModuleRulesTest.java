@@ -364,7 +364,7 @@ final class ModuleRulesTest {
           .resideOutsideOfPackages("dev.starling.speaker.kube", "dev.starling.speaker.kube.client")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.fabric8..", "tools.jackson..");
+          .resideInAnyPackage("io.fabric8..", "com.fasterxml.jackson.databind..");
 
   @ArchTest
   static final ArchRule ONLY_METRICS_AND_HTTP_SEE_MICROMETER =
