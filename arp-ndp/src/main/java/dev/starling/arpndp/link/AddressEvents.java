@@ -120,16 +120,15 @@ public final class AddressEvents implements AutoCloseable {
     return socket != null;
   }
 
-  /** Like {@link #poll}, but waits up to {@code limit} for a change. */
+  /** Like {@link #poll}, but waits up to {@code limit}, and at least 1 ms, for a change. */
   boolean await(Duration limit) {
     if (socket == null) {
       LockSupport.parkNanos(this, limit.toNanos());
       return false;
     }
     long endNanos = System.nanoTime() + limit.toNanos();
-    for (long millis = limit.toMillis(); millis > 0; ) {
-      socket.await((int) millis);
-      if (poll()) {
+    for (long millis = Math.max(1, limit.toMillis()); millis > 0; ) {
+      if (socket.await((int) millis) && poll()) {
         return true;
       }
       millis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());

@@ -56,8 +56,16 @@ final class InterfaceFiles {
 
   /** Whether the carrier has stayed as {@code known} says. It reads one file. */
   boolean hasSameCarrier(LinkInfo known) {
-    return !known.present()
-        || number(root.resolve(known.name()), "carrier_changes", 10) == known.carrierChanges();
+    return number(root.resolve(known.name()), "carrier_changes", 10) == known.carrierChanges();
+  }
+
+  /**
+   * Whether the kernel may delay the event of a changed carrier. It sends the event at once for an
+   * interface that is linked to another one, such as a veth or a VLAN (linkwatch_urgent_event in
+   * Linux's net/core/link_watch.c).
+   */
+  boolean mayDelayCarrier(LinkInfo link) {
+    return link.up() && number(root.resolve(link.name()), "iflink", 10) == link.index();
   }
 
   /** Reads the interface's current state. The caller supplies its addresses. */

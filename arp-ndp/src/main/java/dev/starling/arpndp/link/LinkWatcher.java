@@ -4,8 +4,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -18,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports each configured interface at first and whenever it has changed: gone, new, up, down,
  * carrier, MAC address, MTU, IP addresses. One daemon thread, which netlink's events wake. It also
- * polls each carrier in sysfs, because the kernel may delay the event of a lost carrier by a
- * second. Without netlink it polls the interfaces every 100 ms, and reads the MTU and the addresses
- * once a second.
+ * polls the carriers whose events the kernel may delay by a second, as for a card that is up. Any
+ * link's event in any namespace can begin that delay, so the watcher cannot foresee it. Without
+ * netlink it polls the interfaces every 100 ms, and reads the MTU and the addresses once a second.
  */
 public final class LinkWatcher implements AutoCloseable {
   /** How many interfaces are watched at most. */
@@ -29,15 +31,15 @@ public final class LinkWatcher implements AutoCloseable {
   /** The shortest time between two reads, and the time between two polls without netlink. */
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
-  private static final Duration SAFETY_INTERVAL = Duration.ofMillis(250);
+  private static final Duration CARRIER_INTERVAL = Duration.ofMillis(250);
+
+  /** The time between two full reads, which include the MTU and the addresses. */
+  private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(30);
+
+  private static final Duration AUDIT_INTERVAL_WITHOUT_NETLINK = Duration.ofSeconds(1);
 
   /** Waits out a burst of events, as when a DHCP client replaces an address. */
   private static final long SETTLE_NANOS = 20_000_000;
-
-  /** A full read includes the MTU and the addresses. */
-  private static final int POLLS_PER_FULL_READ = 10;
-
-  private static final int SAFETY_POLLS_PER_FULL_READ = 120;
 
   private static final Path SYSFS = Path.of("/sys/class/net");
 
@@ -51,10 +53,15 @@ public final class LinkWatcher implements AutoCloseable {
   private final AtomicLong faults = new AtomicLong();
   private final Map<String, LinkInfo> last = new HashMap<>();
 
+  /** The interfaces whose carriers are polled. */
+  private final Set<String> delayed = new HashSet<>();
+
   private volatile List<String> names = List.of();
   private volatile @Nullable AddressEvents events;
   private volatile boolean closed;
-  private volatile long lastPollNanos = System.nanoTime();
+
+  /** When the thread last woke; while it rests, when the rest ends. */
+  private volatile long dueNanos = System.nanoTime();
 
   /**
    * Starts a watcher with no interfaces.
@@ -96,9 +103,13 @@ public final class LinkWatcher implements AutoCloseable {
     }
   }
 
-  /** When the last poll ended, on {@link System#nanoTime}'s clock: old if the watcher is stuck. */
+  /**
+   * When the watcher was last seen at work, or in a rest that was not overdue, on {@link
+   * System#nanoTime}'s clock. It is old if the watcher is stuck.
+   */
   public long lastPollNanos() {
-    return lastPollNanos;
+    long now = System.nanoTime();
+    return now + Math.min(0, dueNanos - now);
   }
 
   /** The number of polls that threw an exception. */
@@ -128,25 +139,41 @@ public final class LinkWatcher implements AutoCloseable {
     try (AddressEvents subscription = subscribe.get()) {
       events = subscription;
       boolean subscribed = subscription.isSubscribed();
-      int pollsPerFullRead = subscribed ? SAFETY_POLLS_PER_FULL_READ : POLLS_PER_FULL_READ;
-      Predicate<LinkInfo> unchanged = subscribed ? polled::hasSameCarrier : polled::looksLike;
+      Duration audit = subscribed ? AUDIT_INTERVAL : AUDIT_INTERVAL_WITHOUT_NETLINK;
+      Predicate<LinkInfo> unchanged = subscribed ? this::hasSameCarrier : polled::looksLike;
       boolean changed = false;
-      boolean failed = false;
       long readNanos = System.nanoTime() - INTERVAL.toNanos();
-      for (int poll = 0; !closed; poll++) {
-
+      long auditNanos = System.nanoTime();
+      while (!closed) {
         if (changed) {
           long gapNanos = readNanos + INTERVAL.toNanos() - System.nanoTime();
           LockSupport.parkNanos(this, Math.max(SETTLE_NANOS, gapNanos));
           subscription.poll();
           readNanos = System.nanoTime();
         }
-        failed = !tryPoll(changed || failed || poll % pollsPerFullRead == 0, unchanged);
-        // An overflow of the socket counts as an event, so no change is lost.
-        changed = !closed && subscription.await(subscribed ? SAFETY_INTERVAL : INTERVAL);
+        boolean full = changed || System.nanoTime() - auditNanos >= 0;
+        boolean failed = !tryPoll(full, unchanged);
+        if (full || failed) {
+          auditNanos = System.nanoTime() + (failed ? 0 : audit.toNanos());
+        }
+        Duration untilAudit = Duration.ofNanos(auditNanos - System.nanoTime());
+        Duration rest = failed || !delayed.isEmpty() ? CARRIER_INTERVAL : untilAudit;
+        changed = !closed && await(subscription, subscribed ? rest : INTERVAL);
       }
     }
     open.closeAll();
+  }
+
+  /** An overflow of the socket counts as an event, so no change is lost. */
+  private boolean await(AddressEvents subscription, Duration rest) {
+    dueNanos = System.nanoTime() + rest.toNanos();
+    boolean changed = subscription.await(rest);
+    dueNanos = System.nanoTime();
+    return changed;
+  }
+
+  private boolean hasSameCarrier(LinkInfo known) {
+    return !delayed.contains(known.name()) || polled.hasSameCarrier(known);
   }
 
   private boolean tryPoll(boolean full, Predicate<LinkInfo> unchanged) {
@@ -161,13 +188,13 @@ public final class LinkWatcher implements AutoCloseable {
       return false;
     } finally {
       polls.incrementAndGet();
-      lastPollNanos = System.nanoTime();
     }
   }
 
   private void poll(boolean full, Predicate<LinkInfo> unchanged) {
     List<String> watched = names;
     if (last.keySet().retainAll(watched)) {
+      delayed.retainAll(watched);
       open.closeAll();
     }
     for (String name : watched) {
@@ -178,6 +205,11 @@ public final class LinkWatcher implements AutoCloseable {
       // Reopen the files, because the name may now belong to another interface.
       open.closeAll();
       LinkInfo now = files.read(name, InterfaceFiles.addresses(name));
+      if (files.mayDelayCarrier(now)) {
+        delayed.add(name);
+      } else {
+        delayed.remove(name);
+      }
       if (!now.equals(before)) {
         linkChanged.accept(now);
         last.put(name, now);

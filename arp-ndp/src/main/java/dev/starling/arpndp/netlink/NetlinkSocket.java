@@ -117,11 +117,14 @@ public final class NetlinkSocket implements AutoCloseable {
     return length;
   }
 
-  /** Waits until a datagram or an error can be read, a signal arrives, or the time has passed. */
-  public void await(int millis) {
+  /**
+   * Waits until a datagram or an error can be read, a signal arrives, or the time has passed.
+   * Returns false in the last case.
+   */
+  public boolean await(int millis) {
     // A struct pollfd: the descriptor, and two shorts for the wanted and the returned events.
     int events = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? POLLIN : POLLIN << Short.SIZE;
-    Libc.poll(new int[] {socket, events}, new NativeLong(1), millis);
+    return Libc.poll(new int[] {socket, events}, new NativeLong(1), millis) != 0;
   }
 
   @Override

@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -202,6 +204,7 @@ class LinkWatcherIT {
   @Test
   void tellsOfALostCarrierWhoseEventDoesNotCome() {
     try (NetworkNamespace quiet = NetworkNamespace.create()) {
+      reconnect(50, 50);
       subscribeIn(quiet);
       waitFor(LinkInfo::usable);
       await().during(LinkWatcher.INTERVAL.multipliedBy(3)).until(changes::isEmpty);
@@ -222,16 +225,65 @@ class LinkWatcherIT {
   }
 
   @Test
-  void pollsFourTimesASecondAtRest() {
-    watcher.close();
-    Path sysfs = near.mountSysfs();
-    near.ip("link", "del", WATCHED);
-    watcher =
-        near.call(() -> new LinkWatcher(sysfs, AddressEvents::withLinks, changes::add, () -> {}));
+  void pollsACardsCarrierFourTimesASecondOnlyWhileTheCardIsUp() {
+    reconnect(50, 50);
+    subscribeIn(near);
+    waitFor(LinkInfo::usable);
     long beganNanos = System.nanoTime();
-    await().until(() -> watcher.polls() >= 5);
+    long before = watcher.polls();
+    await().until(() -> watcher.polls() >= before + 6);
     assertThat(Duration.ofNanos(System.nanoTime() - beganNanos))
         .isGreaterThan(LinkWatcher.INTERVAL.multipliedBy(7));
+
+    near.ip("link", "set", WATCHED, "down");
+    waitFor(link -> !link.up());
+    awaitRest();
+  }
+
+  @Test
+  void doesNotPollALinkWhoseEventsComeAtOnce() {
+    reconnect(50, 51);
+    subscribeIn(near);
+    waitFor(LinkInfo::usable);
+    awaitRest();
+    assertThat(Duration.ofNanos(System.nanoTime() - watcher.lastPollNanos())).isLessThan(PROMPTLY);
+
+    // Each change falls into the second for which the kernel delays the events of cards.
+    for (int round = 0; round < 3; round++) {
+      far.ip("link", "set", "other", "down");
+      waitFor(link -> link.up() && !link.carrier());
+      far.ip("link", "set", "other", "up");
+      waitFor(LinkInfo::usable);
+    }
+  }
+
+  @Test
+  void aWatcherThatHangsAfterAnEventCountsAsStuck() {
+    watcher.close();
+    Path sysfs = near.mountSysfs();
+    var driver = new Semaphore(1);
+    watcher =
+        near.call(
+            () ->
+                new LinkWatcher(
+                    sysfs, AddressEvents::withLinks, _ -> {}, driver::acquireUninterruptibly));
+    await().until(() -> watcher.polls() > 0);
+    near.ip("link", "add", "unwatched", "type", "bridge");
+    await().until(() -> System.nanoTime() - watcher.lastPollNanos() > PROMPTLY.toNanos());
+    driver.release(100);
+  }
+
+  /** The kernel treats a veth like a card if both ends have the same index. */
+  private void reconnect(int index, int peerIndex) {
+    near.ip("link", "del", WATCHED);
+    near.connect(WATCHED, index, far, "other", peerIndex);
+  }
+
+  private void awaitRest() {
+    var seen = new AtomicLong(-1);
+    await()
+        .pollInterval(PROMPTLY.multipliedBy(2))
+        .until(() -> seen.getAndSet(watcher.polls()) == watcher.polls());
   }
 
   @Test

@@ -84,6 +84,16 @@ public final class NetworkNamespace implements AutoCloseable {
     other.ip("link", "set", there, "up");
   }
 
+  /** Like {@link #connect(String, NetworkNamespace, String)}, with the index of each end. */
+  public void connect(String here, int index, NetworkNamespace other, String there, int peerIndex) {
+    ip(
+        "link add %s index %s type veth peer name %s index %s netns %s"
+            .formatted(here, index, there, peerIndex, other.name)
+            .split(" "));
+    ip("link", "set", here, "up");
+    other.ip("link", "set", there, "up");
+  }
+
   /** The kernel's number of an interface here. */
   public int index(String link) {
     String text = exec("cat", "/sys/class/net/" + link + "/ifindex");

@@ -112,7 +112,7 @@ public final class LinkWorker implements AutoCloseable {
     return ports.withheld();
   }
 
-  /** Returns when the watcher last polled the interfaces. */
+  /** Returns {@link LinkWatcher#lastPollNanos}. */
   public long lastPollNanos() {
     return watcher.lastPollNanos();
   }
