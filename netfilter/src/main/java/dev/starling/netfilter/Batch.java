@@ -20,6 +20,7 @@ final class Batch {
   static final int DELETE_SET = 0xa0b;
   static final int NEW_ELEMENTS = 0xa0c;
   static final int GET_ELEMENTS = 0xa0d;
+  static final int GET_GENERATION = 0xa10;
   static final int DELETE_ELEMENTS = 0xa0e;
 
   /** The attribute that names the table, in each kind of message. */

@@ -50,6 +50,8 @@ public final class ForwardingTable implements AutoCloseable {
   /** The chain of each rule that this object has written. */
   private final Map<Family, List<String>> written = new EnumMap<>(Family.class);
 
+  private final Map<Family, IntactCheck> checks = new EnumMap<>(Family.class);
+
   private long probeToken;
 
   public ForwardingTable(String cluster) {
@@ -78,7 +80,13 @@ public final class ForwardingTable implements AutoCloseable {
    */
   public boolean isIntact(Family family) throws IOException {
     List<String> chains = written.get(family);
-    return chains == null ? isInstalled(family) : chains.equals(listing.chainsOfRules(family));
+    return checks
+        .computeIfAbsent(family, _ -> new IntactCheck(listing::generation))
+        .passes(
+            () ->
+                chains == null
+                    ? isInstalled(family)
+                    : chains.equals(listing.chainsOfRules(family)));
   }
 
   /**

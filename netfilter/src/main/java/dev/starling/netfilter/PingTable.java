@@ -52,12 +52,14 @@ public final class PingTable implements AutoCloseable {
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final TableListing listing;
+  private final IntactCheck intact;
   private final Family family;
   private String written = GENERATION;
 
   public PingTable(String cluster, Family family) {
     this.family = family;
     listing = new TableListing(netlink, TableListing.nameOf(PREFIX, cluster));
+    intact = new IntactCheck(listing::generation);
   }
 
   /**
@@ -163,7 +165,7 @@ public final class PingTable implements AutoCloseable {
 
   /** Whether the last write is in force, and not flushed or replaced by an older copy. */
   public boolean isIntact() throws IOException {
-    return listing.hasSet(family, written) && listing.rules(family, RATES) > 0;
+    return intact.passes(() -> listing.hasSet(family, written) && listing.rules(family, RATES) > 0);
   }
 
   /** Deletes the table, if it is there. */

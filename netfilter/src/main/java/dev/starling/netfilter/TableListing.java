@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 /** Reads what one table of nf_tables contains, and deletes it. */
 record TableListing(NetlinkChannel netlink, String name) {
   private static final int ELEMENT_EXPIRATION = 5;
+  private static final int GENERATION_ID = 1;
   private static final int NAME_CHARS_MAX = 249;
   private static final Pattern UNREADABLE = Pattern.compile("[^\\w./-]");
 
@@ -27,6 +28,18 @@ record TableListing(NetlinkChannel netlink, String name) {
 
   static String shortened(String name) {
     return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
+  }
+
+  /** Returns the generation of the whole ruleset. */
+  int generation() throws IOException {
+    int[] id = {0};
+    netlink.exchange(
+        new Request().message(Batch.GET_GENERATION, 0, 0),
+        reply -> {
+          id[0] = reply.number(reply.find(GENERATION_ID));
+          return true;
+        });
+    return id[0];
   }
 
   /** Returns the number of a chain's rules. */

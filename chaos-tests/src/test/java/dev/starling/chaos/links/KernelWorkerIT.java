@@ -17,6 +17,7 @@ import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.kernel.Neighbour;
 import dev.starling.speaker.core.link.LinkAddress;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.ServerSocket;
@@ -80,6 +81,23 @@ class KernelWorkerIT extends KernelCase {
     owner.forward(owner.hops(2, middle, null, ring.getFirst()));
     assertReset(streams.subList(0, 2));
     assertAlive(streams.subList(2, 6));
+  }
+
+  @Test
+  void theThreadOfTheBucketTablesSleepsWhileNothingIsBalanced() {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    KernelHost host = start("n1");
+    Thread balance =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(it -> it.getName().equals("balance") && !before.contains(it))
+            .findFirst()
+            .orElseThrow();
+    host.worker.ask(new KernelRequest.Divide(Map.of(), 0, 600));
+    for (int i = 0; i < 20; i++) {
+      host.forward(Map.of());
+    }
+    var info = ManagementFactory.getThreadMXBean().getThreadInfo(balance.threadId());
+    assertThat(info.getWaitedCount()).isLessThan(5);
   }
 
   @Test

@@ -102,6 +102,14 @@ final class Divider implements Upkeep.Keeper {
     upkeep.wake();
   }
 
+  /** Has the tables checked, if the core wants any. */
+  void verify() {
+    Wish current = wish;
+    if (current != null && !current.request.tables().isEmpty()) {
+      upkeep.wake();
+    }
+  }
+
   List<Problem> problems() {
     Exception failure = upkeep.failure();
     return failure == null || !refused
@@ -157,7 +165,7 @@ final class Divider implements Upkeep.Keeper {
     table.close();
   }
 
-  /* The forwarder wakes this thread every second. */
+  /* While there are tables, the forwarder wakes this thread every second. */
   private void copySessionsIfDue(Wish current) throws IOException {
     long began = System.nanoTime();
     if (began - copyNanos >= 0 || !current.request.tables().equals(copied)) {

@@ -64,7 +64,7 @@ public final class KernelWorker {
   public synchronized void plan(Event.PlanChanged plan) {
     if (parts == null && !closed && !plan.connections().isEmpty()) {
       var divider = new Divider(host.cluster, () -> hasPort, this::report);
-      var forwarder = new Forwarder(host, () -> hasPort, this::report, divider.upkeep::wake);
+      var forwarder = new Forwarder(host, () -> hasPort, this::report, divider::verify);
       var paths =
           new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
       var inspector = new Inspector(host, forwarder, paths, this::report);

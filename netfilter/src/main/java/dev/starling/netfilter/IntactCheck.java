@@ -1,0 +1,38 @@
+package dev.starling.netfilter;
+
+import java.io.IOException;
+
+/**
+ * Skips the listing of an intact table while the ruleset's generation, which every commit raises,
+ * stays the same. For one thread.
+ */
+final class IntactCheck {
+  /** A commit shows its generation just before its rules, so a listing may predate the rules. */
+  static final int SKIPS_MAX = 30;
+
+  /** A request to the kernel. */
+  interface Query<T> {
+    T ask() throws IOException;
+  }
+
+  private final Query<Integer> generation;
+  private int checkedGeneration;
+  private int skipsLeft;
+
+  IntactCheck(Query<Integer> generation) {
+    this.generation = generation;
+  }
+
+  /** Whether the table is intact. It runs {@code listing} unless the last result still holds. */
+  boolean passes(Query<Boolean> listing) throws IOException {
+    int now = generation.ask();
+    if (skipsLeft > 0 && now == checkedGeneration) {
+      skipsLeft--;
+      return true;
+    }
+    boolean intact = listing.ask();
+    checkedGeneration = now;
+    skipsLeft = intact ? SKIPS_MAX : 0;
+    return intact;
+  }
+}
