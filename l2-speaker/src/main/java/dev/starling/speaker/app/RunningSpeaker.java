@@ -7,7 +7,6 @@ import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Observers;
-import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.address.AddressWorker;
 import dev.starling.speaker.announce.bgp.BgpBackend;
@@ -37,7 +36,6 @@ import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.core.restart.RestartState;
 import dev.starling.speaker.file.FileSource;
-import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.jvm.HeapKeeper;
@@ -55,14 +53,9 @@ import dev.starling.speaker.metrics.EdgeCounters;
 import dev.starling.speaker.metrics.SpeakerMetrics;
 import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.realtime.RealTime;
-import dev.starling.speaker.report.assignment.AssignmentProblems;
-import dev.starling.speaker.report.assignment.UnadvertisedServices;
-import dev.starling.speaker.report.node.BindLinkProblems;
-import dev.starling.speaker.report.node.GraceFilter;
-import dev.starling.speaker.report.node.HostProbeMonitor;
 import dev.starling.speaker.report.node.NoteReporter;
-import dev.starling.speaker.report.node.OwnCardFilter;
 import dev.starling.speaker.report.node.ProblemMonitor;
+import dev.starling.speaker.report.node.ProblemSource;
 import dev.starling.speaker.report.node.ProgressDeadline;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
 import dev.starling.speaker.report.why.ServiceWarnings;
@@ -83,7 +76,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -286,32 +278,26 @@ final class RunningSpeaker {
         loop.status(Duration.ofMillis(100)), bgpMonitor.summary(), problems.current());
   }
 
-  private List<Supplier<List<Problem>>> problemSources(SpeakerSettings config) {
+  private List<ProblemSource> problemSources(SpeakerSettings config) {
     return List.of(
-        deadline,
-        new OwnCardFilter(() -> loop.diagnosis().problems()),
-        new GraceFilter(
-            new BindLinkProblems(config.bind(), membership::problems),
-            () -> loop.diagnosis().graces()),
-        new HostProbeMonitor(
-            membership::hostProbe,
-            () -> inForce.detection().hostProbe() ? echo.failure() : "",
-            System::nanoTime),
-        addresses::problems,
-        kernel::problems,
-        gateways::problems,
-        routers::problems,
-        plans::keyProblems,
-        plans::pingProblems,
-        plans::editProblems,
-        () -> UnusedPeers.problems(inForce),
-        () -> ProgramAudit.unusableRouteCommands(inForce),
-        bgpMonitor::poll,
-        deadNodes::problems,
-        () -> resets.status().problems(),
-        new AssignmentProblems(plans::allocatorStatus, System::nanoTime),
-        new UnadvertisedServices(
-            plans::allocatorStatus, plans::unadvertisedServices, System::nanoTime));
+        ProblemWiring.ofProgress(deadline),
+        ProblemWiring.ofCore(loop),
+        ProblemWiring.ofPeers(config.bind(), membership, loop),
+        ProblemWiring.ofHostProbe(config, membership, echo),
+        ProblemSource.published(addresses::problems),
+        ProblemSource.published(kernel::problems),
+        ProblemSource.published(gateways::problems),
+        ProblemSource.published(routers::problems),
+        ProblemSource.published(plans::keyProblems),
+        ProblemSource.published(plans::pingProblems),
+        ProblemSource.published(plans::editProblems),
+        ProblemSource.published(() -> UnusedPeers.problems(inForce)),
+        ProblemWiring.ofRouteCommands(() -> inForce),
+        new ProblemSource(bgpMonitor::poll, bgpMonitor::isQuiet),
+        ProblemSource.published(deadNodes::problems),
+        ProblemSource.published(() -> resets.status().problems()),
+        ProblemWiring.ofAssignment(plans),
+        ProblemWiring.ofUnadvertised(plans));
   }
 
   /**

@@ -60,6 +60,11 @@ public final class ProblemLog {
     current.forEach((key, group) -> writeIfNew(key, group, nowNanos));
   }
 
+  /** Whether the end of every logged problem has been logged too. */
+  public boolean isEmpty() {
+    return logged.isEmpty();
+  }
+
   private void writeIfNew(Key key, List<Problem> group, long nowNanos) {
     Logged before = logged.get(key);
     boolean due =

@@ -87,6 +87,15 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
         .toList();
   }
 
+  /** Whether the allocator reports nothing that could become a problem. Thread-safe. */
+  public boolean isQuiet() {
+    AllocatorStatus status = source.get();
+    return status == null
+        || (status.waitingFor().isEmpty()
+            && status.poolFaults().isEmpty()
+            && status.findings().isEmpty());
+  }
+
   private static List<Problem> diagnose(AllocatorStatus status) {
     List<Problem> problems = new ArrayList<>();
     if (!status.waitingFor().isEmpty()) {

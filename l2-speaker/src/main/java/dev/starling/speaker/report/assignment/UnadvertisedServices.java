@@ -33,9 +33,7 @@ public final class UnadvertisedServices implements Supplier<List<Problem>> {
   /** Returns one problem for all Services that have lacked an advertisement for ten seconds. */
   @Override
   public List<Problem> get() {
-    AllocatorStatus status = allocator.get();
-    List<String> found =
-        status != null && status.role() == Role.LEADER ? services.get() : List.of();
+    List<String> found = find();
     long now = clock.getAsLong();
     Map<String, Long> since = new HashMap<>();
     found.forEach(name -> since.put(name, sinceNanos.getOrDefault(name, now)));
@@ -46,6 +44,16 @@ public final class UnadvertisedServices implements Supplier<List<Problem>> {
                 name -> now - since.getOrDefault(name, now) >= AssignmentProblems.DELAY.toNanos())
             .toList();
     return lasting.isEmpty() ? List.of() : List.of(problem(lasting));
+  }
+
+  /** Whether no Service could become a problem. Thread-safe. */
+  public boolean isQuiet() {
+    return find().isEmpty();
+  }
+
+  private List<String> find() {
+    AllocatorStatus status = allocator.get();
+    return status != null && status.role() == Role.LEADER ? services.get() : List.of();
   }
 
   private static Problem problem(List<String> services) {

@@ -10,14 +10,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Polls the sources of problems, merges their lists and logs the changes. The slow timer asks for a
- * poll, and so does a reader who finds the result too old. The polls have their own thread, because
- * a hung network driver can block a source, and must not stop the watchdogs. Thread-safe.
+ * poll unless all sources are quiet, and so does a reader who finds the result too old. The polls
+ * have their own thread, because a hung network driver can block a source, and must not stop the
+ * watchdogs. Thread-safe.
  */
 public final class ProblemMonitor implements AutoCloseable {
   /** The limit is for each source, so that one source cannot hide the problems of another. */
@@ -26,12 +26,15 @@ public final class ProblemMonitor implements AutoCloseable {
   /** The age up to which a reader gets the last result. */
   static final long FRESH_NANOS = 500_000_000L;
 
+  /** After so many quiet ticks of the timer, the sources are polled anyway. */
+  static final int QUIET_TICKS_MAX = 30;
+
   /** How long a reader waits for a new result before it takes the last one. */
   private static final Duration WAIT = Duration.ofMillis(100);
 
   private static final Logger LOG = LoggerFactory.getLogger("dev.starling.speaker");
 
-  private final List<Supplier<List<Problem>>> sources;
+  private final List<ProblemSource> sources;
   private final ProblemLog log = new ProblemLog(LOG);
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("problems").factory());
@@ -40,21 +43,46 @@ public final class ProblemMonitor implements AutoCloseable {
   private volatile long polledNanos = System.nanoTime() - FRESH_NANOS;
   private volatile List<Problem> current = List.of();
   private boolean running;
+  private int quietTicks;
 
-  /**
-   * Creates a monitor that has not started.
-   *
-   * @param sources each returns the problems that hold now, most important first; only the
-   *     monitor's thread calls it
-   */
-  public ProblemMonitor(List<Supplier<List<Problem>>> sources) {
+  /** Whether the last poll left nothing to time or to log. */
+  private volatile boolean atRest;
+
+  /** Creates a monitor that has not started. */
+  public ProblemMonitor(List<ProblemSource> sources) {
     this.sources = List.copyOf(sources);
   }
 
-  /** Polls in each interval of {@code timer}, and for readers. */
+  /** Looks at the sources in each interval of {@code timer}, and polls them for readers. */
   public synchronized void start(SlowTimer timer) {
     running = true;
-    timer.add(this::requestPoll);
+    timer.add(this::tick);
+  }
+
+  private void tick() {
+    if (isPollDue()) {
+      var _ = requestPoll();
+    }
+  }
+
+  /** Counts a tick of the timer, and returns whether it needs a poll. */
+  boolean isPollDue() {
+    quietTicks = atRest && quietTicks < QUIET_TICKS_MAX && isQuiet() ? quietTicks + 1 : 0;
+    return quietTicks == 0;
+  }
+
+  private boolean isQuiet() {
+    try {
+      for (ProblemSource source : sources) {
+        if (!source.quiet().getAsBoolean()) {
+          return false;
+        }
+      }
+      return true;
+    } catch (RuntimeException _) {
+      // The poll logs the failure.
+      return false;
+    }
   }
 
   /** Returns the problems in the order of the sources. It waits at most 0.1 s for a new poll. */
@@ -90,10 +118,12 @@ public final class ProblemMonitor implements AutoCloseable {
   }
 
   void poll(long nowNanos) {
+    // A source that has begun to time a cause needs one more poll to forget it.
+    boolean quiet = isQuiet();
     List<Problem> merged = new ArrayList<>();
-    for (Supplier<List<Problem>> source : sources) {
+    for (ProblemSource source : sources) {
       try {
-        source.get().stream().distinct().limit(MAX_PER_SOURCE).forEach(merged::add);
+        source.problems().get().stream().distinct().limit(MAX_PER_SOURCE).forEach(merged::add);
       } catch (RuntimeException e) {
         // An uncaught exception ends the speaker, and a diagnosis is not worth an outage.
         if (!failureLogged) {
@@ -105,5 +135,6 @@ public final class ProblemMonitor implements AutoCloseable {
     current = List.copyOf(merged);
     polledNanos = nowNanos;
     log.update(merged, nowNanos);
+    atRest = quiet && merged.isEmpty() && log.isEmpty() && isQuiet();
   }
 }

@@ -44,7 +44,7 @@ public final class ProgressDeadline implements Supplier<List<Problem>> {
     limit = LIMIT.plus(settle);
   }
 
-  /** Checks the deadline; for one thread at a time, about once a second. */
+  /** Checks the deadline; for one thread at a time, about once a second during a wait. */
   @Override
   public List<Problem> get() {
     long nowNanos = clock.getAsLong();
@@ -56,6 +56,11 @@ public final class ProgressDeadline implements Supplier<List<Problem>> {
     boolean overrun = waiting && nowNanos - sinceNanos > limit.toNanos();
     problems = overrun ? List.of(stuck(wait)) : List.of();
     return problems;
+  }
+
+  /** Whether the speaker waits for nothing. Thread-safe. */
+  public boolean isQuiet() {
+    return currentWait().isEmpty();
   }
 
   /** Returns why the health check fails, as of the last check. */

@@ -37,7 +37,9 @@ class AssignmentProblemsTest {
 
     status = AllocatorSamples.idle(Role.LEADER, "");
     assertThat(problems.get()).isEmpty();
+    assertThat(problems.isQuiet()).isTrue();
     status = waiting;
+    assertThat(problems.isQuiet()).isFalse();
     assertThat(problems.get()).isEmpty();
     nanos += AssignmentProblems.DELAY.toNanos() - 1;
     assertThat(problems.get()).isEmpty();

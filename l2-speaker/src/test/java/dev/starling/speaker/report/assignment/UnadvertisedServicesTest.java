@@ -32,7 +32,9 @@ class UnadvertisedServicesTest {
 
     services = List.of();
     assertThat(problems.get()).isEmpty();
+    assertThat(problems.isQuiet()).isTrue();
     services = List.of("shop/web");
+    assertThat(problems.isQuiet()).isFalse();
     assertThat(problems.get()).isEmpty();
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.speaker.report.node;
 
+import static dev.starling.speaker.report.node.ProblemSource.published;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,8 @@ import dev.starling.speaker.loop.SlowTimer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -26,7 +29,9 @@ class ProblemMonitorTest {
         () -> {
           throw new IllegalStateException("expected by the test");
         };
-    var monitor = new ProblemMonitor(List.of(() -> many, failing, () -> List.of(LAST)));
+    var monitor =
+        new ProblemMonitor(
+            List.of(published(() -> many), published(failing), published(() -> List.of(LAST))));
     monitor.poll(0);
     assertThat(monitor.current()).hasSize(ProblemMonitor.MAX_PER_SOURCE + 1).endsWith(LAST);
   }
@@ -34,7 +39,7 @@ class ProblemMonitorTest {
   @Test
   void aReaderDoesNotWaitForTheTimerToSeeANewProblem() {
     List<Problem> source = new ArrayList<>();
-    var monitor = new ProblemMonitor(List.of(() -> source));
+    var monitor = new ProblemMonitor(List.of(published(() -> source)));
     var stopped = new SlowTimer(_ -> {});
     stopped.close();
     monitor.start(stopped);
@@ -55,7 +60,7 @@ class ProblemMonitorTest {
         };
     var ticks = new AtomicInteger();
     try (var timer = new SlowTimer(_ -> {});
-        var monitor = new ProblemMonitor(List.of(blocking))) {
+        var monitor = new ProblemMonitor(List.of(new ProblemSource(blocking, () -> false)))) {
       monitor.start(timer);
       timer.add(ticks::incrementAndGet);
       await().until(() -> ticks.get() > 0 && driver.hasQueuedThreads());
@@ -68,11 +73,49 @@ class ProblemMonitorTest {
   @Test
   void aProblemEndsWhenItsSourceDropsIt() {
     List<Problem> source = new ArrayList<>(List.of(LAST, LAST));
-    var monitor = new ProblemMonitor(List.of(() -> source));
+    var monitor = new ProblemMonitor(List.of(published(() -> source)));
     monitor.poll(0);
     assertThat(monitor.current()).containsExactly(LAST);
     source.clear();
     monitor.poll(1);
     assertThat(monitor.current()).isEmpty();
+  }
+
+  @Test
+  void quietSourcesArePolledOnlyForTheAudit() {
+    var monitor = new ProblemMonitor(List.of(published(List::of)));
+    assertThat(monitor.isPollDue()).isTrue();
+    monitor.poll(0);
+    for (int tick = 0; tick < ProblemMonitor.QUIET_TICKS_MAX; tick++) {
+      assertThat(monitor.isPollDue()).isFalse();
+    }
+    assertThat(monitor.isPollDue()).isTrue();
+  }
+
+  @Test
+  void aCauseIsPolledFromItsFirstTickUntilAPollHasSeenItsEnd() {
+    var quiet = new AtomicBoolean(true);
+    var monitor = new ProblemMonitor(List.of(new ProblemSource(List::of, quiet::get)));
+    monitor.poll(0);
+    quiet.set(false);
+    assertThat(monitor.isPollDue()).isTrue();
+    monitor.poll(1);
+    quiet.set(true);
+    assertThat(monitor.isPollDue()).isTrue();
+    monitor.poll(2);
+    assertThat(monitor.isPollDue()).isFalse();
+  }
+
+  @Test
+  void thePollsGoOnUntilTheLogHasToldEveryEnd() {
+    List<Problem> source = new ArrayList<>();
+    IntStream.range(0, 40).forEach(i -> source.add(new Problem("many", "n" + i, "Many.", "")));
+    var monitor = new ProblemMonitor(List.of(published(() -> source)));
+    monitor.poll(0);
+    source.clear();
+    monitor.poll(1);
+    assertThat(monitor.isPollDue()).isTrue();
+    monitor.poll(TimeUnit.MINUTES.toNanos(2));
+    assertThat(monitor.isPollDue()).isFalse();
   }
 }

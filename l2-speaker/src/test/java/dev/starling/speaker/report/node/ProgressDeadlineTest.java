@@ -30,8 +30,10 @@ class ProgressDeadlineTest {
   void aWaitIsReportedFromItsDeadlineToItsEnd(
       Activity doing, @Nullable SpeakerState in, String words) {
     assertThat(at(0)).isEmpty();
+    assertThat(deadline.isQuiet()).isTrue();
     activity = doing;
     state = in;
+    assertThat(deadline.isQuiet()).isFalse();
     assertThat(at(1_000)).isEmpty();
     assertThat(at(1_050)).isEmpty();
     assertThat(at(1_051)).extracting(Problem::cause).containsExactly("speaker_stuck");

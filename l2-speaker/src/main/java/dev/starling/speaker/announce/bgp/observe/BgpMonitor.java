@@ -54,13 +54,22 @@ public final class BgpMonitor {
   }
 
   /**
-   * Returns the problems. Call it at least once a second: the calls also measure how long a fault
-   * has lasted, and how long readiness has waited.
+   * Returns the problems. Call it at least once a second unless {@link #isQuiet}: the calls also
+   * measure how long a fault has lasted, and how long readiness has waited.
    */
   public synchronized List<Problem> poll() {
     logChanges();
     var _ = pending();
     return problems.check(reports.get(), clock.getAsLong());
+  }
+
+  /** Whether BGP is unused, and readiness has ended its wait for it. Takes no lock. */
+  public boolean isQuiet() {
+    BgpReport report = reports.get();
+    return readiness.isDone()
+        && !BgpFields.isInUse(report)
+        && report.frrK8s() == null
+        && report.frr().daemons().isEmpty();
   }
 
   /** Returns what a settled speaker waits for before it is ready, or an empty text. */

@@ -27,7 +27,7 @@ final class BgpReadiness {
 
   private boolean waiting;
   private long sinceNanos;
-  private boolean done;
+  private volatile boolean done;
 
   /** Returns what the speaker still waits for, or an empty text. Call it once it has settled. */
   String check(BgpReport report, long nowNanos) {
@@ -47,6 +47,11 @@ final class BgpReadiness {
         nowNanos - sinceNanos >= limit.toNanos()
             || (pending.isEmpty() && BgpFields.isInUse(report));
     return done ? "" : pending;
+  }
+
+  /** Whether the wait has ended for good. Thread-safe. */
+  boolean isDone() {
+    return done;
   }
 
   private static String pending(BgpReport report) {

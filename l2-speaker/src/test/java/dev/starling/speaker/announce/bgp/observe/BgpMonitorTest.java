@@ -6,17 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState;
 import dev.starling.membership.Problem;
+import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.log.NoteLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.event.EventRecordingLogger;
 import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.SubstituteLogger;
 
 class BgpMonitorTest {
@@ -71,6 +74,19 @@ class BgpMonitorTest {
     monitor.poll();
     nanos += bgp.announceDelay.toNanos();
     assertThat(monitor.pending()).contains("198.51.100.1", "announceDelay");
+  }
+
+  @Test
+  void itIsQuietOnlyWithoutBgpAndAfterTheWaitOfReadiness() {
+    var report = new AtomicReference<>(BgpReport.NONE);
+    var unused = new BgpMonitor(report::get, () -> true, NOPLogger.NOP_LOGGER, () -> nanos);
+    unused.poll();
+    assertThat(unused.isQuiet()).isFalse();
+    nanos += BgpReadiness.LIMIT.toNanos();
+    unused.poll();
+    assertThat(unused.isQuiet()).isTrue();
+    report.set(bgp.report());
+    assertThat(unused.isQuiet()).isFalse();
   }
 
   @Test

@@ -1,0 +1,69 @@
+package dev.starling.speaker.app;
+
+import dev.starling.membership.Membership;
+import dev.starling.speaker.announce.link.EchoProbers;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.host.ProgramAudit;
+import dev.starling.speaker.loop.Loop;
+import dev.starling.speaker.report.assignment.AssignmentProblems;
+import dev.starling.speaker.report.assignment.UnadvertisedServices;
+import dev.starling.speaker.report.node.BindLinkProblems;
+import dev.starling.speaker.report.node.GraceFilter;
+import dev.starling.speaker.report.node.HostProbeMonitor;
+import dev.starling.speaker.report.node.OwnCardFilter;
+import dev.starling.speaker.report.node.ProblemSource;
+import dev.starling.speaker.report.node.ProgressDeadline;
+import dev.starling.speaker.source.PlanSource;
+import java.net.InetAddress;
+import java.util.function.Supplier;
+
+/** Pairs each diagnosis that keeps state, or may block, with a test of its inputs. */
+final class ProblemWiring {
+  private ProblemWiring() {}
+
+  static ProblemSource ofProgress(ProgressDeadline deadline) {
+    return new ProblemSource(deadline, deadline::isQuiet);
+  }
+
+  static ProblemSource ofCore(Loop loop) {
+    return new ProblemSource(
+        new OwnCardFilter(() -> loop.diagnosis().problems()),
+        () -> loop.diagnosis().problems().isEmpty());
+  }
+
+  static ProblemSource ofPeers(InetAddress bind, Membership membership, Loop loop) {
+    return new ProblemSource(
+        new GraceFilter(
+            new BindLinkProblems(bind, membership::problems), () -> loop.diagnosis().graces()),
+        () -> membership.problems().isEmpty());
+  }
+
+  /** The probe's status needs the detector's lock, so a speaker with the probe is never quiet. */
+  static ProblemSource ofHostProbe(
+      SpeakerSettings config, Membership membership, EchoProbers echo) {
+    boolean on = config.detection().hostProbe();
+    return new ProblemSource(
+        new HostProbeMonitor(
+            membership::hostProbe, () -> on ? echo.failure() : "", System::nanoTime),
+        () -> !on);
+  }
+
+  /** Only a look at its file shows that a command has become unusable. */
+  static ProblemSource ofRouteCommands(Supplier<SpeakerSettings> inForce) {
+    return new ProblemSource(
+        () -> ProgramAudit.unusableRouteCommands(inForce.get()),
+        () -> inForce.get().services().stream().allMatch(it -> it.hooks().route() == null));
+  }
+
+  static ProblemSource ofAssignment(PlanSource plans) {
+    var problems = new AssignmentProblems(plans::allocatorStatus, System::nanoTime);
+    return new ProblemSource(problems, problems::isQuiet);
+  }
+
+  static ProblemSource ofUnadvertised(PlanSource plans) {
+    var problems =
+        new UnadvertisedServices(
+            plans::allocatorStatus, plans::unadvertisedServices, System::nanoTime);
+    return new ProblemSource(problems, problems::isQuiet);
+  }
+}
