@@ -11,6 +11,7 @@ import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.observe.Probe;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -29,10 +30,18 @@ public final class Crowd implements AutoCloseable {
   private static final int REST_MILLIS = 3_000;
   private static final int AFTERMATH_MILLIS = 500;
 
+  /**
+   * What the client got while the speakers started.
+   *
+   * @param firstSeconds from the first exec to the first answer
+   * @param percent of the probes after that one were answered
+   */
+  public record Service(double firstSeconds, double percent) {}
+
   private final Lab lab;
   private final Duration limit;
   private final double joinedSeconds;
-  private final double servedPercent;
+  private final Service service;
 
   /** The same as the other constructor, with at most four speakers starting at a time. */
   public Crowd(LabSetup setup, Duration limit) {
@@ -52,8 +61,8 @@ public final class Crowd implements AutoCloseable {
       start(begun, gap);
       awaitOneView(begun);
       joinedSeconds = (System.nanoTime() - begun) / 1e9;
-      servedPercent = servedPercent(begun);
       awaitRest(begun);
+      service = service(begun);
     } catch (RuntimeException e) {
       lab.close();
       throw e;
@@ -70,9 +79,9 @@ public final class Crowd implements AutoCloseable {
     return joinedSeconds;
   }
 
-  /** The share of the client's probes that were answered, from the first answer to that view. */
-  public double servedPercent() {
-    return servedPercent;
+  /** What the client got until all speakers were at rest. */
+  public Service service() {
+    return service;
   }
 
   /** The median of the memory of all speakers, in MiB. */
@@ -169,11 +178,13 @@ public final class Crowd implements AutoCloseable {
         .orElse(0);
   }
 
-  private double servedPercent(long since) {
-    return lab.prober().log(lab.plan().ipv4()).since(since).stream()
-        .dropWhile(probe -> probe.answer().isEmpty())
-        .mapToInt(probe -> probe.answer().isPresent() ? 100 : 0)
-        .average()
-        .orElse(0);
+  private Service service(long since) {
+    List<Probe> probes =
+        lab.prober().log(lab.plan().ipv4()).since(since).stream()
+            .dropWhile(probe -> probe.answer().isEmpty())
+            .toList();
+    long answered = probes.stream().filter(probe -> probe.answer().isPresent()).count();
+    return new Service(
+        (probes.getFirst().sentNanos() - since) / 1e9, 100.0 * answered / probes.size());
   }
 }

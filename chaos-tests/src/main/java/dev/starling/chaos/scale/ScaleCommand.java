@@ -191,16 +191,17 @@ public final class ScaleCommand implements Callable<Integer> {
       current.set(crowd.lab());
       out.printf(
           Locale.ROOT,
-          "  one view after %.0f s; %.0f %% of the probes were answered meanwhile%n",
+          "  one view after %.0f s; the first answer after %.0f s, and then %.0f %% until rest%n",
           crowd.joinedSeconds(),
-          crowd.servedPercent());
+          crowd.service().firstSeconds(),
+          crowd.service().percent());
       Quiet quiet = Quiet.watch(crowd.lab(), quietSeconds);
       out.println("  " + quiet.story());
       double memory = crowd.residentMegabytes();
       List<Millis> powerOffs = repeat(crowd::powerOff);
       report.add(
           new ScaleReport.Speakers(
-              count, crowd.joinedSeconds(), crowd.servedPercent(), memory, quiet, powerOffs));
+              count, crowd.joinedSeconds(), crowd.service(), memory, quiet, powerOffs));
     }
   }
 

@@ -41,7 +41,7 @@ final class ScaleReport {
    *
    * @param nodes how many
    * @param joinedSeconds from the first start to a view of all at all
-   * @param servedPercent of the client's probes in that time, after the first answer
+   * @param service what the client got meanwhile
    * @param residentMegabytes of a speaker, the median
    * @param quiet while nothing happens
    * @param powerOffs what the owner's end looked like, one for each run
@@ -49,7 +49,7 @@ final class ScaleReport {
   record Speakers(
       int nodes,
       double joinedSeconds,
-      double servedPercent,
+      Crowd.Service service,
       double residentMegabytes,
       Quiet quiet,
       List<Millis> powerOffs) {
