@@ -122,11 +122,17 @@ public final class Lab implements AutoCloseable {
 
   /** Starts the speaker of a node for the first time. */
   public void startSpeaker(String node) {
-    speakers.put(node, new Speaker(node, network.node(node), setup.launcher(), files));
+    startUnwatched(node);
     int period = Math.max(STATUS_PERIOD_MILLIS, STATUS_MILLIS_PER_NODE * plan.nodes().size());
     StatusPage page = new StatusPage(network.node(node), period);
     pages.put(node, page);
     observers.add(page::close);
+  }
+
+  /** Starts a speaker whose {@link #status} is never read, and so costs it no CPU time. */
+  @Internal
+  public void startUnwatched(String node) {
+    speakers.put(node, new Speaker(node, network.node(node), setup.launcher(), files));
   }
 
   /** Waits until every speaker has a view of all. */

@@ -126,7 +126,7 @@ public final class Crowd implements AutoCloseable {
   private void start(long begun, @Nullable Duration gap) {
     Set<String> starting = new HashSet<>();
     for (String node : lab.plan().nodes()) {
-      lab.startSpeaker(node);
+      lab.startUnwatched(node);
       if (gap != null) {
         Patience.pause(gap.toMillis());
         continue;

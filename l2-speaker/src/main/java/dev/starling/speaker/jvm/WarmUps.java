@@ -6,6 +6,8 @@ import dev.starling.speaker.loop.Loop;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -19,10 +21,10 @@ import org.slf4j.LoggerFactory;
 public final class WarmUps {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUps.class);
   private static final long GIVE_WAY_NANOS = 10_000_000_000L;
-  private static final long BACKLOG_NANOS = 600_000_000_000L;
+  private static final long BACKLOG_NANOS = 120_000_000_000L;
+  private static final long CROWD_NANOS = 600_000_000_000L;
   private static final int CROWD = 8;
   private static final long LOOK_NANOS = 100_000_000;
-  private static final long CROWD_LOOK_NANOS = 2_000_000_000;
 
   private WarmUps() {}
 
@@ -51,7 +53,7 @@ public final class WarmUps {
 
   /**
    * Starts the failover warm-up on one thread, which yields to real work for the first ten seconds.
-   * It yields for ten minutes to a backlog, and to a starved cluster of many speakers.
+   * It yields for two minutes to a backlog, and for ten to a starved cluster of many speakers.
    *
    * @param connections whether its failovers keep connections
    * @param checks whether a service has health checks
@@ -72,11 +74,9 @@ public final class WarmUps {
             Runnable giveWay =
                 () -> {
                   LockSupport.parkNanos(pace.pauseNanos(stepNanos[0], System.nanoTime()));
-                  giveWay(loop::isCalm, LOOK_NANOS, beganNanos + GIVE_WAY_NANOS);
-                  giveWay(
-                      () -> !loop.isBehind() && !isStarvedCrowd(group.get()),
-                      CROWD_LOOK_NANOS,
-                      beganNanos + BACKLOG_NANOS);
+                  giveWay(loop::isCalm, beganNanos + GIVE_WAY_NANOS);
+                  giveWay(() -> !loop.isBehind(), beganNanos + BACKLOG_NANOS);
+                  giveWayToCrowd(group, beganNanos + CROWD_NANOS);
                   stepNanos[0] = System.nanoTime();
                 };
             var _ = FailoverWarmUp.run(connections, giveWay);
@@ -96,13 +96,19 @@ public final class WarmUps {
         });
   }
 
-  private static boolean isStarvedCrowd(MembershipStatus group) {
-    return group.strained() && group.peers().size() >= CROWD;
+  /** The pauses are long and random, because warm-ups that resume together starve a crowd again. */
+  private static void giveWayToCrowd(Supplier<MembershipStatus> group, long latestNanos) {
+    for (MembershipStatus now = group.get();
+        now.strained() && now.peers().size() >= CROWD && System.nanoTime() - latestNanos < 0;
+        now = group.get()) {
+      long seconds = 1 + ThreadLocalRandom.current().nextLong(2L * now.peers().size());
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(seconds));
+    }
   }
 
-  private static void giveWay(BooleanSupplier calm, long lookNanos, long latestNanos) {
+  private static void giveWay(BooleanSupplier calm, long latestNanos) {
     while (!calm.getAsBoolean() && System.nanoTime() - latestNanos < 0) {
-      LockSupport.parkNanos(lookNanos);
+      LockSupport.parkNanos(LOOK_NANOS);
     }
   }
 
