@@ -184,7 +184,7 @@ public final class Crowd implements AutoCloseable {
             .dropWhile(probe -> probe.answer().isEmpty())
             .toList();
     long answered = probes.stream().filter(probe -> probe.answer().isPresent()).count();
-    return new Service(
-        (probes.getFirst().sentNanos() - since) / 1e9, 100.0 * answered / probes.size());
+    long firstNanos = probes.getFirst().answer().orElseThrow().nanos();
+    return new Service((firstNanos - since) / 1e9, 100.0 * answered / probes.size());
   }
 }

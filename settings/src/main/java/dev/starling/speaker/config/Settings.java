@@ -313,7 +313,7 @@ public final class Settings {
 
   /**
    * {@link #DETECTION_OBSERVERS} on Kubernetes while the view has a speaker without quorum leases,
-   * which uses this number (design-kubernetes.md).
+   * which uses this number (large-clusters.md).
    */
   static final int OBSERVERS_IN_KUBERNETES = 16;
 
