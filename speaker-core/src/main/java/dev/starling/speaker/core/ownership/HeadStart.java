@@ -84,7 +84,9 @@ public final class HeadStart {
     switch (event) {
       case Event.StallChanged(Stall it) -> stallChanged(it, nowNanos);
       case Event.PortClosed(MemberId member) -> peer(member).endSilence();
-      case Event.Suspected it -> peer(it.member()).suspected = true;
+      // A late suspicion of a former member would outlast the merge that brings it back.
+      case Event.Suspected it when members.members().contains(it.member()) ->
+          peer(it.member()).suspected = true;
       case Event.Unsuspected(MemberId member) -> peer(member).suspected = false;
       case Event.PermitChanged(boolean hasLease) -> {
         leaseLostNanos = hasLease ? leaseLostNanos : nowNanos;
