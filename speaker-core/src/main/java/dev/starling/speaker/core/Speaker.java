@@ -5,10 +5,12 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.pipeline.Inspector;
 import dev.starling.speaker.core.pipeline.Pipeline;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -121,6 +123,12 @@ public final class Speaker {
   @Internal
   public Set<ServiceIp> takenOver() {
     return inspector.takenOver();
+  }
+
+  /** Returns the IPs that this node has won and leaves free, each with its reason. */
+  @Internal
+  public Map<ServiceIp, Reservation> reserved() {
+    return inspector.reserved();
   }
 
   /** Returns the owners: the same object until they change, and null before the first election. */

@@ -5,6 +5,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.Speaker;
+import dev.starling.speaker.core.explain.Diagnosis;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,8 @@ final class EffectLog {
   private long digest;
   private @Nullable Object owners;
   private long ownersHash;
+  private @Nullable Diagnosis diagnosis;
+  private long diagnosisHash;
 
   EffectLog(String node, long seed) {
     id = Long.toHexString(seed) + "-" + node;
@@ -73,13 +77,22 @@ final class EffectLog {
             speaker.isSettled(),
             speaker.knowsOwners(),
             speaker.transientState(),
-            speaker.draining());
+            speaker.draining(),
+            speaker.takenOver(),
+            speaker.reserved());
     if (steps++ == 0) {
       ALL.add(this);
     }
     digest = combine(combine(digest, hash(outcome)), hashOfOwners(speaker));
+    Diagnosis latest = speaker.diagnosis();
+    if (!latest.equals(diagnosis)) {
+      diagnosis = latest;
+      diagnosisHash = hash(latest);
+    }
+    digest = combine(digest, diagnosisHash);
     if (id.equals(TRACED)) {
       System.out.println(event + "\n    " + outcome + " " + speaker.owners());
+      System.out.println("    " + latest.graces() + " " + latest.stalls() + " " + diagnosisHash);
     }
   }
 
@@ -103,6 +116,7 @@ final class EffectLog {
       case Map<?, ?> map -> hash(map.entrySet());
       case Map.Entry<?, ?> entry -> combine(hash(entry.getKey()), hash(entry.getValue()));
       case Collection<?> items -> hashInOrder(2, items);
+      case Supplier<?> later -> hash(later.get());
       case Record record -> hashOfRecord(record);
       default -> value.toString().hashCode();
     };

@@ -386,7 +386,7 @@ public final class L2Advertiser implements Advertiser {
 
   private Map<String, Map<ServiceIp, MacAddress>> proxiesOfHiddenOwners() {
     Map<String, Map<ServiceIp, MacAddress>> answers = new TreeMap<>();
-    for (ServiceIp ip : table.reservedIps()) {
+    for (ServiceIp ip : table.reserved().keySet()) {
       ServicePlan service = table.serviceOf(ip);
       if (service == null || service.isProvided() || !probe.isUnanswered(ip)) {
         continue;

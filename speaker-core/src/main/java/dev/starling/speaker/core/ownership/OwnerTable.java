@@ -246,8 +246,8 @@ public final class OwnerTable {
   }
 
   /** Returns the IPs that this node has won, and leaves free for their last owners. */
-  public Set<ServiceIp> reservedIps() {
-    return reserved.keySet();
+  public Map<ServiceIp, Reservation> reserved() {
+    return reserved;
   }
 
   Set<ServiceIp> withheld() {

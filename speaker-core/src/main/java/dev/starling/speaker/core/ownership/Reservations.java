@@ -3,6 +3,7 @@ package dev.starling.speaker.core.ownership;
 import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -75,11 +76,13 @@ public final class Reservations {
     }
   }
 
-  /** Returns the reservations by reason and age; the same set until one begins or ends. */
+  /** Returns the reservations by reason and node; the same set until one begins or ends. */
   Set<Reservation> all() {
     if (all == null) {
       Set<Reservation> found = new LinkedHashSet<>();
-      untilNanos.values().forEach(each -> found.addAll(each.keySet()));
+      for (Map<Reservation, Long> each : untilNanos.values()) {
+        each.keySet().stream().sorted(Comparator.comparing(Reservation::node)).forEach(found::add);
+      }
       all = Collections.unmodifiableSet(found);
     }
     return all;

@@ -9,11 +9,13 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.explain.StatusWriter;
+import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.step.ViewChange;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -72,6 +74,10 @@ public final class Inspector {
 
   public Set<ServiceIp> takenOver() {
     return parts.ownership.takenOver();
+  }
+
+  public Map<ServiceIp, Reservation> reserved() {
+    return parts.table.reserved();
   }
 
   public @Nullable Owners owners() {
