@@ -64,17 +64,17 @@ final class ResetRequests {
     boolean trusted =
         state.permitHeld
             && (state.members.size() > 1
-                || peers.absent().stream().filter(it -> it.dead).count() == 1);
+                || peers.absent().stream().filter(AbsentHolder::isDead).count() == 1);
     Set<String> dead = new HashSet<>();
     Set<String> vanished = new HashSet<>();
     for (AbsentHolder each : peers.absent()) {
       if (!each.report.leaving()) {
         vanished.add(each.node);
       }
-      if (each.dead && trusted && !state.members.contains(each.node)) {
+      if (each.isDead() && trusted && !state.members.contains(each.node)) {
         dead.add(each.node);
         reset(each, state, out);
-      } else if (!each.dead && !each.reset.isEmpty()) {
+      } else if (!each.isDead() && !each.reset.isEmpty()) {
         each.reset.clear();
         out.send(new Effect.AskKernel(new KernelRequest.CancelReset(each.node)));
       }

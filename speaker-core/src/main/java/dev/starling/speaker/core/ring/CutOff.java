@@ -46,7 +46,8 @@ public final class CutOff {
   /** Spares the absent nodes while this node is cut off, and returns when to look again. */
   public long update(boolean alone, long nowNanos) {
     boolean was = cutOff;
-    long lost = peers.absent().stream().filter(it -> !it.report.leaving() && !it.assumed).count();
+    long lost =
+        peers.absent().stream().filter(it -> !it.report.leaving() && !it.isAssumed()).count();
     boolean unproven = hasSession && lost > 1 && nowNanos - viewNanos < HOLD_NANOS;
     boolean unrouted = hadSession && !hasSession;
     cutOff = isolated || (alone && (unproven || unrouted) && !silence.anyAnswers());

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.kernel.HolderReport;
 import dev.starling.speaker.core.kernel.KeptIp;
 import dev.starling.speaker.core.kernel.RingMemory;
+import dev.starling.speaker.core.ring.AbsentHolder.Exit;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.PeerWait;
 import dev.starling.speaker.core.wire.FieldCodec;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** The members' reports, and the last report of each node whose speaker is gone. */
 public final class PeerHolders {
   private static final int ABSENT_MAX = 16;
-
-  /** A dead host's IP may wait this long for its next owner, which then wakes the clients. */
-  private static final long DEAD_NANOS = 10_000_000_000L;
 
   /** A node that is back stays a tail until every member has it in the ring. */
   static final long RETURNED_NANOS = 1_000_000_000L;
@@ -68,7 +66,7 @@ public final class PeerHolders {
         case LATE, RESUMED, HOST_SILENT -> stalled.remove(stall.member());
         case EXPIRED, REVOKED -> {}
       }
-      absent.forEach(it -> it.missed |= isAnyStalled() && isReady(it.node));
+      markMissed();
     }
   }
 
@@ -99,24 +97,17 @@ public final class PeerHolders {
     before.forEach(
         (node, report) -> {
           if (report.ready() && !isReady(node)) {
-            var gone = new AbsentHolder(node, report, nowNanos);
-            gone.speaker = speakers.get(node);
-            gone.stalled = stalled.contains(gone.speaker);
-            gone.beside = own;
+            MemberId speaker = speakers.get(node);
+            var gone = new AbsentHolder(node, report, exitOf(speaker), nowNanos);
+            gone.seenToLeave(speaker, own, addressNanos);
             gone.followsAnother = absent.stream().anyMatch(it -> it.mayBeInARing(nowNanos));
-            gone.knownNanos = nowNanos;
-            gone.upToDate =
-                !gone.stalled && !members.previous().unconfirmed().contains(gone.speaker);
-            // A stall has used up much of the rule's lifetime.
-            gone.knownLimitNanos =
-                nowNanos + (gone.stalled ? 0 : Math.min(PeerWait.LIMIT_NANOS, addressNanos / 2));
             remember(gone, ips, addressNanos);
           }
         });
     // A member that saw this node leave knows better what has happened since.
     boolean witnessed = starting && told().anyMatch(it -> it.node().equals(self));
     informed |= witnessed || predecessor != null;
-    absent.removeIf(it -> it.assumed && witnessed);
+    absent.removeIf(it -> it.isAssumed() && witnessed);
     live()
         .forEach(
             (peer, report) ->
@@ -126,17 +117,25 @@ public final class PeerHolders {
     speakers.clear();
     members.others().forEach(member -> speakers.put(members.nameOf(member), member));
     for (AbsentHolder each : absent) {
-      boolean merged = speakers.containsValue(each.speaker);
-      each.rejoining = merged && (each.merged ? each.rejoining : each.beside == null);
-      each.merged = merged;
-      each.merging = merged && !live().containsKey(each.node);
+      each.followMerge(speakers.values(), live().containsKey(each.node));
       if (isReady(each.node)) {
-        long waitNanos = members.unconfirmed().isEmpty() ? RETURNED_NANOS : PeerWait.LIMIT_NANOS;
-        each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + waitNanos);
-        each.missed |= isAnyStalled();
-        each.missedLimitNanos =
-            Instants.earlier(each.missedLimitNanos, nowNanos + PeerWait.LIMIT_NANOS);
+        each.returned(
+            members.unconfirmed().isEmpty() ? RETURNED_NANOS : PeerWait.LIMIT_NANOS, nowNanos);
       }
+    }
+    markMissed();
+  }
+
+  private Exit exitOf(@Nullable MemberId speaker) {
+    if (stalled.contains(speaker)) {
+      return Exit.STALLED;
+    }
+    return members.previous().unconfirmed().contains(speaker) ? Exit.BEHIND : Exit.UP_TO_DATE;
+  }
+
+  private void markMissed() {
+    if (isAnyStalled()) {
+      absent.stream().filter(it -> isReady(it.node)).forEach(AbsentHolder::missedByMember);
     }
   }
 
@@ -146,7 +145,8 @@ public final class PeerHolders {
     List<AbsentHolder> news = new ArrayList<>();
     for (HolderReport.Absence told : report.absent()) {
       var gone =
-          new AbsentHolder(told.node(), told.last(), nowNanos - told.ageMillis() * 1_000_000L);
+          new AbsentHolder(
+              told.node(), told.last(), Exit.TOLD, nowNanos - told.ageMillis() * 1_000_000L);
       absent.stream()
           .filter(it -> it.node.equals(gone.node))
           .forEach(it -> gone.correctedBy.addAll(it.correctedBy));
@@ -162,7 +162,7 @@ public final class PeerHolders {
   }
 
   private boolean sawLeave(String node) {
-    return absent.stream().anyMatch(it -> it.node.equals(node) && !it.assumed);
+    return absent.stream().anyMatch(it -> it.node.equals(node) && !it.isAssumed());
   }
 
   /** Whether an absent node has taken IPs or changed its rank while this node was cut off. */
@@ -182,13 +182,15 @@ public final class PeerHolders {
       if (report == null || !members.knownNodes().contains(holder.node())) {
         continue;
       }
+      Long leftNanos = holder.leftNanos();
       var gone =
-          new AbsentHolder(
-              holder.node(), report, Objects.requireNonNullElse(holder.leftNanos(), nowNanos));
+          leftNanos == null
+              ? new AbsentHolder(holder.node(), report, Exit.ASSUMED, nowNanos)
+              : new AbsentHolder(holder.node(), report, Exit.TOLD, leftNanos);
       if (holder.node().equals(self)) {
         predecessor = gone;
       } else {
-        gone.assumed = holder.leftNanos() == null;
+
         remember(gone, ips, addressNanos);
       }
     }
@@ -198,11 +200,11 @@ public final class PeerHolders {
   Stream<RingMemory.Holder> toRemember() {
     Stream<RingMemory.Holder> gone =
         absent.stream()
-            .filter(it -> !isReady(it.node) && (it.assumed || !it.wasDead))
+            .filter(it -> !isReady(it.node) && (it.isAssumed() || !it.wasDead()))
             .map(
                 it ->
                     new RingMemory.Holder(
-                        it.node, it.report.encodeAlone(), it.assumed ? null : it.sinceNanos));
+                        it.node, it.report.encodeAlone(), it.isAssumed() ? null : it.sinceNanos));
     Stream<RingMemory.Holder> present =
         live().entrySet().stream()
             .filter(it -> it.getValue().ready() && it.getValue().forwards())
@@ -236,12 +238,12 @@ public final class PeerHolders {
 
   /** Whether a holder's host has fallen silent a moment ago, and may yet return. */
   boolean awaitsSilentHolder(KeptIp ip) {
-    return absent.stream().anyMatch(it -> it.dead && it.suspended.containsKey(ip.key()));
+    return absent.stream().anyMatch(it -> it.hasSuspended(ip.key()));
   }
 
   /** Whether the members may not all have rules that fit the last merge. */
   public boolean isAnyMerging() {
-    return absent.stream().anyMatch(it -> it.merged);
+    return absent.stream().anyMatch(AbsentHolder::isMerged);
   }
 
   /**
@@ -250,8 +252,8 @@ public final class PeerHolders {
    */
   boolean isRejoining(String node) {
     for (AbsentHolder each : absent) {
-      if (each.rejoining && each.node.equals(node)) {
-        long merged = absent.stream().filter(it -> it.merged).count();
+      if (each.isRejoining() && each.node.equals(node)) {
+        long merged = absent.stream().filter(AbsentHolder::isMerged).count();
         return 2 * merged <= speakers.size() - startingSpeakers();
       }
     }
@@ -261,19 +263,20 @@ public final class PeerHolders {
   private long startingSpeakers() {
     return speakers.keySet().stream()
         .filter(node -> !isReady(node))
-        .filter(node -> absent.stream().noneMatch(it -> it.merged && it.node.equals(node)))
+        .filter(node -> absent.stream().noneMatch(it -> it.isMerged() && it.node.equals(node)))
         .count();
   }
 
   /** Whether the node has left without notice, and its host is not known to be dead. */
   public boolean mayRunElsewhere(String node) {
     return !live().containsKey(node)
-        && absent.stream().anyMatch(it -> it.node.equals(node) && !it.report.leaving() && !it.dead);
+        && absent.stream()
+            .anyMatch(it -> it.node.equals(node) && !it.report.leaving() && !it.isDead());
   }
 
   /** Whether a member has merged, and its report is on the way. */
   boolean awaitsReports() {
-    return !members.hasAllFields() || absent.stream().anyMatch(it -> it.merging);
+    return !members.hasAllFields() || absent.stream().anyMatch(AbsentHolder::awaitsReport);
   }
 
   /** Returns how many nodes outside the view have announced their stop or restart. */
@@ -308,19 +311,7 @@ public final class PeerHolders {
   }
 
   private void remember(AbsentHolder gone, Collection<KeptIp> ips, long addressNanos) {
-    boolean crashed = !gone.report.stopping() && !gone.assumed;
-    for (KeptIp ip : ips) {
-      long untilNanos =
-          gone.sinceNanos
-              + Math.min(
-                  ip.afterStopNanos(), ip.managed() && crashed ? addressNanos : Long.MAX_VALUE);
-      if (gone.report.holds(ip.key())) {
-        gone.held.put(ip.key(), untilNanos);
-      }
-      if (gone.report.holds(ip.key()) || gone.assumed) {
-        gone.forgetNanos = Instants.later(gone.forgetNanos, untilNanos);
-      }
-    }
+    gone.beginDrains(ips, addressNanos);
     absent.removeIf(it -> it.node.equals(gone.node));
     absent.addFirst(gone);
     absent.sort(Comparator.comparingLong(it -> gone.sinceNanos - it.sinceNanos));
@@ -333,52 +324,23 @@ public final class PeerHolders {
    * Keeps the absent nodes, which may all be well, because this node is the one that is cut off.
    */
   void prolong(long nowNanos) {
-    long untilNanos = nowNanos + REJOIN_NANOS;
-    for (AbsentHolder each : absent) {
-      if (!each.report.stopping() && !isReady(each.node)) {
-        each.forgetNanos = Instants.later(each.forgetNanos, untilNanos);
-        each.held.replaceAll((_, until) -> Instants.later(until, untilNanos));
-      }
-    }
+    absent.stream()
+        .filter(it -> !it.report.stopping() && !isReady(it.node))
+        .forEach(it -> it.prolong(nowNanos + REJOIN_NANOS));
   }
 
   /**
    * Ends the drains of absent hosts that are dead or out of time, and returns the next such time.
    */
   public long expire(HostSilence silence, long nowNanos) {
-    awaitStalledMembers(nowNanos);
-    absent.removeIf(each -> Instants.hasCome(each.forgetNanos, nowNanos));
+    absent.removeIf(each -> each.expires(isAnyStalled(), nowNanos));
     long next = exits.update(silence, nowNanos);
     for (AbsentHolder each : absent) {
-      boolean dead = silence.isDead(each.node);
-      if (dead && !each.dead) {
-        each.forgetNanos = nowNanos + DEAD_NANOS;
-        each.suspended.putAll(each.held);
-      } else if (!dead && each.dead && !isReady(each.node)) {
-        each.held.putAll(each.suspended);
-        each.forgetNanos = each.held.values().stream().reduce(each.forgetNanos, Instants::later);
-      }
-      each.dead = dead;
-      each.wasDead |= dead;
-      long rejoinedNanos = each.forgetNanos - RingExits.SKEW_NANOS;
-      each.rejoining &= !Instants.hasCome(rejoinedNanos, nowNanos);
-      next = Instants.earlier(next, each.rejoining ? rejoinedNanos : Instants.NEVER);
-      each.held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
       next =
-          each.held.values().stream()
-              .reduce(Instants.earlier(next, each.forgetNanos), Instants::earlier);
+          Instants.earlier(
+              next, each.update(silence.isDead(each.node), isReady(each.node), nowNanos));
     }
     return next;
-  }
-
-  /** The rule of a stalled member reaches a node that has returned only through the tails. */
-  private void awaitStalledMembers(long nowNanos) {
-    for (AbsentHolder each : absent) {
-      if (each.missed && Instants.hasCome(each.forgetNanos, nowNanos)) {
-        each.missed = isAnyStalled();
-        each.forgetNanos = Instants.earlier(nowNanos + RETURNED_NANOS, each.missedLimitNanos);
-      }
-    }
   }
 
   /** Returns the absent holders while a member starts or rejoins, and so cannot know of them. */
@@ -387,11 +349,11 @@ public final class PeerHolders {
       return List.of();
     }
     // A member that is told of itself takes the list for complete, and drops what it has stored.
-    boolean complete = absent.stream().noneMatch(it -> it.assumed && !isReady(it.node));
+    boolean complete = absent.stream().noneMatch(it -> it.isAssumed() && !isReady(it.node));
     return absent.stream()
-        .filter(it -> !it.held.isEmpty() && !it.assumed)
+        .filter(it -> !it.held.isEmpty() && !it.isAssumed())
         // A third node would take the rank in the report for valid.
-        .filter(it -> !it.wasDead || speakers.containsKey(it.node))
+        .filter(it -> !it.wasDead() || speakers.containsKey(it.node))
         .filter(it -> complete || !speakers.containsKey(it.node))
         .map(
             it ->
@@ -413,7 +375,7 @@ public final class PeerHolders {
     return !isHeld(ip)
         && absent.stream()
             .filter(it -> it.report.holds(key))
-            .anyMatch(it -> it.dead || !(it.stalled || silence.answers(it.node)));
+            .anyMatch(it -> it.isDead() || !(it.exit == Exit.STALLED || silence.answers(it.node)));
   }
 
   /** Whether a member holds the IP. */

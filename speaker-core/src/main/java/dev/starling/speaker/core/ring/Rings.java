@@ -131,7 +131,7 @@ public final class Rings {
     }
     // A host that may not have served has no rule, so it comes last.
     for (AbsentHolder each : peers.absent()) {
-      if (each.assumed && !tails.contains(each.node)) {
+      if (each.isAssumed() && !tails.contains(each.node)) {
         tails.add(each.node);
         chain.add(each.node);
       }

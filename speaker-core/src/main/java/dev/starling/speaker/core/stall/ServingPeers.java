@@ -7,6 +7,7 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.ownership.Reservation.Reason;
+import dev.starling.speaker.core.stall.SilentPeer.Outcome;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
 import java.util.Map;
@@ -40,7 +41,7 @@ final class ServingPeers {
   void resumed(MemberId member, Collection<Map<ServiceIp, MacAddress>> answers, long untilNanos) {
     SilentPeer peer = peers.get(member);
     if (peer != null) {
-      peer.resumed = true;
+      peer.outcome = Outcome.RESUMED;
       answers.forEach(onLink -> peer.lastAnswered.addAll(onLink.keySet()));
       peer.endNanos = Instants.earlier(peer.endNanos, untilNanos);
     }
@@ -64,14 +65,14 @@ final class ServingPeers {
     expire(nowNanos);
     removeIf(
         peer ->
-            peer.evicted
+            peer.outcome == Outcome.EVICTED
                 ? view.isMerge()
                     || view.members().stream().anyMatch(it -> it.node() == peer.member.node())
                 : !view.members().contains(peer.member)
-                    && (peer.resumed || peer.hasFailingLink(misses)));
+                    && (peer.outcome == Outcome.RESUMED || peer.hasFailingLink(misses)));
     for (SilentPeer peer : all()) {
-      if (!peer.evicted && !view.members().contains(peer.member)) {
-        peer.evicted = true;
+      if (peer.outcome != Outcome.EVICTED && !view.members().contains(peer.member)) {
+        peer.outcome = Outcome.EVICTED;
         Set<ServiceIp> ips = peer.servedIps();
         ips.removeAll(ungraced);
         table.reservations.put(new Reservation(Reason.STALLED, peer.node, ips), peer.endNanos);
@@ -83,7 +84,7 @@ final class ServingPeers {
   void announced(ServiceIp ip, String mac) {
     removeIf(
         peer ->
-            (peer.evicted || peer.resumed)
+            peer.outcome != Outcome.OPEN
                 && peer.node.equals(peer.knownOwners.get(ip))
                 && MacAddress.parse(mac).filter(peer.macs::containsValue).isEmpty());
   }

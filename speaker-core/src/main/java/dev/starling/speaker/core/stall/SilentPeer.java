@@ -14,6 +14,24 @@ import java.util.TreeMap;
 
 /** An observed member whose speaker is silent. */
 final class SilentPeer {
+  /** What this speaker has told the detector about its grace. */
+  enum Grace {
+    RUNNING,
+    /** An IP needs a running speaker, or a service link of its host is silent. */
+    REVOKED,
+    /** Revoked too: it runs, and is silent only because it has evicted this speaker. */
+    IN_OTHER_VIEW
+  }
+
+  /** How the silence has ended, while {@link ServingPeers} goes on answering for it. */
+  enum Outcome {
+    OPEN,
+    /** Its speaker runs again, and {@link #lastAnswered} is set. */
+    RESUMED,
+    /** It has left the view, and its IPs are reserved. */
+    EVICTED
+  }
+
   final MemberId member;
   final String node;
 
@@ -32,16 +50,11 @@ final class SilentPeer {
   /** Whether the silence has lasted for the timeout. */
   boolean stalled;
 
-  boolean revoked;
-
-  /** Whether its speaker runs again. */
-  boolean resumed;
+  Grace grace = Grace.RUNNING;
+  Outcome outcome = Outcome.OPEN;
 
   /** The IPs for which this speaker was a proxy when it resumed. */
   final Set<ServiceIp> lastAnswered = new HashSet<>();
-
-  /** Whether it has left the view. */
-  boolean evicted;
 
   /** The MAC address that has answered on each link. It outlasts the monitors. */
   final Map<String, MacAddress> macs = new HashMap<>();
@@ -64,9 +77,6 @@ final class SilentPeer {
   /** Whether the other observers may evict it at any moment. */
   boolean nearEviction;
 
-  /** Whether it runs, and is silent only because it has evicted this speaker. */
-  boolean inOtherView;
-
   /** When its grace ends because an IP needs a running speaker. */
   long neededNanos = Instants.NEVER;
 
@@ -80,9 +90,17 @@ final class SilentPeer {
 
   /** Returns a new set of the IPs that its host serves. */
   Set<ServiceIp> servedIps() {
-    Set<ServiceIp> ips = new HashSet<>(resumed ? lastAnswered : knownOwners.keySet());
+    Set<ServiceIp> ips =
+        new HashSet<>(outcome == Outcome.RESUMED ? lastAnswered : knownOwners.keySet());
     ips.removeIf(ip -> !node.equals(knownOwners.get(ip)) || unclaimed.contains(ip));
     return ips;
+  }
+
+  /** Ends its grace and its probes. */
+  void revoke(Grace why) {
+    grace = why;
+    neededNanos = Instants.NEVER;
+    monitors.clear();
   }
 
   /** Updates {@link #nearEviction}, and returns whether it has changed. */

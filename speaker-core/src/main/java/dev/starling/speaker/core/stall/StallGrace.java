@@ -29,6 +29,8 @@ import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.restart.RestartGrace;
+import dev.starling.speaker.core.stall.SilentPeer.Grace;
+import dev.starling.speaker.core.stall.SilentPeer.Outcome;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
@@ -275,7 +277,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
     } else if (stall.phase() != Stall.Phase.REVOKED) {
       serving.remove(stall.member());
     }
-    if (peer != null && peer.stalled && !peer.inOtherView) {
+    if (peer != null && peer.stalled && peer.grace != Grace.IN_OTHER_VIEW) {
       var entry = new StallStatus.Entry(peer.node, stall.phase(), sinceNanos, stall.silentNanos());
       status = status.with(entry);
       input = null;
@@ -349,12 +351,12 @@ public final class StallGrace implements ElectionPart, FieldSource {
       input = next;
       proxied = new TreeMap<>();
       for (SilentPeer peer : silent.values()) {
-        if (peer.stalled && !peer.revoked) {
+        if (peer.stalled && peer.grace == Grace.RUNNING) {
           proxyFor(peer, next, now.self(), nowNanos);
         }
       }
       serving.all().stream()
-          .filter(peer -> peer.revoked || peer.evicted || peer.resumed)
+          .filter(peer -> peer.grace != Grace.RUNNING || peer.outcome != Outcome.OPEN)
           .forEach(peer -> proxyAsSuccessor(peer, next, now.facts()));
     }
   }
@@ -430,15 +432,13 @@ public final class StallGrace implements ElectionPart, FieldSource {
       if (evicted || peer.hasSilentLink(misses, listeningNanos)) {
         serving.remove(peer.member);
       }
-      if (!peer.revoked
+      if (peer.grace == Grace.RUNNING
           && (evicted
               || Instants.hasCome(peer.neededNanos, nowNanos)
               || peer.hasSilentLink(misses, listeningNanos))) {
-        peer.revoked = true;
-        peer.inOtherView = evicted;
+        peer.revoke(evicted ? Grace.IN_OTHER_VIEW : Grace.REVOKED);
         status = evicted ? status.without(peer.node) : status;
-        peer.neededNanos = Instants.NEVER;
-        peer.monitors.clear();
+
         input = null;
         out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.REVOKE));
       }
@@ -523,7 +523,10 @@ public final class StallGrace implements ElectionPart, FieldSource {
       IpRanking ranking = table.rankings().get(ip);
       if (ranking != null
           && !uniqueRoutes.contains(ip)
-          && table.owners().getOrDefault(ip, peer.resumed ? "" : peer.node).equals(peer.node)
+          && table
+              .owners()
+              .getOrDefault(ip, peer.outcome == Outcome.RESUMED ? "" : peer.node)
+              .equals(peer.node)
           && node.equals(ranking.successor(peer.node, facts))) {
         proxyOnLinks(peer, ranking, now, !ranking.service().unique() || now.proxiesUnique);
       }
