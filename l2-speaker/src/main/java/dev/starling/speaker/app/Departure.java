@@ -7,7 +7,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Footprint;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.connections.kernel.KernelWorker;
-import dev.starling.speaker.core.ring.RingExits;
+import dev.starling.speaker.core.time.Delays;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Set;
@@ -32,7 +32,7 @@ final class Departure {
       throws InterruptedException {
     if (last && kernel.isInARing()) {
       // Without its rules, this host would reset the packets that the peers still pass through it.
-      NANOSECONDS.sleep(Math.min(RingExits.AFTER_STOP_NANOS, limitNanos - System.nanoTime()));
+      NANOSECONDS.sleep(Math.min(Delays.AFTER_STOP_NANOS, limitNanos - System.nanoTime()));
     }
     Set<Footprint.Need> needs = EnumSet.noneOf(Footprint.Need.class);
     if (!last) {

@@ -9,7 +9,7 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.core.kernel.KernelRequest;
-import dev.starling.speaker.core.ring.RingExits;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.sim.ConnectionsSimTest.Run;
 import dev.starling.speaker.sim.SimConnections.Connection;
 import dev.starling.speaker.sim.SimConnections.Fate;
@@ -183,7 +183,7 @@ class RingSimTest {
         };
     return (node, effects) -> {
       if (node == leaver && effects.stream().anyMatch(Effect.Leave.class::isInstance)) {
-        cluster.timeline.in(RingExits.AFTER_STOP_NANOS, remove);
+        cluster.timeline.in(Delays.AFTER_STOP_NANOS, remove);
       }
     };
   }

@@ -8,6 +8,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.PeerMessage;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.Collection;
@@ -24,18 +25,6 @@ import java.util.TreeSet;
  * Both waits have a deadline.
  */
 public final class LocalMemberState {
-  /**
-   * The longest wait for acknowledgements before a gain takes effect. A kernel whose neighbour
-   * entry has failed solicits the neighbour once a second (RFC 4861, section 10, RETRANS_TIMER),
-   * and queues the packets for it that long.
-   */
-  public static final long GAIN_NANOS = 1_250_000_000L;
-
-  /** The longest wait for the successors' acknowledgements before a drain takes effect. */
-  public static final long DRAIN_NANOS = 1_000_000_000L;
-
-  /** The first wait for acknowledgements before the description is repeated. */
-  static final long REPEAT_NANOS = 250_000_000L;
 
   /**
    * The longest gap between two repetitions of a description. Repeating faster does not help a peer
@@ -116,16 +105,16 @@ public final class LocalMemberState {
     if (!Instants.hasCome(repeatNanos, nowNanos)) {
       return false;
     }
-    long gapNanos = Math.min(REPEAT_NANOS << repeats, REPEAT_NANOS_MAX);
+    long gapNanos = Math.min(Delays.REPEAT_NANOS << repeats, REPEAT_NANOS_MAX);
     repeats++;
     repeatNanos = repeats < REPEATS_MAX ? nowNanos + gapNanos : NEVER;
     return true;
   }
 
-  /** Lets at least {@link #REPEAT_NANOS} pass before the next repetition. */
+  /** Lets at least {@link Delays#REPEAT_NANOS} pass before the next repetition. */
   void postponeRepeat(long nowNanos) {
-    if (repeatNanos != NEVER && repeatNanos - nowNanos < REPEAT_NANOS) {
-      repeatNanos = nowNanos + REPEAT_NANOS;
+    if (repeatNanos != NEVER && repeatNanos - nowNanos < Delays.REPEAT_NANOS) {
+      repeatNanos = nowNanos + Delays.REPEAT_NANOS;
     }
   }
 
@@ -163,9 +152,9 @@ public final class LocalMemberState {
     sequence++;
     unacknowledged.clear();
     unacknowledged.addAll(others);
-    repeatNanos = unacknowledged.isEmpty() ? NEVER : nowNanos + REPEAT_NANOS;
+    repeatNanos = unacknowledged.isEmpty() ? NEVER : nowNanos + Delays.REPEAT_NANOS;
     repeats = 0;
-    long waitNanos = isHandingOver() ? DRAIN_NANOS : GAIN_NANOS;
+    long waitNanos = isHandingOver() ? Delays.DRAIN_NANOS : Delays.GAIN_NANOS;
     barrierNanos = isInEffect() ? NEVER : nowNanos + waitNanos;
   }
 

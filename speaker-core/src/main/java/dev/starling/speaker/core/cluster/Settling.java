@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.cluster;
 
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 
 /**
@@ -12,8 +13,6 @@ import dev.starling.speaker.core.time.Instants;
  * before needs no more than the descriptions of its peers.
  */
 public final class Settling {
-  /** The additional wait for a merge with a speaker that was heard outside the view. */
-  static final long MERGE_WAIT_NANOS = 2_000_000_000L;
 
   private final long settleNanos;
   private boolean settled;
@@ -113,6 +112,6 @@ public final class Settling {
   }
 
   private long endNanos() {
-    return sinceNanos + settleNanos + (outsiderHeard ? MERGE_WAIT_NANOS : 0);
+    return sinceNanos + settleNanos + (outsiderHeard ? Delays.REJOIN_NANOS : 0);
   }
 }

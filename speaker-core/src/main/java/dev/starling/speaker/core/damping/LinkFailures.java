@@ -2,7 +2,7 @@ package dev.starling.speaker.core.damping;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Description;
-import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +44,7 @@ final class LinkFailures {
             .anyMatch(link -> !now.usableLinks().contains(link) && needed.get().contains(link))) {
       if (!isOpen(nowNanos)) {
         before = owners;
-        endNanos = nowNanos + LocalMemberState.GAIN_NANOS;
+        endNanos = nowNanos + Delays.GAIN_NANOS;
       }
       return Change.LOST;
     }

@@ -4,8 +4,8 @@ import static dev.starling.speaker.core.time.Instants.NEVER;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.ownership.ClaimRequest;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.ArrayList;
@@ -312,8 +312,8 @@ public final class DuplicateAddressProbe {
       check.claimedNanos = clock.when(nowNanos);
     }
     if (claims && previous == ClaimRequest.Previous.HANDED_OVER) {
-      check.ignoreClaimsUntilNanos = clock.when(nowNanos) + LocalMemberState.DRAIN_NANOS;
-      at(check, nowNanos + LocalMemberState.DRAIN_NANOS);
+      check.ignoreClaimsUntilNanos = clock.when(nowNanos) + Delays.DRAIN_NANOS;
+      at(check, nowNanos + Delays.DRAIN_NANOS);
     }
     check.claimed = claims;
     return check.isClear();

@@ -7,12 +7,12 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
-import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -127,7 +127,7 @@ public final class HiddenOwners implements Part {
   /** An owner that resumes claims each IP when its kernel is ready, so the others may be late. */
   private void answered(String node, long nowNanos) {
     if (graceEnds.remove(node) != null && table.reservations.hasHeadStart(node)) {
-      table.reservations.put(Reservation.Reason.HIDDEN.of(node), nowNanos + HeadStart.RESUME_NANOS);
+      table.reservations.put(Reservation.Reason.HIDDEN.of(node), nowNanos + Delays.RESUME_NANOS);
     }
   }
 

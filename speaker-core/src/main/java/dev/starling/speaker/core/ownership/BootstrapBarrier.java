@@ -1,7 +1,7 @@
 package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.NodeFacts;
-import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
  */
 public final class BootstrapBarrier {
   /** The longest wait for the other members, from when the first one has settled. */
-  public static final long LIMIT_NANOS = LocalMemberState.GAIN_NANOS;
+  public static final long LIMIT_NANOS = Delays.GAIN_NANOS;
 
   private final String node;
   private boolean over;

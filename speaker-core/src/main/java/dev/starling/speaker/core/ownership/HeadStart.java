@@ -10,6 +10,7 @@ import dev.starling.speaker.core.ownership.PeerProgress.Contact;
 import dev.starling.speaker.core.ownership.PeerProgress.State;
 import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.step.StepContext;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.PeerWait;
 import dev.starling.speaker.core.wire.FieldCodec;
@@ -28,17 +29,6 @@ import org.jspecify.annotations.Nullable;
  * a power cut costs no time.
  */
 public final class HeadStart {
-  /** The head start of an owner whose host answers: time to probe for its IPs and reclaim them. */
-  public static final long RESUME_NANOS = 500_000_000L;
-
-  /**
-   * The head start of all absent nodes after this one reconnects. It exceeds the kernel's ARP retry
-   * of 1 s.
-   */
-  static final long RECONNECT_NANOS = 1_500_000_000L;
-
-  /** The head start of an owner whose speaker still runs: time to merge, or to settle again. */
-  static final long REJOIN_NANOS = 2_000_000_000L;
 
   /** The head start of an owner whose restarted speaker waits for its first health checks. */
   static final long START_NANOS = 20_000_000_000L;
@@ -108,7 +98,7 @@ public final class HeadStart {
     String node = members.nameOf(stall.member());
     if (stall.phase() == Stall.Phase.STALLED && reservations.has(node::equals, Reason.RESETTLING)) {
       // The member may have settled unheard, so the wait lasts until its eviction.
-      long endNanos = nowNanos + step.stallGraceNanos() + RESUME_NANOS;
+      long endNanos = nowNanos + Delays.stalledResettleNanos(step.stallGraceNanos());
       reservations.put(
           Reason.RESETTLING.of(node),
           Instants.earlier(endNanos, peer.resettlingNanos + PeerWait.LIMIT_NANOS));
@@ -165,7 +155,7 @@ public final class HeadStart {
       }
       peer(MemberId.of(node, 0)).state = State.LEFT_OUT;
     }
-    reservations.put(Reason.ABSENT.of(node), nowNanos + REJOIN_NANOS);
+    reservations.put(Reason.ABSENT.of(node), nowNanos + Delays.REJOIN_NANOS);
   }
 
   private boolean isOnlyLate(MemberId member, long nowNanos) {
@@ -187,10 +177,13 @@ public final class HeadStart {
             // A running speaker regains its lease only when its own stall grace for this one ends.
             reservations.put(
                 absent,
-                nowNanos + (peer.contact == Contact.ANSWERING ? REJOIN_NANOS : RESUME_NANOS));
+                nowNanos
+                    + (peer.contact == Contact.ANSWERING
+                        ? Delays.REJOIN_NANOS
+                        : Delays.RESUME_NANOS));
           } else if (quorum && peer.state == State.UNCONFIRMED) {
             peer.state = State.ABSENT;
-            reservations.putIfAbsent(absent, nowNanos + RESUME_NANOS);
+            reservations.putIfAbsent(absent, nowNanos + Delays.RESUME_NANOS);
           }
         });
     // A member that was just stalled may have heard no peer and evicted them all.
@@ -201,14 +194,15 @@ public final class HeadStart {
           namesOf(peer -> peer.suspected || peer.isTimingOut(step.leaseNanos(), nowNanos));
       for (var leaver : step.viewChange().leavers().entrySet()) {
         if (!leaver.getValue().draining() && !suspected.contains(leaver.getKey())) {
-          reservations.putIfAbsent(Reason.ABSENT.of(leaver.getKey()), nowNanos + RESUME_NANOS);
+          reservations.putIfAbsent(
+              Reason.ABSENT.of(leaver.getKey()), nowNanos + Delays.RESUME_NANOS);
         }
       }
     }
   }
 
   private static boolean isRecent(long nanos, long nowNanos) {
-    return nanos != Instants.NEVER && nowNanos - nanos <= REJOIN_NANOS;
+    return nanos != Instants.NEVER && nowNanos - nanos <= Delays.REJOIN_NANOS;
   }
 
   /** Whether the silence of a member whose host answers may be this speaker's own fault. */
@@ -252,7 +246,7 @@ public final class HeadStart {
         reservations.has(_ -> true, Reason.RECONNECTED)
             || reservations.has(node::equals, Reason.ABSENT, Reason.STALLED);
     if (!isRecent(peer.heardOutsideNanos, nowNanos) && (!quorum || awaited)) {
-      reservations.put(Reason.ABSENT.of(node), nowNanos + REJOIN_NANOS);
+      reservations.put(Reason.ABSENT.of(node), nowNanos + Delays.REJOIN_NANOS);
     }
     peer.heardOutsideNanos = nowNanos;
   }
@@ -260,7 +254,7 @@ public final class HeadStart {
   /** Follows the descriptions and the time. */
   public void update(boolean isCutOff, long nowNanos) {
     if (isCutOff) {
-      reservations.put(Reason.RECONNECTED.of(""), nowNanos + RECONNECT_NANOS);
+      reservations.put(Reason.RECONNECTED.of(""), nowNanos + Delays.RECONNECT_NANOS);
       peers.values().forEach(peer -> peer.justMerged = false);
     } else if (reservations.hasReconnected() && hasHeardAllAgain()) {
       reservations.cancel(_ -> true, Reason.RECONNECTED);
@@ -299,7 +293,8 @@ public final class HeadStart {
       peer.state = State.RESETTLING;
       peer.resettlingNanos = nowNanos;
       peer.fieldsNanos = Instants.NEVER;
-      reservations.put(Reason.RESETTLING.of(node), nowNanos + resettleNanos());
+      reservations.put(
+          Reason.RESETTLING.of(node), nowNanos + Delays.resettleNanos(step.stallGraceNanos()));
     }
     if (peer.state == State.RESETTLING) {
       if (members.hasFields(member)) {
@@ -321,24 +316,19 @@ public final class HeadStart {
   private long arrivalEndNanos(PeerProgress peer) {
     if (!step.viewChange().view().isMerge()
         || members.others().stream().anyMatch(it -> members.descriptionOf(it).settled())) {
-      return peer.resettlingNanos + RESUME_NANOS;
+      return peer.resettlingNanos + Delays.RESUME_NANOS;
     }
-    long limitNanos = peer.resettlingNanos + resettleNanos();
+    long limitNanos = peer.resettlingNanos + Delays.resettleNanos(step.stallGraceNanos());
     return peer.fieldsNanos == Instants.NEVER
         ? limitNanos
-        : Instants.earlier(limitNanos, peer.fieldsNanos + RESUME_NANOS);
-  }
-
-  /** A member that is slow to settle keeps its IPs as long as a stalled one does. */
-  private long resettleNanos() {
-    return Math.max(REJOIN_NANOS, step.stallGraceNanos());
+        : Instants.earlier(limitNanos, peer.fieldsNanos + Delays.RESUME_NANOS);
   }
 
   private boolean runsOutside(String node, long nowNanos) {
     PeerProgress peer = peer(MemberId.of(node, 0));
     return peer.state == State.LEFT_OUT
         || (peer.heardOutsideNanos != Instants.NEVER
-            && nowNanos - peer.heardOutsideNanos < RESUME_NANOS);
+            && nowNanos - peer.heardOutsideNanos < Delays.RESUME_NANOS);
   }
 
   /** Returns the field that shows the peers that this speaker awaits absent nodes, or null. */

@@ -19,6 +19,7 @@ import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.HashMap;
@@ -132,7 +133,7 @@ public final class OwnershipReconciler implements ElectionPart {
       table.ledger.servedByAnnouncer(claim.ip());
       takenOver.add(claim.ip());
       placement.endHold(claim.ip());
-      table.reservations.put(Reservation.Reason.ABSENT.of(peer), nowNanos + HeadStart.REJOIN_NANOS);
+      table.reservations.put(Reservation.Reason.ABSENT.of(peer), nowNanos + Delays.REJOIN_NANOS);
     } else if (peer != null
         && peer.equals(table.owners().get(claim.ip()))
         && isInherited(claim.ip())

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.ownership;
 
 import dev.starling.membership.Stall;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 
 /**
@@ -101,7 +102,7 @@ final class PeerProgress {
       endSilence();
     } else if (isSilent() && phase != Stall.Phase.LATE) {
       contact = phase == Stall.Phase.HOST_SILENT ? Contact.HOST_SILENT : contact;
-      assumedBackNanos = Instants.earlier(assumedBackNanos, nowNanos + HeadStart.REJOIN_NANOS);
+      assumedBackNanos = Instants.earlier(assumedBackNanos, nowNanos + Delays.REJOIN_NANOS);
     }
   }
 }

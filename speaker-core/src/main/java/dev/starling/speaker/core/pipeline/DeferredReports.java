@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.pipeline;
 
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +20,6 @@ final class DeferredReports {
 
   /** A late report waits so many times as long again. */
   private static final int WAITS = 8;
-
-  /** A fifth of the wait for acknowledgements, after which a peer claims without them. */
-  private static final long WAIT_NANOS_MAX = 250_000_000;
 
   /** The longest rest of a speaker without IPs, after a step that took half as long. */
   private static final long REST_NANOS_MAX = 1_000_000_000;
@@ -47,9 +45,9 @@ final class DeferredReports {
       return false;
     }
     if (reports.isEmpty()) {
-      long waitNanos = Math.min(WAITS * lateNanos, WAIT_NANOS_MAX);
+      long waitNanos = Math.min(WAITS * lateNanos, Delays.DEFER_NANOS);
       long restNanos = serving ? 0 : Math.min(2 * workedNanos, REST_NANOS_MAX);
-      resting = restNanos > WAIT_NANOS_MAX;
+      resting = restNanos > Delays.DEFER_NANOS;
       deadlineNanos = nowNanos + Math.max(waitNanos, restNanos);
     }
     return reports.add(new Report(event, arrivedNanos));

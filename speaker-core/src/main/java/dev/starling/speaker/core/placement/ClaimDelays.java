@@ -1,7 +1,7 @@
 package dev.starling.speaker.core.placement;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -29,7 +29,7 @@ public final class ClaimDelays {
    * may elect by different rules until then.
    */
   void rulesSwitched(long nowNanos) {
-    switchEndNanos = nowNanos + LocalMemberState.GAIN_NANOS;
+    switchEndNanos = nowNanos + Delays.GAIN_NANOS;
   }
 
   /**

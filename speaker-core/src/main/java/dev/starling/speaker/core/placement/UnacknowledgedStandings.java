@@ -1,6 +1,6 @@
 package dev.starling.speaker.core.placement;
 
-import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ final class UnacknowledgedStandings {
       // The oldest stays: a peer that has acknowledged nothing most likely has that one.
       earlier.remove(1);
     }
-    earlier.add(new Earlier(latest, nowNanos + LocalMemberState.GAIN_NANOS));
+    earlier.add(new Earlier(latest, nowNanos + Delays.GAIN_NANOS));
     latest = next;
     return true;
   }

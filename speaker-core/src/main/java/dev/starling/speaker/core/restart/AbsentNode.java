@@ -3,6 +3,7 @@ package dev.starling.speaker.core.restart;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.PeerWait;
 import java.util.HashMap;
@@ -63,7 +64,7 @@ final class AbsentNode {
   final Map<String, DeadHostCheck> checks = new HashMap<>();
 
   /** The wait for the peers to declare the grace too. */
-  final PeerWait declarations = new PeerWait(AbsentNodes.SKEW_NANOS);
+  final PeerWait declarations = new PeerWait(Delays.SKEW_NANOS);
 
   /** The node that answers for each IP in the absent node's name, by the last election. */
   SortedMap<ServiceIp, String> proxies = new TreeMap<>();

@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when the grace of a peer begins and ends. */
 final class AbsentNodes {
-  /** How much later than this speaker a prompt peer may act on the same news. */
-  static final long SKEW_NANOS = 500_000_000L;
 
   private final MemberTable members;
   private final PeerField<RestartField> peers;

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.ownership.Reservation.Reason;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,7 +157,7 @@ final class MissedRestarts {
     declared.clear();
     // A peer may learn that a speaker has settled a moment before this one does.
     table.reservations.limit(
-        Reason.RESTARTING, node -> nowNanos + (isStarting(node) ? AbsentNodes.SKEW_NANOS : 0));
+        Reason.RESTARTING, node -> nowNanos + (isStarting(node) ? Delays.SKEW_NANOS : 0));
     boolean joining =
         merged && peers.all().anyMatch(each -> each.resuming() || !each.absent().isEmpty());
     merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));

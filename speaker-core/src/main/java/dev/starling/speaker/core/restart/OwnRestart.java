@@ -2,9 +2,9 @@ package dev.starling.speaker.core.restart;
 
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.cluster.DrainState;
-import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.List;
@@ -45,7 +45,7 @@ final class OwnRestart {
       }
       drain.leave();
     } else {
-      acknowledgedByNanos = nowNanos + LocalMemberState.DRAIN_NANOS;
+      acknowledgedByNanos = nowNanos + Delays.DRAIN_NANOS;
     }
   }
 

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.kernel.HolderReport;
 import dev.starling.speaker.core.kernel.KeptIp;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.PeerWait;
 import java.util.Collection;
@@ -155,7 +156,7 @@ public final class AbsentHolder {
   boolean expires(boolean anyStalled, long nowNanos) {
     if (missed && Instants.hasCome(forgetNanos, nowNanos)) {
       missed = anyStalled;
-      forgetNanos = Instants.earlier(nowNanos + PeerHolders.RETURNED_NANOS, missedLimitNanos);
+      forgetNanos = Instants.earlier(nowNanos + Delays.RETURNED_NANOS, missedLimitNanos);
     }
     return Instants.hasCome(forgetNanos, nowNanos);
   }
@@ -173,7 +174,7 @@ public final class AbsentHolder {
         forgetNanos = held.values().stream().reduce(forgetNanos, Instants::later);
       }
     }
-    long rejoinedNanos = forgetNanos - RingExits.SKEW_NANOS;
+    long rejoinedNanos = forgetNanos - Delays.SKEW_NANOS;
     rejoining &= !Instants.hasCome(rejoinedNanos, nowNanos);
     held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
     long next = Instants.earlier(forgetNanos, rejoining ? rejoinedNanos : Instants.NEVER);
@@ -216,7 +217,7 @@ public final class AbsentHolder {
   }
 
   boolean supersedes(AbsentHolder known, int key) {
-    boolean later = sinceNanos - known.sinceNanos > RingExits.SKEW_NANOS;
+    boolean later = sinceNanos - known.sinceNanos > Delays.SKEW_NANOS;
     return report.holds(key)
         && (!known.report.holds(key) || (later && report.rank(key) != known.report.rank(key)));
   }
@@ -227,7 +228,7 @@ public final class AbsentHolder {
 
   /** A member that has missed the notice of a stop takes it for a crash. */
   boolean mayBeInARing(long nowNanos) {
-    return beside != null || nowNanos - sinceNanos < 2 * RingExits.SKEW_NANOS;
+    return beside != null || nowNanos - sinceNanos < 2 * Delays.SKEW_NANOS;
   }
 
   boolean isInRing(int key) {

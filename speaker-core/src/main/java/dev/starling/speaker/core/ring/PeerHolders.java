@@ -10,6 +10,7 @@ import dev.starling.speaker.core.kernel.HolderReport;
 import dev.starling.speaker.core.kernel.KeptIp;
 import dev.starling.speaker.core.kernel.RingMemory;
 import dev.starling.speaker.core.ring.AbsentHolder.Exit;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.PeerWait;
 import dev.starling.speaker.core.wire.FieldCodec;
@@ -30,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 /** The members' reports, and the last report of each node whose speaker is gone. */
 public final class PeerHolders {
   private static final int ABSENT_MAX = 16;
-
-  /** A node that is back stays a tail until every member has it in the ring. */
-  static final long RETURNED_NANOS = 1_000_000_000L;
 
   /** A node that was cut off has rejoined its peers within this time. */
   static final long REJOIN_NANOS = 5_000_000_000L;
@@ -120,7 +118,8 @@ public final class PeerHolders {
       each.followMerge(speakers.values(), live().containsKey(each.node));
       if (isReady(each.node)) {
         each.returned(
-            members.unconfirmed().isEmpty() ? RETURNED_NANOS : PeerWait.LIMIT_NANOS, nowNanos);
+            members.unconfirmed().isEmpty() ? Delays.RETURNED_NANOS : PeerWait.LIMIT_NANOS,
+            nowNanos);
       }
     }
     markMissed();

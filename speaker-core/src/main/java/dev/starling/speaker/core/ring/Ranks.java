@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.ring;
 
 import dev.starling.speaker.core.kernel.HolderReport;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ranks {
   static final int RANK_MAX = 255;
-
-  /** The peers' rules have a node as their tail for at most this time after its return. */
-  private static final long TAIL_NANOS = PeerHolders.RETURNED_NANOS + 250_000_000L;
 
   /**
    * A holder of one IP.
@@ -48,7 +46,7 @@ public final class Ranks {
 
   /** Takes over the places of this node's previous speaker. */
   public void inherit(HolderReport previous, long nowNanos) {
-    tailUntilNanos = nowNanos + TAIL_NANOS;
+    tailUntilNanos = nowNanos + Delays.TAIL_NANOS;
     if (previous.ranks() != null) {
       declared.addAll(previous.draining());
       declared.addAll(previous.serving());

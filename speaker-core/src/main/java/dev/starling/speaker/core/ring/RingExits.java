@@ -1,16 +1,12 @@
 package dev.starling.speaker.core.ring;
 
 import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.List;
 
 /** Decides when each absent holder leaves the ring, and is only a tail. */
 public final class RingExits {
-  /** A node that is gone stays in the ring until every member has it as a tail. */
-  static final long SKEW_NANOS = 500_000_000L;
-
-  /** A stopped host must keep its rules this long after its speaker has left the group. */
-  public static final long AFTER_STOP_NANOS = 5 * SKEW_NANOS / 2;
 
   private final MemberTable members;
   private final List<AbsentHolder> absent;
@@ -72,9 +68,10 @@ public final class RingExits {
   private long ringEndNanos(AbsentHolder holder) {
     if (holder.report.stopping()) {
       // The members have had notice, and the host may be about to shut down.
-      return holder.knownNanos + (holder.followsAnother ? 2 * SKEW_NANOS : SKEW_NANOS / 2);
+      return holder.knownNanos
+          + (holder.followsAnother ? 2 * Delays.SKEW_NANOS : Delays.SKEW_NANOS / 2);
     }
-    return SKEW_NANOS
+    return Delays.SKEW_NANOS
         + absent.stream()
             .filter(it -> it.beside != null && !it.report.stopping())
             .filter(it -> !it.hasTailFor(holder))

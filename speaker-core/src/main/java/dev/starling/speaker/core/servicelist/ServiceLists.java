@@ -6,7 +6,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
-import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
@@ -99,7 +98,7 @@ public final class ServiceLists implements Part, FieldSource {
     if (local != null) {
       gained.addAll(unique.stream().filter(ip -> !before.contains(ip)).toList());
       gained.retainAll(unique);
-      gainNanos = gained.isEmpty() ? NEVER : nowNanos + LocalMemberState.GAIN_NANOS;
+      gainNanos = gained.isEmpty() ? NEVER : nowNanos + Delays.GAIN_NANOS;
     }
     local = new LocalServices(node, changed.plan().expected(), owners.rankings());
     planIsNew = true;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.core.spread;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.Share;
 import dev.starling.speaker.core.placement.Standings;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 final class LocalShare {
   /** A node that takes an IP is its owner after the wait for acknowledgements, at the latest. */
-  private static final long TAKE_NANOS = 2 * LocalMemberState.GAIN_NANOS;
+  private static final long TAKE_NANOS = 2 * Delays.GAIN_NANOS;
 
   private final String node;
   private final Map<ServiceIp, Integer> generations = new HashMap<>();

@@ -10,13 +10,13 @@ import dev.starling.membership.ProblemCode;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
-import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
@@ -120,7 +120,7 @@ public final class StalePlans implements ElectionPart, FieldSource {
     }
     boolean yields = contact.silentSeconds() > 0 && namedStale;
     if (report.yields()) {
-      returnNanos = yields ? NEVER : nowNanos + LocalMemberState.GAIN_NANOS;
+      returnNanos = yields ? NEVER : nowNanos + Delays.GAIN_NANOS;
     } else if (returnNanos != NEVER
         && (Instants.hasCome(returnNanos, nowNanos)
             || exchange.isAcknowledged(FieldCodec.SOURCE, field))) {

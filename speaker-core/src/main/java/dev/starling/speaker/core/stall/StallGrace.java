@@ -13,7 +13,6 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
-import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.cluster.UniqueGuard;
@@ -22,7 +21,6 @@ import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
-import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.Reservation;
@@ -33,6 +31,7 @@ import dev.starling.speaker.core.stall.SilentPeer.Grace;
 import dev.starling.speaker.core.stall.SilentPeer.Outcome;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import dev.starling.speaker.core.wire.Capability;
@@ -56,8 +55,6 @@ import org.jspecify.annotations.Nullable;
  * peer's MAC address, and revokes a grace that would leave an IP unserved.
  */
 public final class StallGrace implements ElectionPart, FieldSource {
-  /** How long a drain waits for a stalled successor. The next one needs the rest of its time. */
-  private static final long SUCCESSOR_NANOS = LocalMemberState.DRAIN_NANOS / 2;
 
   /** The inputs of the proxy answers, apart from the silent peers. */
   private record Input(
@@ -462,7 +459,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       if (peer.hostAnswered && !peer.stalled && members.others().size() == 1) {
         // A power cut silences both at once, so this may be a pause of the switch.
         table.reservations.put(
-            Reservation.Reason.ABSENT.of(peer.node), nowNanos + HeadStart.RESUME_NANOS);
+            Reservation.Reason.ABSENT.of(peer.node), nowNanos + Delays.RESUME_NANOS);
       }
     }
   }
@@ -494,7 +491,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
         } else if (now.draining
             && node.equals(owner)
             && blocksHandover(peer, ranking, all, others)) {
-          neededNanos = Instants.earlier(neededNanos, nowNanos + SUCCESSOR_NANOS);
+          neededNanos = Instants.earlier(neededNanos, nowNanos + Delays.SUCCESSOR_NANOS);
         }
       } else if (uniqueRoutes.contains(ranking.ip())) {
         neededNanos = nowNanos;

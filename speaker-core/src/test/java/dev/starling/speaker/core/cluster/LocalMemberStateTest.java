@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,12 +38,12 @@ class LocalMemberStateTest {
   void whoeverWasLateOnceIsNotMissedInEveryLaterView() {
     own.describe(ON_A, OTHERS, 0);
     own.acknowledged(member("b"), 1);
-    own.applyIfAcknowledged(OTHERS, LocalMemberState.GAIN_NANOS);
-    own.restartAcknowledgements(OTHERS, 2 * LocalMemberState.GAIN_NANOS);
+    own.applyIfAcknowledged(OTHERS, Delays.GAIN_NANOS);
+    own.restartAcknowledgements(OTHERS, 2 * Delays.GAIN_NANOS);
     assertThat(own.isAckOverdue()).as("while it has never confirmed").isTrue();
 
     OTHERS.forEach(other -> own.acknowledged(other, 2));
-    own.restartAcknowledgements(OTHERS, 3 * LocalMemberState.GAIN_NANOS);
+    own.restartAcknowledgements(OTHERS, 3 * Delays.GAIN_NANOS);
     assertThat(own.isAckOverdue()).isFalse();
   }
 
@@ -69,8 +70,8 @@ class LocalMemberStateTest {
     own.describe(ON_A, OTHERS, start);
     assertThat(own.deadlineNanos()).isEqualTo(start + 250 * MILLI_NANOS);
     assertThat(own.isRepeatDue(start + 250 * MILLI_NANOS)).isTrue();
-    assertThat(own.applyIfAcknowledged(OTHERS, start + LocalMemberState.GAIN_NANOS - 1)).isFalse();
-    assertThat(own.applyIfAcknowledged(OTHERS, start + LocalMemberState.GAIN_NANOS)).isTrue();
+    assertThat(own.applyIfAcknowledged(OTHERS, start + Delays.GAIN_NANOS - 1)).isFalse();
+    assertThat(own.applyIfAcknowledged(OTHERS, start + Delays.GAIN_NANOS)).isTrue();
     assertThat(own.unacknowledged()).isEqualTo(2);
   }
 
@@ -140,8 +141,8 @@ class LocalMemberStateTest {
     own.describe(DRAINING, OTHERS, 0);
     own.describe(ON_A, OTHERS, MILLI_NANOS);
     assertThat(own.effective()).as("somebody may have taken over").isEqualTo(DRAINING);
-    assertThat(own.applyIfAcknowledged(OTHERS, LocalMemberState.GAIN_NANOS)).isFalse();
-    assertThat(own.applyIfAcknowledged(OTHERS, LocalMemberState.GAIN_NANOS + MILLI_NANOS)).isTrue();
+    assertThat(own.applyIfAcknowledged(OTHERS, Delays.GAIN_NANOS)).isFalse();
+    assertThat(own.applyIfAcknowledged(OTHERS, Delays.GAIN_NANOS + MILLI_NANOS)).isTrue();
     assertThat(own.effective()).isEqualTo(ON_A);
   }
 
@@ -169,8 +170,8 @@ class LocalMemberStateTest {
     own.startOver();
     own.restartAcknowledgements(OTHERS, 0);
     assertThat(own.effective().settled()).isFalse();
-    assertThat(own.applyIfAcknowledged(OTHERS, LocalMemberState.GAIN_NANOS - 1)).isFalse();
-    assertThat(own.applyIfAcknowledged(OTHERS, LocalMemberState.GAIN_NANOS)).isTrue();
+    assertThat(own.applyIfAcknowledged(OTHERS, Delays.GAIN_NANOS - 1)).isFalse();
+    assertThat(own.applyIfAcknowledged(OTHERS, Delays.GAIN_NANOS)).isTrue();
   }
 
   @Test
