@@ -6,7 +6,7 @@ import dev.starling.election.Exclusion;
 import dev.starling.ipam.model.Finding;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.balance.BalanceStatus;
-import dev.starling.speaker.core.ownership.Reservation;
+import dev.starling.speaker.core.tenure.Reservation;
 import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.kube.plan.Absence;

@@ -8,10 +8,10 @@ import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
@@ -116,7 +116,7 @@ public final class HiddenOwners implements Part {
       for (var grace : graceEnds.entrySet()) {
         if (hasMac(grace.getKey(), reply.mac().toString())) {
           long endNanos = Instants.earlier(grace.getValue(), nowNanos + 3 * INTERVAL_NANOS);
-          table.reservations.put(Reservation.Reason.HIDDEN.of(grace.getKey()), endNanos);
+          table.tenures.apply(new Evidence.Hidden(grace.getKey(), endNanos));
           Host host = Objects.requireNonNull(hosts.get(grace.getKey()));
           newReply |= host.replies.put(reply.link(), reply.mac()) == null;
         }
@@ -127,7 +127,7 @@ public final class HiddenOwners implements Part {
   /** An owner that resumes claims each IP when its kernel is ready, so the others may be late. */
   private void answered(String node, long nowNanos) {
     if (graceEnds.remove(node) != null && table.reservations.hasHeadStart(node)) {
-      table.reservations.put(Reservation.Reason.HIDDEN.of(node), nowNanos + Delays.RESUME_NANOS);
+      table.tenures.apply(new Evidence.Hidden(node, nowNanos + Delays.RESUME_NANOS));
     }
   }
 
@@ -140,8 +140,8 @@ public final class HiddenOwners implements Part {
       if (hasMac(node, claim.mac())) {
         // That node has the whole service, even if its file lacks one of the IPs.
         Stream.concat(Stream.of(claim.ip()), table.standings().together(claim.ip()).stream())
-            .forEach(
-                ip -> table.ledger.announcedOutside(ip, node, !table.owners().containsKey(ip)));
+            .map(ip -> new Evidence.AnnouncedOutside(ip, node, !table.owners().containsKey(ip)))
+            .forEach(table.tenures::apply);
       }
     }
   }

@@ -3,6 +3,7 @@ package dev.starling.speaker.core.ownership;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.tenure.Reservation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -14,6 +14,8 @@ import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
+import dev.starling.speaker.core.tenure.OwnerLedger;
+import dev.starling.speaker.core.tenure.Reservations;
 import dev.starling.speaker.core.time.Instants;
 import java.util.List;
 import java.util.Set;

@@ -8,8 +8,11 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.ownership.PeerProgress.Contact;
 import dev.starling.speaker.core.ownership.PeerProgress.State;
-import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.step.StepContext;
+import dev.starling.speaker.core.tenure.Evidence;
+import dev.starling.speaker.core.tenure.Reservation.Reason;
+import dev.starling.speaker.core.tenure.Reservations;
+import dev.starling.speaker.core.tenure.Tenures;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.PeerWait;
@@ -30,13 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeadStart {
 
-  /** The head start of an owner whose restarted speaker waits for its first health checks. */
-  static final long START_NANOS = 20_000_000_000L;
-
   private static final List<Byte> CUT_OFF = List.of((byte) 1);
 
   private final StepContext step;
   private final MemberTable members;
+  private final Tenures tenures;
   private final Reservations reservations;
   private final PeerField<Boolean> peersCutOff =
       new PeerField<>(FieldCodec.CUT_OFF, _ -> true, false);
@@ -49,10 +50,11 @@ public final class HeadStart {
   private long leaseRegainedNanos = Instants.NEVER;
   private long deadlineNanos = Instants.NEVER;
 
-  public HeadStart(StepContext step, MemberTable members, Reservations reservations) {
+  public HeadStart(StepContext step, MemberTable members, Tenures tenures) {
     this.step = step;
     this.members = members;
-    this.reservations = reservations;
+    this.tenures = tenures;
+    reservations = tenures.reservations;
   }
 
   private PeerProgress peer(MemberId member) {
@@ -99,9 +101,9 @@ public final class HeadStart {
     if (stall.phase() == Stall.Phase.STALLED && reservations.has(node::equals, Reason.RESETTLING)) {
       // The member may have settled unheard, so the wait lasts until its eviction.
       long endNanos = nowNanos + Delays.stalledResettleNanos(step.stallGraceNanos());
-      reservations.put(
-          Reason.RESETTLING.of(node),
-          Instants.earlier(endNanos, peer.resettlingNanos + PeerWait.LIMIT_NANOS));
+      tenures.apply(
+          new Evidence.Resettling(
+              node, Instants.earlier(endNanos, peer.resettlingNanos + PeerWait.LIMIT_NANOS)));
     }
   }
 
@@ -127,10 +129,7 @@ public final class HeadStart {
         .filter(it -> !present.contains(members.nameOf(it)))
         .forEach(it -> reserveForOmitted(it, ownGroup.contains(it), nowNanos));
     peers.keySet().retainAll(kept);
-    reservations.cancel(present::contains, Reason.ABSENT, Reason.STALLED);
-    reservations.cancel(
-        node -> !present.contains(node), Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
-    reservations.cancel(_ -> step.viewChange().complete(), Reason.RECONNECTED);
+    tenures.apply(new Evidence.Present(present, step.viewChange().complete()));
     for (MemberId member : members.others()) {
       PeerProgress peer = peer(member);
       peer.heardAgain = false;
@@ -138,7 +137,7 @@ public final class HeadStart {
       peer.justMerged = view.isMerge() && (joins || !ownGroup.contains(member));
       peer.state = view.isMerge() ? State.MERGED : joins ? State.STARTING : peer.state;
       if (joins) {
-        reservations.put(Reason.STARTING.of(members.nameOf(member)), nowNanos + START_NANOS);
+        tenures.apply(new Evidence.Joined(members.nameOf(member), nowNanos));
       }
     }
   }
@@ -155,7 +154,7 @@ public final class HeadStart {
       }
       peer(MemberId.of(node, 0)).state = State.LEFT_OUT;
     }
-    reservations.put(Reason.ABSENT.of(node), nowNanos + Delays.REJOIN_NANOS);
+    tenures.apply(new Evidence.SpeakerAlive(node, nowNanos));
   }
 
   private boolean isOnlyLate(MemberId member, long nowNanos) {
@@ -170,20 +169,18 @@ public final class HeadStart {
   private void reserveForLeavers(View view, boolean quorum, long nowNanos) {
     peers.forEach(
         (member, peer) -> {
-          Reservation absent = Reason.ABSENT.of(members.nameOf(member));
+          String node = members.nameOf(member);
           if (peer.isSilent()
               && !view.members().contains(member)
               && mayBeLocalFault(peer, quorum, nowNanos)) {
             // A running speaker regains its lease only when its own stall grace for this one ends.
-            reservations.put(
-                absent,
-                nowNanos
-                    + (peer.contact == Contact.ANSWERING
-                        ? Delays.REJOIN_NANOS
-                        : Delays.RESUME_NANOS));
+            tenures.apply(
+                peer.contact == Contact.ANSWERING
+                    ? new Evidence.SpeakerAlive(node, nowNanos)
+                    : new Evidence.HostAlive(node, nowNanos));
           } else if (quorum && peer.state == State.UNCONFIRMED) {
             peer.state = State.ABSENT;
-            reservations.putIfAbsent(absent, nowNanos + Delays.RESUME_NANOS);
+            tenures.apply(new Evidence.FailureUnproven(node, nowNanos));
           }
         });
     // A member that was just stalled may have heard no peer and evicted them all.
@@ -194,8 +191,7 @@ public final class HeadStart {
           namesOf(peer -> peer.suspected || peer.isTimingOut(step.leaseNanos(), nowNanos));
       for (var leaver : step.viewChange().leavers().entrySet()) {
         if (!leaver.getValue().draining() && !suspected.contains(leaver.getKey())) {
-          reservations.putIfAbsent(
-              Reason.ABSENT.of(leaver.getKey()), nowNanos + Delays.RESUME_NANOS);
+          tenures.apply(new Evidence.FailureUnproven(leaver.getKey(), nowNanos));
         }
       }
     }
@@ -246,7 +242,7 @@ public final class HeadStart {
         reservations.has(_ -> true, Reason.RECONNECTED)
             || reservations.has(node::equals, Reason.ABSENT, Reason.STALLED);
     if (!isRecent(peer.heardOutsideNanos, nowNanos) && (!quorum || awaited)) {
-      reservations.put(Reason.ABSENT.of(node), nowNanos + Delays.REJOIN_NANOS);
+      tenures.apply(new Evidence.SpeakerAlive(node, nowNanos));
     }
     peer.heardOutsideNanos = nowNanos;
   }
@@ -254,10 +250,10 @@ public final class HeadStart {
   /** Follows the descriptions and the time. */
   public void update(boolean isCutOff, long nowNanos) {
     if (isCutOff) {
-      reservations.put(Reason.RECONNECTED.of(""), nowNanos + Delays.RECONNECT_NANOS);
+      tenures.apply(new Evidence.CutOff(nowNanos));
       peers.values().forEach(peer -> peer.justMerged = false);
     } else if (reservations.hasReconnected() && hasHeardAllAgain()) {
-      reservations.cancel(_ -> true, Reason.RECONNECTED);
+      tenures.apply(new Evidence.AllHeard());
       peers.values().forEach(peer -> peer.resumedNanos = Instants.NEVER);
     }
     if (membersRevision != members.revision()) {
@@ -265,7 +261,7 @@ public final class HeadStart {
       peersCutOff.update(members);
       members.others().forEach(member -> described(member, nowNanos));
     }
-    reservations.expire(nowNanos);
+    tenures.apply(new Evidence.TimePassed(nowNanos));
     deadlineNanos = reservations.deadlineNanos();
     for (PeerProgress peer : peers.values()) {
       if (Instants.hasCome(peer.assumedBackNanos, nowNanos)) {
@@ -288,24 +284,23 @@ public final class HeadStart {
     boolean settled = members.descriptionOf(member).settled();
     if (settled && peer.state != State.PRESENT) {
       peer.state = State.PRESENT;
-      reservations.cancel(node::equals, Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
+      tenures.apply(new Evidence.Settled(node));
     } else if (!settled && (peer.state == State.PRESENT || peer.state == State.MERGED)) {
       peer.state = State.RESETTLING;
       peer.resettlingNanos = nowNanos;
       peer.fieldsNanos = Instants.NEVER;
-      reservations.put(
-          Reason.RESETTLING.of(node), nowNanos + Delays.resettleNanos(step.stallGraceNanos()));
+      tenures.apply(
+          new Evidence.Resettling(node, nowNanos + Delays.resettleNanos(step.stallGraceNanos())));
     }
     if (peer.state == State.RESETTLING) {
       if (members.hasFields(member)) {
         peer.fieldsNanos = Instants.earlier(peer.fieldsNanos, nowNanos);
       }
-      reservations.put(Reason.ARRIVING.of(node), arrivalEndNanos(peer));
+      tenures.apply(new Evidence.Arriving(node, arrivalEndNanos(peer)));
     }
     // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
     if (peer.justMerged && settled && members.hasFields(member) && !peersCutOff.of(node)) {
-      reservations.cancel(_ -> true, Reason.RECONNECTED);
-      reservations.cancel(absent -> !runsOutside(absent, nowNanos), Reason.ABSENT);
+      tenures.apply(new Evidence.Informed(absent -> runsOutside(absent, nowNanos)));
     }
   }
 

@@ -2,7 +2,8 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.ownership.Reservation.Reason;
+import dev.starling.speaker.core.tenure.Reservation;
+import dev.starling.speaker.core.tenure.Reservation.Reason;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

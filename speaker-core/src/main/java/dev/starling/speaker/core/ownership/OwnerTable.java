@@ -6,6 +6,11 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.placement.Standings;
+import dev.starling.speaker.core.tenure.Evidence;
+import dev.starling.speaker.core.tenure.OwnerLedger;
+import dev.starling.speaker.core.tenure.Reservation;
+import dev.starling.speaker.core.tenure.Reservations;
+import dev.starling.speaker.core.tenure.Tenures;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
 import java.util.Collections;
@@ -52,8 +57,9 @@ public final class OwnerTable {
   /** An owner for longer has claimed the IP, even if this speaker has missed its announcements. */
   private static final long CLAIM_NANOS = 10_000_000_000L;
 
-  public final OwnerLedger ledger = new OwnerLedger();
-  public final Reservations reservations = new Reservations();
+  public final Tenures tenures = new Tenures();
+  public final OwnerLedger ledger = tenures.ledger;
+  public final Reservations reservations = tenures.reservations;
   private SortedMap<ServiceIp, IpRanking> rankings = new TreeMap<>();
   private List<String> nodes = List.of();
   private HashOrders hashes = HashOrders.NONE;
@@ -96,7 +102,7 @@ public final class OwnerTable {
     }
     rankings = next;
     if (kept < before.size()) {
-      ledger.retain(rankings.keySet());
+      tenures.apply(new Evidence.Planned(rankings.keySet()));
       copySinceIfShared();
       sinceNanos.keySet().retainAll(rankings.keySet());
     }
@@ -229,7 +235,7 @@ public final class OwnerTable {
     reserved = ballot.reserved;
     anyRetained = !ballot.retained.isEmpty();
     owners = next.apply();
-    ledger.elected(ballot);
+    tenures.apply(new Evidence.Elected(ballot.round.node(), next.gained, ballot.vacant));
     copySinceIfShared();
     next.gained.keySet().forEach(ip -> sinceNanos.put(ip, nowNanos));
     next.lost.forEach(ip -> sinceNanos.replace(ip, nowNanos));

@@ -19,7 +19,7 @@ import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
-import dev.starling.speaker.core.time.Delays;
+import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.HashMap;
@@ -127,13 +127,13 @@ public final class OwnershipReconciler implements ElectionPart {
   private void claimHeard(Event.ForeignClaim claim, long nowNanos) {
     MemberId member = members.memberWithMac(claim.mac());
     String peer = member == null ? null : members.nameOf(member);
-    table.ledger.announced(claim.ip(), peer);
+    table.tenures.apply(new Evidence.Announced(claim.ip(), peer));
     // After a long stall, this is the first news that a peer has taken over.
     if (peer != null && !step.hasLease() && owned().contains(claim.ip())) {
-      table.ledger.servedByAnnouncer(claim.ip());
+      table.tenures.apply(new Evidence.Misjudged(claim.ip()));
       takenOver.add(claim.ip());
       placement.endHold(claim.ip());
-      table.reservations.put(Reservation.Reason.ABSENT.of(peer), nowNanos + Delays.REJOIN_NANOS);
+      table.tenures.apply(new Evidence.SpeakerAlive(peer, nowNanos));
     } else if (peer != null
         && peer.equals(table.owners().get(claim.ip()))
         && isInherited(claim.ip())
@@ -214,14 +214,16 @@ public final class OwnershipReconciler implements ElectionPart {
         step.hasLease() && inputs.quorum().silence(false) == null && !rules.mayPeersDefer();
     Set<ServiceIp> provisional = inputs.weak().provisional();
     boolean undisturbed = connected && self != null && self.settled() && provisional.isEmpty();
-    table.ledger.served(table.owners(), undisturbed, step.hasLease() ? node : null, provisional);
+    table.tenures.apply(
+        new Evidence.Stepped(
+            table.owners(), undisturbed, step.hasLease() ? node : null, provisional));
     trigger = Claims.Trigger.OTHER;
     updateOwners();
     return assignment;
   }
 
   private Ballot vote(ElectionInputs inputs, List<ClaimRule> current, long nowNanos) {
-    table.ledger.reinstate(takenOver);
+    table.tenures.apply(new Evidence.LeftFree(takenOver));
     Ballot ballot =
         Ballot.propose(
             node,

@@ -21,6 +21,7 @@ import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
+import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
@@ -64,7 +65,7 @@ final class Continuity implements ElectionPart, FieldSource {
     this.placement = placement;
     this.ownership = ownership;
     this.stalls = stalls;
-    headStart = new HeadStart(step, local.members(), ownership.table().reservations);
+    headStart = new HeadStart(step, local.members(), ownership.table().tenures);
     this.carryOver = carryOver;
     probe = new OwnerProbe(step.node(), ownership.table(), links);
   }
@@ -116,7 +117,8 @@ final class Continuity implements ElectionPart, FieldSource {
     audible.stream()
         .filter(peer -> change.leavers().containsKey(peer))
         .flatMap(leaver -> table.unclaimedBy(leaver, nowNanos).stream())
-        .forEach(table.ledger::servedByAnnouncer);
+        .map(Evidence.Misjudged::new)
+        .forEach(table.tenures::apply);
     if (!audible.isEmpty()) {
       // This speaker may be deaf, and have missed a handover between its peers.
       table
@@ -124,7 +126,7 @@ final class Continuity implements ElectionPart, FieldSource {
           .forEach(
               (ip, owner) -> {
                 if (change.leavers().containsKey(owner) && table.ledger.isOvertaken(ip)) {
-                  table.ledger.servedByAnnouncer(ip);
+                  table.tenures.apply(new Evidence.Misjudged(ip));
                 }
               });
     }

@@ -130,7 +130,7 @@ final class Parts {
 
     describer = new Describer(step, local, links, placement, spread, ownership, this::fields);
     candidacy = newCandidacy();
-    provider = new ProviderRoutes(step, local, table.ledger, restarts::isInGrace);
+    provider = new ProviderRoutes(step, local, table.tenures, restarts::isInGrace);
     handover = new Handover(local, restarts, table, provider);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
     all = inOrder(rules, proxies, hidden);

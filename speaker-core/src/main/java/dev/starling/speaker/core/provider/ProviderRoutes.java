@@ -10,9 +10,10 @@ import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionInputs;
-import dev.starling.speaker.core.ownership.OwnerLedger;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.tenure.Evidence;
+import dev.starling.speaker.core.tenure.Tenures;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
@@ -46,7 +47,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
 
   private final StepContext step;
   private final LocalNode local;
-  private final OwnerLedger ledger;
+  private final Tenures tenures;
   private final Predicate<String> isInGrace;
   private final PeerField<SortedMap<ServiceIp, CallReport>> peers =
       new PeerField<>(FieldCodec.PROVIDER_CALLS, CallReport::parse, null);
@@ -69,10 +70,10 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
 
   /** {@code isInGrace} tests whether a node's speaker restarts. */
   public ProviderRoutes(
-      StepContext step, LocalNode local, OwnerLedger ledger, Predicate<String> isInGrace) {
+      StepContext step, LocalNode local, Tenures tenures, Predicate<String> isInGrace) {
     this.step = step;
     this.local = local;
-    this.ledger = ledger;
+    this.tenures = tenures;
     this.isInGrace = isInGrace;
   }
 
@@ -224,7 +225,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
       CallReport report = each.ofOwner();
       if (report.has(CallReport.SERVES)) {
         // The graces cover only the IPs that their owner has announced.
-        ledger.announced(each.ip, owner);
+        tenures.apply(new Evidence.Announced(each.ip, owner));
       }
       if (hasSettled
           && owner != null

@@ -7,9 +7,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.ownership.Reservation;
-import dev.starling.speaker.core.ownership.Reservation.Reason;
-import dev.starling.speaker.core.time.Delays;
+import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -155,9 +153,8 @@ final class MissedRestarts {
    */
   void update(Predicate<String> hasGrace, long nowNanos) {
     declared.clear();
-    // A peer may learn that a speaker has settled a moment before this one does.
-    table.reservations.limit(
-        Reason.RESTARTING, node -> nowNanos + (isStarting(node) ? Delays.SKEW_NANOS : 0));
+
+    table.tenures.apply(new Evidence.RestartsReviewed(this::isStarting, nowNanos));
     boolean joining =
         merged && peers.all().anyMatch(each -> each.resuming() || !each.absent().isEmpty());
     merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));
@@ -200,8 +197,7 @@ final class MissedRestarts {
       }
     }
     until.forEach(
-        (node, end) ->
-            table.reservations.put(new Reservation(Reason.RESTARTING, node, heldBy(node)), end));
+        (node, end) -> table.tenures.apply(new Evidence.Restarting(node, heldBy(node), end)));
   }
 
   /** Whether the node has declared its restart, and its IPs wait for its next speaker. */
@@ -257,7 +253,7 @@ final class MissedRestarts {
         table.rankings().keySet().stream()
             .filter(ip -> !each.ips.contains(ip))
             .forEach(absent.moved::add);
-        table.ledger.reinstate(each.ips);
+        table.tenures.apply(new Evidence.LeftFree(each.ips));
         byNode.remove(each.departure.node());
         resumed.add(absent);
       }

@@ -20,6 +20,7 @@ import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import dev.starling.speaker.core.time.PeerWait;
@@ -151,7 +152,9 @@ public final class RestartGrace implements Part, FieldSource {
         restored = state;
         placement.restoreHashKeys(state.hashKeys());
         absent.restore(state.peers(), nowNanos);
-        state.peers().forEach(peer -> table.ledger.restore(peer.node(), peer.owned()));
+        for (RestartState.Peer peer : state.peers()) {
+          table.tenures.apply(new Evidence.Restored(peer.node(), peer.owned()));
+        }
         inherit();
       }
       case Event.PlanChanged changed -> mayAwait &= changed.fromFile();
@@ -239,7 +242,7 @@ public final class RestartGrace implements Part, FieldSource {
           peers.all().map(each -> each.absent().get(nodeHash)).filter(Objects::nonNull).toList();
       if (!peersHonourOwnGrace && !ours.isEmpty() && restored != null) {
         // Until this speaker settles, its election names the proxy, which has never served.
-        restored.owned().forEach(ip -> table.ledger.servedBy(ip, node));
+        table.tenures.apply(new Evidence.KeptFor(node, restored.owned()));
       }
       peersHonourOwnGrace = !ours.isEmpty();
       sawNoCandidate |= restored != null && haveAllPeersJustStarted();
@@ -248,9 +251,9 @@ public final class RestartGrace implements Part, FieldSource {
         declaredOwn.clear();
       }
       declaredOwn.addAll(holdsFromPeers);
-      holdsFromPeers.stream()
-          .filter(ip -> !hasSettled && !table.ledger.isCertain(ip))
-          .forEach(ip -> table.ledger.servedBy(ip, node));
+      List<ServiceIp> unknown =
+          holdsFromPeers.stream().filter(ip -> !hasSettled && !table.ledger.isCertain(ip)).toList();
+      table.tenures.apply(new Evidence.KeptFor(node, unknown));
       inherit();
     }
     if (!hasSettled && local.effective().settled()) {

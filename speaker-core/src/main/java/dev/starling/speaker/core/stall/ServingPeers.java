@@ -5,9 +5,8 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.ownership.Reservation;
-import dev.starling.speaker.core.ownership.Reservation.Reason;
 import dev.starling.speaker.core.stall.SilentPeer.Outcome;
+import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
 import java.util.Map;
@@ -75,7 +74,7 @@ final class ServingPeers {
         peer.outcome = Outcome.EVICTED;
         Set<ServiceIp> ips = peer.servedIps();
         ips.removeAll(ungraced);
-        table.reservations.put(new Reservation(Reason.STALLED, peer.node, ips), peer.endNanos);
+        table.tenures.apply(new Evidence.EvictedEarly(peer.node, ips, peer.endNanos));
       }
     }
   }

@@ -23,7 +23,6 @@ import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.core.ownership.Reservation;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.restart.RestartGrace;
@@ -31,6 +30,7 @@ import dev.starling.speaker.core.stall.SilentPeer.Grace;
 import dev.starling.speaker.core.stall.SilentPeer.Outcome;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
@@ -458,8 +458,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.LINKS_SILENT));
       if (peer.hostAnswered && !peer.stalled && members.others().size() == 1) {
         // A power cut silences both at once, so this may be a pause of the switch.
-        table.reservations.put(
-            Reservation.Reason.ABSENT.of(peer.node), nowNanos + Delays.RESUME_NANOS);
+        table.tenures.apply(new Evidence.HostAlive(peer.node, nowNanos));
       }
     }
   }

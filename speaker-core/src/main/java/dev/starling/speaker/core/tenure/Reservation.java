@@ -1,10 +1,11 @@
-package dev.starling.speaker.core.ownership;
+package dev.starling.speaker.core.tenure;
 
 import dev.starling.election.ServiceIp;
 import java.util.Set;
 
 /**
- * A node for which this speaker leaves IPs free. {@link LastOwners} decides which IPs those are.
+ * A node for which this speaker leaves IPs free. The claim rule {@code LastOwners} decides which
+ * IPs those are.
  *
  * @param ips what a stalled node has served, or a restarting one has held
  */
@@ -27,7 +28,7 @@ public record Reservation(Reason reason, String node, Set<ServiceIp> ips) {
     /** It has only just begun to settle again, and may not have declared its IPs. */
     ARRIVING;
 
-    boolean bindsPeers() {
+    public boolean bindsPeers() {
       return this == RECONNECTED || this == STALLED || this == RESTARTING;
     }
 

@@ -1,4 +1,4 @@
-package dev.starling.speaker.core.ownership;
+package dev.starling.speaker.core.tenure;
 
 import dev.starling.election.ServiceIp;
 import java.util.HashMap;
@@ -40,52 +40,44 @@ public final class OwnerLedger {
   private final Set<ServiceIp> reinstated = new HashSet<>();
   private boolean wasUndisturbed;
 
+  OwnerLedger() {}
+
   private Entry entry(ServiceIp ip) {
     return entries.computeIfAbsent(ip, _ -> new Entry());
   }
 
-  void elected(Ballot ballot) {
+  void elected(Evidence.Elected election) {
     reinstated.clear();
-    gained = ballot.changes.gained;
+    gained = election.gained();
     gained.forEach(
         (ip, owner) -> {
           Entry entry = entry(ip);
           entry.replaced = entry.elected;
           entry.elected = owner;
           entry.overtaken = false;
-          entry.announced = owner.equals(ballot.round.node()) ? owner : entry.announced;
+          entry.announced = owner.equals(election.self()) ? owner : entry.announced;
         });
     // A restart of the last owner must not make a peer answer for an IP that is vacant on purpose.
-    for (ServiceIp ip : ballot.vacant) {
+    for (ServiceIp ip : election.vacant()) {
       String announcer = announcer(ip);
       entries.remove(ip);
       announced(ip, announcer);
     }
   }
 
-  /**
-   * Records which of the {@code owners} serve, in each step.
-   *
-   * @param undisturbed whether this speaker is connected and settled, so that its election names
-   *     the true owners
-   * @param leased this node if it has a lease
-   * @param provisional the IPs that a peer may serve although this node has claimed them
-   */
-  void served(
-      Map<ServiceIp, String> owners,
-      boolean undisturbed,
-      @Nullable String leased,
-      Set<ServiceIp> provisional) {
-    for (var each : (undisturbed && !wasUndisturbed ? owners : gained).entrySet()) {
-      if (undisturbed || (each.getValue().equals(leased) && !provisional.contains(each.getKey()))) {
+  void served(Evidence.Stepped step) {
+    for (var each : (step.undisturbed() && !wasUndisturbed ? step.owners() : gained).entrySet()) {
+      if (step.undisturbed()
+          || (each.getValue().equals(step.leased())
+              && !step.provisional().contains(each.getKey()))) {
         entry(each.getKey()).served = each.getValue();
       }
     }
-    wasUndisturbed = undisturbed;
+    wasUndisturbed = step.undisturbed();
     gained = Map.of();
   }
 
-  public void announced(ServiceIp ip, @Nullable String member) {
+  void announced(ServiceIp ip, @Nullable String member) {
     Entry entry = entry(ip);
     entry.announced = member;
     entry.overtaken = member != null && !member.equals(entry.elected);
@@ -107,33 +99,30 @@ public final class OwnerLedger {
         .toList();
   }
 
-  /** Believes the segment rather than the election: the last announcer has served the IP. */
-  public void servedByAnnouncer(ServiceIp ip) {
+  void servedByAnnouncer(ServiceIp ip) {
     entry(ip).served = announcer(ip);
   }
 
-  /** A node outside the view has announced the IP. It serves an IP that is {@code vacant} here. */
-  public void announcedOutside(ServiceIp ip, String node, boolean vacant) {
+  void announcedOutside(ServiceIp ip, String node, boolean vacant) {
     Entry entry = entry(ip);
     entry.announced = node;
     entry.served = vacant ? node : entry.served;
   }
 
-  public void servedBy(ServiceIp ip, String node) {
+  void servedBy(ServiceIp ip, String node) {
     entry(ip).served = node;
   }
 
-  public void restore(String node, List<ServiceIp> ips) {
+  void restore(String node, List<ServiceIp> ips) {
     ips.forEach(ip -> entry(ip).stored = node);
   }
 
-  /** Has the next election disregard the winners that have left these IPs free. */
-  public void reinstate(Set<ServiceIp> ips) {
+  void reinstate(Set<ServiceIp> ips) {
     reinstated.addAll(ips);
   }
 
   /** Returns the node that a grace or a merge may let keep the IP. */
-  @Nullable String incumbent(ServiceIp ip) {
+  public @Nullable String incumbent(ServiceIp ip) {
     String elected = lastElected(ip);
     return elected == null || reinstated.contains(ip) ? lastOwner(ip) : elected;
   }
@@ -143,7 +132,7 @@ public final class OwnerLedger {
   }
 
   /** Returns the node that may still answer for the IP, and so must be fenced. */
-  @Nullable String lastElected(ServiceIp ip) {
+  public @Nullable String lastElected(ServiceIp ip) {
     return entries.getOrDefault(ip, UNKNOWN).elected;
   }
 
@@ -160,11 +149,11 @@ public final class OwnerLedger {
     return entries.getOrDefault(ip, UNKNOWN).served != null;
   }
 
-  @Nullable String replaced(ServiceIp ip) {
+  public @Nullable String replaced(ServiceIp ip) {
     return entries.getOrDefault(ip, UNKNOWN).replaced;
   }
 
-  @Nullable String announcer(ServiceIp ip) {
+  public @Nullable String announcer(ServiceIp ip) {
     return entries.getOrDefault(ip, UNKNOWN).announced;
   }
 }

@@ -1,6 +1,6 @@
-package dev.starling.speaker.core.ownership;
+package dev.starling.speaker.core.tenure;
 
-import dev.starling.speaker.core.ownership.Reservation.Reason;
+import dev.starling.speaker.core.tenure.Reservation.Reason;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,6 +20,8 @@ public final class Reservations {
 
   private @Nullable Set<Reservation> all;
 
+  Reservations() {}
+
   private Map<Reservation, Long> of(Reason reason) {
     return untilNanos.computeIfAbsent(reason, _ -> new LinkedHashMap<>());
   }
@@ -29,7 +31,7 @@ public final class Reservations {
   }
 
   /** Adds a reservation, or moves its end. */
-  public void put(Reservation reservation, long endNanos) {
+  void put(Reservation reservation, long endNanos) {
     changed(of(reservation.reason()).put(reservation, endNanos) == null);
   }
 
@@ -37,7 +39,7 @@ public final class Reservations {
     changed(of(reservation.reason()).putIfAbsent(reservation, endNanos) == null);
   }
 
-  public void limit(Reason reason, ToLongFunction<String> endNanos) {
+  void limit(Reason reason, ToLongFunction<String> endNanos) {
     of(reason).replaceAll((it, end) -> Instants.earlier(end, endNanos.applyAsLong(it.node())));
   }
 
@@ -47,7 +49,7 @@ public final class Reservations {
     }
   }
 
-  boolean has(Predicate<String> nodes, Reason... reasons) {
+  public boolean has(Predicate<String> nodes, Reason... reasons) {
     for (Reason reason : reasons) {
       for (Reservation each : of(reason).keySet()) {
         if (nodes.test(each.node())) {
@@ -58,7 +60,7 @@ public final class Reservations {
     return false;
   }
 
-  boolean hasReconnected() {
+  public boolean hasReconnected() {
     return !of(Reason.RECONNECTED).isEmpty();
   }
 
@@ -77,7 +79,7 @@ public final class Reservations {
   }
 
   /** Returns the reservations by reason and node; the same set until one begins or ends. */
-  Set<Reservation> all() {
+  public Set<Reservation> all() {
     if (all == null) {
       Set<Reservation> found = new LinkedHashSet<>();
       for (Map<Reservation, Long> each : untilNanos.values()) {
@@ -88,7 +90,7 @@ public final class Reservations {
     return all;
   }
 
-  long deadlineNanos() {
+  public long deadlineNanos() {
     long next = Instants.NEVER;
     for (Map<Reservation, Long> each : untilNanos.values()) {
       for (long endNanos : each.values()) {
