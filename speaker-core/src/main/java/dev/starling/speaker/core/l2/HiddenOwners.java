@@ -4,9 +4,9 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.cluster.LocalNode;
-import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.node.HostFacts;
+import dev.starling.speaker.core.node.NodeRecords;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
@@ -17,11 +17,9 @@ import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,54 +33,30 @@ public final class HiddenOwners implements Part {
   private static final long INTERVAL_NANOS = 100_000_000L;
   private static final int GRACES_MAX = 8;
 
-  private static final class Host {
-    Set<MacAddress> macs = Set.of();
-    Map<String, ServiceIp> addresses = Map.of();
-    boolean hasHeadStart;
-
-    /** The MAC address that has replied on each link during the grace. */
-    final Map<String, MacAddress> replies = new HashMap<>();
-  }
-
   private final StepContext step;
   private final LocalNode local;
   private final OwnerTable table;
-  private final Function<String, Map<String, ServiceIp>> addresses;
-  private final SortedMap<String, Host> hosts = new TreeMap<>();
+  private final NodeRecords nodes;
   private final SortedMap<String, Long> graceEnds = new TreeMap<>();
-  private long membersRevision = -1;
+
+  /** For each of those graces, the MAC address that has replied on each link. */
+  private final Map<String, Map<String, MacAddress>> replies = new HashMap<>();
+
+  private Set<String> withHeadStart = Set.of();
   private long dueNanos = Instants.NEVER;
   private boolean newReply;
 
-  /** {@code addresses} finds a member's address on each local link. */
-  public HiddenOwners(
-      StepContext step,
-      LocalNode local,
-      OwnerTable table,
-      Function<String, Map<String, ServiceIp>> addresses) {
+  public HiddenOwners(StepContext step, LocalNode local, OwnerTable table, NodeRecords nodes) {
     this.step = step;
     this.local = local;
     this.table = table;
-    this.addresses = addresses;
+    this.nodes = nodes;
   }
 
   /** Whether the node had this MAC address when it was last a member. */
   private boolean hasMac(@Nullable String node, String mac) {
-    Host host = node == null ? null : hosts.get(node);
-    return host != null && MacAddress.parse(mac).filter(host.macs::contains).isPresent();
-  }
-
-  /** Whether another node had this MAC address when it was last a member. */
-  public boolean isPeerMac(String mac) {
-    return hosts.keySet().stream().anyMatch(node -> !node.equals(step.node()) && hasMac(node, mac));
-  }
-
-  public Set<MacAddress> macsOf(String node) {
-    return hosts.getOrDefault(node, new Host()).macs;
-  }
-
-  public Map<String, ServiceIp> addressesOf(String node) {
-    return hosts.getOrDefault(node, new Host()).addresses;
+    HostFacts host = nodes.host(node);
+    return host != null && host.hasMac(mac);
   }
 
   /** A speaker that has just started knows no last owner, so any host may be that. */
@@ -92,7 +66,7 @@ public final class HiddenOwners implements Part {
   }
 
   Set<MacAddress> peerMacs() {
-    return hosts.values().stream().flatMap(it -> it.macs.stream()).collect(Collectors.toSet());
+    return nodes.hosts().stream().flatMap(it -> it.macs().stream()).collect(Collectors.toSet());
   }
 
   void fellSilent(ServiceIp ip, long nowNanos) {
@@ -108,17 +82,17 @@ public final class HiddenOwners implements Part {
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
     if (event instanceof Event.ForeignClaim claim && claim.states()) {
-      hosts.keySet().stream()
-          .filter(node -> hasMac(node, claim.mac()))
-          .forEach(node -> answered(node, nowNanos));
+      nodes.hosts().stream()
+          .filter(host -> host.hasMac(claim.mac()))
+          .forEach(host -> answered(host.node(), nowNanos));
       followOutsider(claim);
     } else if (event instanceof Event.ProbeAnswered reply) {
       for (var grace : graceEnds.entrySet()) {
         if (hasMac(grace.getKey(), reply.mac().toString())) {
           long endNanos = Instants.earlier(grace.getValue(), nowNanos + 3 * INTERVAL_NANOS);
           table.tenures.apply(new Evidence.Hidden(grace.getKey(), endNanos));
-          Host host = Objects.requireNonNull(hosts.get(grace.getKey()));
-          newReply |= host.replies.put(reply.link(), reply.mac()) == null;
+          var byLink = replies.computeIfAbsent(grace.getKey(), _ -> new HashMap<>());
+          newReply |= byLink.put(reply.link(), reply.mac()) == null;
         }
       }
     }
@@ -136,28 +110,15 @@ public final class HiddenOwners implements Part {
     if (table.serviceOf(claim.ip()) == null || local.members().memberWithMac(claim.mac()) != null) {
       return;
     }
-    for (String node : hosts.keySet()) {
-      if (hasMac(node, claim.mac())) {
+    for (HostFacts host : nodes.hosts()) {
+      if (host.hasMac(claim.mac())) {
         // That node has the whole service, even if its file lacks one of the IPs.
         Stream.concat(Stream.of(claim.ip()), table.standings().together(claim.ip()).stream())
-            .map(ip -> new Evidence.AnnouncedOutside(ip, node, !table.owners().containsKey(ip)))
+            .map(
+                ip ->
+                    new Evidence.AnnouncedOutside(ip, host.node(), !table.owners().containsKey(ip)))
             .forEach(table.tenures::apply);
       }
-    }
-  }
-
-  @Override
-  public void derive(long nowNanos, StepEffects out) {
-    MemberTable members = local.members();
-    if (membersRevision != members.revision()) {
-      membersRevision = members.revision();
-      for (var member : members.macsByNode().entrySet()) {
-        Host host = hosts.computeIfAbsent(member.getKey(), _ -> new Host());
-        Map<String, ServiceIp> found = addresses.apply(member.getKey());
-        host.macs = member.getValue();
-        host.addresses = found.isEmpty() ? host.addresses : found;
-      }
-      hosts.keySet().retainAll(new HashSet<>(members.knownNodes()));
     }
   }
 
@@ -168,22 +129,22 @@ public final class HiddenOwners implements Part {
     boolean confirmed = !lacksQuorum && step.hasLease() && local.members().confirmedMembers() > 1;
     boolean due = dueNanos == Instants.NEVER || Instants.hasCome(dueNanos, nowNanos);
     graceEnds.values().removeIf(end -> !applies || Instants.hasCome(end, nowNanos));
-    hosts.forEach(
-        (node, host) -> {
-          boolean before = host.hasHeadStart;
-
-          host.hasHeadStart = (applies || confirmed) && table.reservations.hasHeadStart(node);
-          if (applies && host.hasHeadStart && !before) {
-            begin(node, nowNanos);
-          }
-          if (!graceEnds.containsKey(node)) {
-            host.replies.clear();
-          }
-          for (MacAddress mac :
-              due && graceEnds.containsKey(node) ? host.macs : Set.<MacAddress>of()) {
-            host.addresses.forEach((link, ip) -> out.frame(new Effect.ProbeLink(link, ip, mac)));
-          }
-        });
+    Set<String> before = withHeadStart;
+    withHeadStart = new HashSet<>();
+    for (HostFacts host : nodes.hosts()) {
+      if ((applies || confirmed) && table.reservations.hasHeadStart(host.node())) {
+        withHeadStart.add(host.node());
+        if (applies && !before.contains(host.node())) {
+          begin(host.node(), nowNanos);
+        }
+      }
+      if (due && graceEnds.containsKey(host.node())) {
+        for (MacAddress mac : host.macs()) {
+          host.addresses().forEach((link, ip) -> out.frame(new Effect.ProbeLink(link, ip, mac)));
+        }
+      }
+    }
+    replies.keySet().removeIf(node -> !graceEnds.containsKey(node) || nodes.host(node) == null);
     dueNanos = graceEnds.isEmpty() ? Instants.NEVER : due ? nowNanos + INTERVAL_NANOS : dueNanos;
   }
 
@@ -200,9 +161,9 @@ public final class HiddenOwners implements Part {
    */
   Map<String, MacAddress> proxyMacs(ServiceIp ip) {
     String owner = table.ledger.lastOwner(ip);
-    Host host = owner != null && table.reservations.isHidden(owner) ? hosts.get(owner) : null;
-    Plan plan = step.plan();
-    return host != null && plan != null && plan.expected().size() == 2 ? host.replies : Map.of();
+    return owner != null && table.reservations.isHidden(owner) && step.expected().size() == 2
+        ? replies.getOrDefault(owner, Map.of())
+        : Map.of();
   }
 
   @Override

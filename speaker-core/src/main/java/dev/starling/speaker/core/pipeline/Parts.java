@@ -19,6 +19,7 @@ import dev.starling.speaker.core.l2.HiddenOwners;
 import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.node.NodeRecords;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.ClaimRules;
 import dev.starling.speaker.core.ownership.ElectionPart;
@@ -35,7 +36,6 @@ import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
 import dev.starling.speaker.core.spread.EvenSpread;
 import dev.starling.speaker.core.stale.StalePlans;
-import dev.starling.speaker.core.stall.KnownHosts;
 import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
@@ -50,6 +50,7 @@ final class Parts {
   final OwnerTable table = new OwnerTable();
   final LinkTable links = new LinkTable();
   final LinkChecks linkChecks;
+  final NodeRecords nodes;
   final QuorumTracker quorums;
   final UniqueGuard guard;
   final Placement placement;
@@ -92,15 +93,15 @@ final class Parts {
     local.exchange().withholdFrom(guard::withholdsAckFrom);
     linkChecks = new LinkChecks(node, members, table);
     placement = new Placement(node, members, local.exchange());
-    var hidden = new HiddenOwners(step, local, table, linkChecks::addressesOf);
+    nodes = new NodeRecords(members, linkChecks::addressesOf);
+    var hidden = new HiddenOwners(step, local, table, nodes);
     l2 = new L2Advertiser(step, members, table, links, hidden, seed);
     bgp = new BgpAdvertiser(step, local, table, placement.rank(), this::isRestartAwaited);
     var peers =
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
     restarts = new RestartGrace(step, local, table, linkChecks, placement, failovers, peers);
-    var hosts =
-        new KnownHosts(members, linkChecks, hidden::isPeerMac, hidden::macsOf, hidden::addressesOf);
-    stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts, hosts);
+
+    stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts, nodes);
     var proxies =
         new ProxyAdvertiser(
             step,
@@ -160,6 +161,7 @@ final class Parts {
         probes,
         placement,
         new Connectivity(step, local, links, linkChecks, quorums, restarts, bgp),
+        nodes,
         continuity,
         serviceLists,
         candidacy,

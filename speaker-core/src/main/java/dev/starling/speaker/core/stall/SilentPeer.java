@@ -3,6 +3,7 @@ package dev.starling.speaker.core.stall;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.node.HostFacts;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
@@ -86,6 +87,16 @@ final class SilentPeer {
     this.member = member;
     this.node = node;
     this.knownOwners = knownOwners;
+  }
+
+  /** Begins to probe its kernel. Without a known MAC address its links would only seem silent. */
+  void monitor(HostFacts host, long listeningNanos) {
+    if (!host.macs().isEmpty()) {
+      host.addresses()
+          .forEach(
+              (link, ip) ->
+                  monitors.put(link, new HostMonitor(link, ip, host.macs(), listeningNanos)));
+    }
   }
 
   /** Returns a new set of the IPs that its host serves. */

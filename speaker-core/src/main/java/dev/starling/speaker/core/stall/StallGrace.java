@@ -18,6 +18,8 @@ import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.node.HostFacts;
+import dev.starling.speaker.core.node.NodeRecords;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
@@ -45,6 +47,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +79,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   private final OwnerTable table;
   private final UniqueGuard guard;
   private final RestartGrace restarts;
-  private final KnownHosts hosts;
+  private final NodeRecords nodes;
   private final OwnerHistory history;
   private final PeerField<StallField> peerFields =
       new PeerField<>(FieldCodec.STALL, StallField::parse, StallField.OFF);
@@ -113,8 +116,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
       LinkChecks linkChecks,
       UniqueGuard guard,
       RestartGrace restarts,
-      KnownHosts hosts) {
-    this.hosts = hosts;
+      NodeRecords nodes) {
+    this.nodes = nodes;
     this.step = step;
     this.members = members;
     this.linkChecks = linkChecks;
@@ -205,7 +208,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
         MemberId member = members.memberWithMac(claim.mac());
         if (member != null && eviction.announced(member, claim.ip(), nowNanos)) {
           stopAnswering(claim.ip());
-        } else if (member == null && isAnyPeerSilent() && hosts.isPeerMac().test(claim.mac())) {
+        } else if (member == null && isAnyPeerSilent() && isPeerMac(claim.mac())) {
           eviction.announcedOutside(claim.ip(), nowNanos);
         }
       }
@@ -289,8 +292,18 @@ public final class StallGrace implements ElectionPart, FieldSource {
     // The speaker may have run for up to an interval after its last heartbeat.
     var peer =
         new SilentPeer(member, members.nameOf(member), history.at(sinceNanos + timeoutNanos / 3));
-    peer.monitors.putAll(hosts.monitors(member, listening.at(nowNanos)));
+    // A merge discards the descriptions. Of several links, that of the heartbeats is then unknown.
+    HostFacts host = nodes.host(peer.node);
+    if (host == null || members.hasFields(member) || host.addresses().size() != 1) {
+      Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
+      host = new HostFacts(peer.node, macs, linkChecks.addressesOf(peer.node));
+    }
+    peer.monitor(host, listening.at(nowNanos));
     return peer;
+  }
+
+  private boolean isPeerMac(String mac) {
+    return nodes.hosts().stream().anyMatch(host -> !host.node().equals(node) && host.hasMac(mac));
   }
 
   private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
