@@ -3,9 +3,14 @@ package dev.starling.speaker.core.node;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.step.CrashHints;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepEffects;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeRecords implements Part {
   private final MemberTable members;
+  private final CrashHints crashHints;
   private final Function<String, Map<String, ServiceIp>> addresses;
 
   /** By the hash of the name, because a speaker may join before the plan names its node. */
@@ -35,17 +41,81 @@ public final class NodeRecords implements Part {
   private long membersRevision = -1;
 
   /** {@code addresses} finds a member's address on each local link. */
-  public NodeRecords(MemberTable members, Function<String, Map<String, ServiceIp>> addresses) {
+  public NodeRecords(
+      MemberTable members,
+      CrashHints crashHints,
+      Function<String, Map<String, ServiceIp>> addresses) {
     this.members = members;
+    this.crashHints = crashHints;
     this.addresses = addresses;
   }
 
-  private NodeRecord of(long hash) {
-    return byHash.computeIfAbsent(hash, _ -> new NodeRecord());
+  public NodeRecord of(MemberId member) {
+    return of(member.node());
   }
 
-  private NodeRecord of(String node) {
+  private NodeRecord of(long hash) {
+    return byHash.computeIfAbsent(hash, _ -> new NodeRecord(hash));
+  }
+
+  public NodeRecord of(String node) {
     return byName.computeIfAbsent(node, _ -> of(MemberId.hash(node)));
+  }
+
+  public SpeakerRecord speaker(MemberId member) {
+    return of(member).speakers.computeIfAbsent(member, SpeakerRecord::new);
+  }
+
+  /** Returns the members' records. Before {@link #retain}, those of the leavers are among them. */
+  public List<SpeakerRecord> speakers() {
+    List<SpeakerRecord> all = new ArrayList<>();
+    byHash.values().forEach(each -> all.addAll(each.speakers.values()));
+    return all;
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.StallChanged(Stall it) ->
+          speaker(it.member())
+              .stallChanged(it, crashHints.hasCrashed(it.member(), nowNanos), nowNanos);
+      case Event.PortClosed(MemberId member) -> speaker(member).endSilence();
+      // A late suspicion of a former member would outlast the merge that brings it back.
+      case Event.Suspected it when members.members().contains(it.member()) ->
+          speaker(it.member()).suspected = true;
+      case Event.Unsuspected(MemberId member) -> speaker(member).suspected = false;
+      case Event.ForeignClaim claim when claim.states() -> {
+        MemberId member = members.memberWithMac(claim.mac());
+        if (member != null) {
+          speaker(member).answered();
+        }
+      }
+      default -> {}
+    }
+  }
+
+  /** A quorum has formed. Returns the nodes that had left without one. */
+  public List<String> confirmAbsences() {
+    List<String> confirmed = new ArrayList<>();
+    for (NodeRecord each : byHash.values()) {
+      if (each.absence == NodeRecord.Absence.UNCONFIRMED) {
+        each.absence = NodeRecord.Absence.EXPLAINED;
+        confirmed.add(members.nameOf(new MemberId(each.hash, 0)));
+      }
+    }
+    return confirmed;
+  }
+
+  /** Forgets the speakers that are not in the new view, and the absence of its nodes. */
+  public void retain(View view) {
+    Set<MemberId> present = new HashSet<>(view.members());
+    for (NodeRecord each : byHash.values()) {
+      each.speakers.keySet().retainAll(present);
+      if (members.nodeOf(new MemberId(each.hash, 0)) == null) {
+        each.forgetAbsence();
+      }
+    }
+    present.forEach(member -> of(member).forgetAbsence());
   }
 
   @Override

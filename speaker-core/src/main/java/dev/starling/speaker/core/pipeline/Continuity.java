@@ -9,6 +9,7 @@ import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.cluster.QuorumTracker;
 import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.l2.OwnerProbe;
+import dev.starling.speaker.core.node.NodeRecords;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
 import dev.starling.speaker.core.ownership.HeadStart;
@@ -52,6 +53,7 @@ final class Continuity implements ElectionPart, FieldSource {
   Continuity(
       StepContext step,
       LocalNode local,
+      NodeRecords nodes,
       LinkTable links,
       QuorumTracker quorums,
       Placement placement,
@@ -65,7 +67,7 @@ final class Continuity implements ElectionPart, FieldSource {
     this.placement = placement;
     this.ownership = ownership;
     this.stalls = stalls;
-    headStart = new HeadStart(step, local.members(), ownership.table().tenures);
+    headStart = new HeadStart(step, local.members(), nodes, ownership.table().tenures);
     this.carryOver = carryOver;
     probe = new OwnerProbe(step.node(), ownership.table(), links);
   }

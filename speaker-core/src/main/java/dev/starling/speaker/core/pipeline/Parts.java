@@ -93,7 +93,7 @@ final class Parts {
     local.exchange().withholdFrom(guard::withholdsAckFrom);
     linkChecks = new LinkChecks(node, members, table);
     placement = new Placement(node, members, local.exchange());
-    nodes = new NodeRecords(members, linkChecks::addressesOf);
+    nodes = new NodeRecords(members, step.crashHints(), linkChecks::addressesOf);
     var hidden = new HiddenOwners(step, local, table, nodes);
     l2 = new L2Advertiser(step, members, table, links, hidden, seed);
     bgp = new BgpAdvertiser(step, local, table, placement.rank(), this::isRestartAwaited);
@@ -116,7 +116,7 @@ final class Parts {
         new OwnershipReconciler(
             step, local, table, placement, rules, carryOver, proxies, failovers);
     continuity =
-        new Continuity(step, local, links, quorums, placement, ownership, stalls, carryOver);
+        new Continuity(step, local, nodes, links, quorums, placement, ownership, stalls, carryOver);
     serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
     spread = new EvenSpread(step, local, placement, ownership, restarts, this::isCalm);
     stale = new StalePlans(node, members, local.exchange(), ownership);

@@ -40,7 +40,6 @@ import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -89,9 +88,6 @@ public final class StallGrace implements ElectionPart, FieldSource {
   private final EvictionSigns eviction;
   private long configuredNanos;
   private boolean sealedLease = true;
-
-  /** A late view leaves a crashed member here, although its successor may have claimed. */
-  private final Set<MemberId> suspected = new HashSet<>();
 
   private long membersRevision = -1;
   private StallPolicy policy = StallPolicy.OFF;
@@ -191,15 +187,8 @@ public final class StallGrace implements ElectionPart, FieldSource {
       case Event.LinkSeen _, Event.LinkAddressed _ when !withoutEcho.isEmpty() ->
           membersRevision = -1;
       case Event.PlanChanged changed -> plan(changed);
-      case Event.ViewInstalled(View view) -> {
-        suspected.retainAll(view.members());
-        if (view.isMerge()) {
-          eviction.merged();
-        }
-      }
-      case Event.Suspected it when members.members().contains(it.member()) ->
-          suspected.add(it.member());
-      case Event.Unsuspected(MemberId member) -> suspected.remove(member);
+      case Event.ViewInstalled(View view) when view.isMerge() -> eviction.merged();
+
       case Event.PortClosed(MemberId member) -> serving.remove(member);
       case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
       case Event.ProbeAnswered reply -> answered(reply, nowNanos, out);
@@ -454,8 +443,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
       }
       reportSilentLinks(peer, nowNanos, out);
       peer.monitors.values().forEach(monitor -> monitor.probe(listeningNanos, out));
-      input =
-          peer.foreseeEviction(misses, suspected.contains(peer.member), nowNanos) ? null : input;
+      // A late view leaves a crashed member here, although its successor may have claimed.
+      boolean suspected = nodes.speaker(peer.member).isSuspected();
+      input = peer.foreseeEviction(misses, suspected, nowNanos) ? null : input;
     }
   }
 
