@@ -32,6 +32,9 @@ public final class NodeRecord {
 
   long heardOutsideNanos = Instants.NEVER;
 
+  /** It lasts until the next speaker has settled, so a starting one may be a member meanwhile. */
+  Restart restart = Restart.NONE;
+
   NodeRecord(long hash) {
     this.hash = hash;
   }
@@ -67,6 +70,7 @@ public final class NodeRecord {
   boolean isEmpty() {
     return lastKnown == null
         && speakers.isEmpty()
+        && restart instanceof Restart.None
         && absence == Absence.EXPLAINED
         && heardOutsideNanos == Instants.NEVER;
   }

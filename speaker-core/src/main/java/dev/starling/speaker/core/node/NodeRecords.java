@@ -37,7 +37,11 @@ public final class NodeRecords implements Part {
   /** The records that a part has looked up by name. */
   private final SortedMap<String, NodeRecord> byName = new TreeMap<>();
 
+  // Each step reads these parts of the records, so they are listed when they change.
   private List<HostFacts> hosts = List.of();
+  private List<InGrace> graces = List.of();
+  private List<MissedGrace> missedGraces = List.of();
+
   private long membersRevision = -1;
 
   /** {@code addresses} finds a member's address on each local link. */
@@ -148,5 +152,34 @@ public final class NodeRecords implements Part {
   public @Nullable HostFacts host(@Nullable String node) {
     NodeRecord record = node == null ? null : byName.get(node);
     return record == null ? null : record.lastKnown;
+  }
+
+  public Restart restart(String node) {
+    NodeRecord record = byName.get(node);
+    return record == null ? Restart.NONE : record.restart;
+  }
+
+  public void setRestart(String node, Restart restart) {
+    of(node).restart = restart;
+    graces = restarts(InGrace.class);
+    missedGraces = restarts(MissedGrace.class);
+  }
+
+  private <T> List<T> restarts(Class<T> state) {
+    return byName.values().stream()
+        .map(it -> it.restart)
+        .filter(state::isInstance)
+        .map(state::cast)
+        .toList();
+  }
+
+  /** Returns the running graces by node name. A later change leaves the list as it is. */
+  public List<InGrace> graces() {
+    return graces;
+  }
+
+  /** The same for the missed graces. */
+  public List<MissedGrace> missedGraces() {
+    return missedGraces;
   }
 }

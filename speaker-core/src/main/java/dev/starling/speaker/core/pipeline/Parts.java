@@ -99,7 +99,7 @@ final class Parts {
     bgp = new BgpAdvertiser(step, local, table, placement.rank(), this::isRestartAwaited);
     var peers =
         new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
-    restarts = new RestartGrace(step, local, table, linkChecks, placement, failovers, peers);
+    restarts = new RestartGrace(step, local, nodes, table, linkChecks, placement, failovers, peers);
 
     stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts, nodes);
     var proxies =

@@ -8,19 +8,20 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
+import dev.starling.speaker.core.node.InGrace;
+import dev.starling.speaker.core.node.NodeRecords;
+import dev.starling.speaker.core.node.Restart;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.step.CrashHints;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +34,12 @@ final class AbsentNodes {
   private final MissedRestarts missed;
   private final OwnerTable owners;
   private final CrashHints crashHints;
-  private final SortedMap<String, AbsentNode> byNode = new TreeMap<>();
+  private final NodeRecords nodes;
   private long revision;
 
   AbsentNodes(
       MemberTable members,
+      NodeRecords nodes,
       PeerField<RestartField> peers,
       MissedRestarts missed,
       OwnerTable owners,
@@ -46,6 +48,7 @@ final class AbsentNodes {
     this.owners = owners;
     this.missed = missed;
     this.members = members;
+    this.nodes = nodes;
     this.peers = peers;
   }
 
@@ -54,25 +57,25 @@ final class AbsentNodes {
     return revision;
   }
 
-  @Nullable AbsentNode get(String node) {
-    return byNode.get(node);
+  @Nullable InGrace get(String node) {
+    return nodes.restart(node) instanceof InGrace grace ? grace : null;
   }
 
-  Collection<AbsentNode> all() {
-    return byNode.values();
+  List<InGrace> all() {
+    return nodes.graces();
   }
 
   void signOfLife(MemberId member, StepEffects out) {
     // The last heartbeats before a planned restart may arrive after the view.
     end(
-        each -> !each.departure.planned() && each.departure.member().equals(member),
+        each -> !each.departure().planned() && each.departure().member().equals(member),
         Grace.End.SPEAKER_ALIVE,
         out);
   }
 
   /** Ends the grace of each speaker whose node has been shown not to serve. */
   void stoppedServing(Predicate<MemberId> proven, StepEffects out) {
-    end(each -> proven.test(each.departure.member()), Grace.End.NOT_SERVING, out);
+    end(each -> proven.test(each.departure().member()), Grace.End.NOT_SERVING, out);
   }
 
   /**
@@ -110,10 +113,10 @@ final class AbsentNodes {
         continue;
       }
       if (!known) {
-        missed.interrupted(new AbsentNode(departure, peersAtDeparture, nowNanos), nowNanos);
+        missed.interrupted(new InGrace(departure, peersAtDeparture, nowNanos), nowNanos);
         continue;
       }
-      var absent = new AbsentNode(departure, peersAtDeparture, nowNanos);
+      var absent = new InGrace(departure, peersAtDeparture, nowNanos);
       absent.moved.addAll(owners.unclaimedBy(node, nowNanos));
       begin(absent, nowNanos, out);
     }
@@ -127,26 +130,26 @@ final class AbsentNodes {
 
   /** Finds the hosts that left while this node had no link. */
   void locate(Function<String, SortedMap<String, ServiceIp>> addresses) {
-    for (AbsentNode each : all()) {
-      if (each.departure.addresses().isEmpty()) {
-        each.departure = each.departure.at(addresses.apply(each.departure.node()));
-        revision += each.departure.addresses().size();
+    for (InGrace each : all()) {
+      if (each.departure().addresses().isEmpty()) {
+        each.locate(addresses.apply(each.node()));
+        revision += each.departure().addresses().size();
       }
     }
   }
 
-  private void begin(AbsentNode absent, long nowNanos, StepEffects out) {
-    AbsentNode.Departure left = absent.departure;
+  private void begin(InGrace absent, long nowNanos, StepEffects out) {
+    Restart.Departure left = absent.departure();
     absent.declarations.start(nowNanos);
-    if (byNode.size() < RestartField.ABSENT_MAX
-        && byNode.putIfAbsent(left.node(), absent) == null) {
+    if (all().size() < RestartField.ABSENT_MAX && get(left.node()) == null) {
+      nodes.setRestart(left.node(), absent);
       revision++;
       int millis = (int) Instants.millisBetween(nowNanos, absent.endNanos);
       out.note(new Note.GraceBegan(left.node(), left.planned(), millis));
     }
   }
 
-  private AbsentNode.Departure departure(
+  private Restart.Departure departure(
       MemberTable table,
       MemberId member,
       SortedMap<String, ServiceIp> addresses,
@@ -154,21 +157,20 @@ final class AbsentNodes {
     String node = table.nameOf(member);
     RestartField field = peers.of(node);
     var macs = table.macsByNode().getOrDefault(node, Collections.emptySortedSet());
-    return new AbsentNode.Departure(
+    return new Restart.Departure(
         node, member, field.restarting(), field.graceMillis(), macs, addresses, held);
   }
 
   /** Returns the graces that run, and those that would if every member restarted now. */
-  List<AbsentNode> possible(
-      Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos) {
-    List<AbsentNode> possible = new ArrayList<>(all());
+  List<InGrace> possible(Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos) {
+    List<InGrace> possible = new ArrayList<>(all());
     for (MemberId member : members.others()) {
       String node = members.nodeOf(member);
       if (node != null
           && possible.size() < RestartField.ABSENT_MAX
           && isGranted(members, member, node)) {
         possible.add(
-            new AbsentNode(
+            new InGrace(
                 departure(members, member, addresses.apply(node), List.of()), Set.of(), nowNanos));
       }
     }
@@ -181,9 +183,9 @@ final class AbsentNodes {
       int millis =
           Math.clamp(
               Instants.millisBetween(nowNanos, peer.endNanos()), 0, RestartField.GRACE_MILLIS_MAX);
-      if (millis > 0 && byNode.size() < RestartField.ABSENT_MAX) {
+      if (millis > 0 && all().size() < RestartField.ABSENT_MAX) {
         var departure =
-            new AbsentNode.Departure(
+            new Restart.Departure(
                 peer.node(),
                 MemberId.of(peer.node(), 0),
                 true,
@@ -191,9 +193,7 @@ final class AbsentNodes {
                 peer.macs(),
                 peer.addresses(),
                 peer.owned());
-        var absent = new AbsentNode(departure, Set.of(), nowNanos);
-        absent.restored = true;
-        byNode.put(peer.node(), absent);
+        nodes.setRestart(peer.node(), InGrace.restored(departure, nowNanos));
       }
     }
   }
@@ -208,7 +208,7 @@ final class AbsentNodes {
     end(
         each ->
             each.restored
-                && !(settled && facts.containsKey(each.departure.node()))
+                && !(settled && facts.containsKey(each.node()))
                 && facts.values().stream()
                     .anyMatch(
                         peer -> peer.settled() && !peer.draining() && !honours(peer.node(), each)),
@@ -233,7 +233,7 @@ final class AbsentNodes {
         members.previous().unconfirmed().stream().filter(it -> !isNewSpeaker(it)).toList();
     interrupt(
         each -> !each.restored && !each.peersAtDeparture.containsAll(arrivals), nowNanos, out);
-    for (AbsentNode each : all()) {
+    for (InGrace each : all()) {
       each.rejoined.addAll(each.restored ? List.of() : arrivals);
       each.rejoined.addAll(each.restored ? List.of() : elsewhere);
       each.declarations.start(nowNanos);
@@ -246,17 +246,17 @@ final class AbsentNodes {
   }
 
   private boolean isNewSpeaker(MemberId member) {
-    AbsentNode absent = byNode.get(members.nameOf(member));
-    return absent != null && !absent.departure.member().equals(member);
+    InGrace absent = get(members.nameOf(member));
+    return absent != null && !absent.departure().member().equals(member);
   }
 
   /** Whether a peer has declared that it honours the grace. */
-  boolean honours(String peer, AbsentNode absent) {
-    return peers.of(peer).absent().containsKey(absent.departure.member().node());
+  boolean honours(String peer, InGrace absent) {
+    return peers.of(peer).absent().containsKey(absent.departure().member().node());
   }
 
   /** Whether a member of another group has not declared the grace, and so may serve the IPs. */
-  boolean isDisputed(AbsentNode absent) {
+  boolean isDisputed(InGrace absent) {
     return absent.rejoined.stream()
         .filter(members.members()::contains)
         .anyMatch(member -> !honours(members.nameOf(member), absent));
@@ -275,13 +275,13 @@ final class AbsentNodes {
     return peers.of(node).graceMillis() > 0
         && last.settled()
         && !last.draining()
-        && !byNode.containsKey(node)
-        && byNode.size() < RestartField.ABSENT_MAX
+        && get(node) == null
+        && all().size() < RestartField.ABSENT_MAX
         && table.nodesKnownToLack(Capability.RESTART_GRACE).isEmpty();
   }
 
   /** A starved or stalled peer declares a grace only when it has handled the view. */
-  private boolean isDeclarationOwed(AbsentNode absent) {
+  private boolean isDeclarationOwed(InGrace absent) {
     List<MemberId> unconfirmed = members.unconfirmed();
     return members.others().stream()
         .filter(it -> absent.peersAtDeparture.contains(it) && !isNewSpeaker(it))
@@ -293,13 +293,13 @@ final class AbsentNodes {
    *
    * @param isDead tests whether the host of a node has stopped answering
    */
-  void update(Predicate<AbsentNode> isDead, boolean anyStalled, long nowNanos, StepEffects out) {
-    if (byNode.isEmpty()) {
+  void update(Predicate<InGrace> isDead, boolean anyStalled, long nowNanos, StepEffects out) {
+    if (all().isEmpty()) {
       return;
     }
     SortedMap<String, NodeFacts> facts = members.facts(Description.UNKNOWN);
-    Function<AbsentNode, Optional<NodeFacts>> returned =
-        each -> Optional.ofNullable(facts.get(each.departure.node()));
+    Function<InGrace, Optional<NodeFacts>> returned =
+        each -> Optional.ofNullable(facts.get(each.node()));
     end(
         each -> returned.apply(each).filter(NodeFacts::draining).isPresent(),
         Grace.End.DRAINED,
@@ -310,7 +310,7 @@ final class AbsentNodes {
         out);
     end(each -> Instants.hasCome(each.endNanos, nowNanos), Grace.End.EXPIRED, out);
     end(isDead, Grace.End.HOST_SILENT, out);
-    for (AbsentNode each : List.copyOf(all())) {
+    for (InGrace each : all()) {
       if (each.declarations.ends(anyStalled || isDeclarationOwed(each), nowNanos)) {
         interrupt(it -> it.equals(each) && isDisputed(each), nowNanos, out);
         each.rejoined.clear();
@@ -319,17 +319,18 @@ final class AbsentNodes {
     }
   }
 
-  private void interrupt(Predicate<AbsentNode> over, long nowNanos, StepEffects out) {
-    all().stream().filter(over).forEach(each -> missed.interrupted(each, nowNanos));
-    end(over, Grace.End.MERGED, out);
+  private void interrupt(Predicate<InGrace> over, long nowNanos, StepEffects out) {
+    List<InGrace> interrupted = all().stream().filter(over).toList();
+    end(interrupted::contains, Grace.End.MERGED, out);
+    interrupted.forEach(each -> missed.interrupted(each, nowNanos));
   }
 
-  private void end(Predicate<AbsentNode> over, Grace.End why, StepEffects out) {
-    for (AbsentNode each : all().stream().filter(over).toList()) {
-      byNode.remove(each.departure.node());
+  private void end(Predicate<InGrace> over, Grace.End why, StepEffects out) {
+    for (InGrace each : all().stream().filter(over).toList()) {
+      nodes.setRestart(each.node(), Restart.NONE);
       revision++;
-      if (!each.restored || !each.proxies.isEmpty()) {
-        out.note(new Note.GraceEnded(each.departure.node(), why, each.proxies.size()));
+      if (!each.restored || !each.proxies().isEmpty()) {
+        out.note(new Note.GraceEnded(each.node(), why, each.proxies().size()));
       }
     }
   }

@@ -7,6 +7,7 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
+import dev.starling.speaker.core.node.InGrace;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.probe.PeerPort;
@@ -138,11 +139,11 @@ public final class GraceProbes implements Part, FieldSource {
   }
 
   private boolean isAbsent(MemberId member) {
-    return grace.absent.all().stream().anyMatch(it -> it.departure.member().equals(member));
+    return grace.absent.all().stream().anyMatch(it -> it.departure().member().equals(member));
   }
 
-  private void probe(AbsentNode absent, long nowNanos, StepEffects out) {
-    MemberId member = absent.departure.member();
+  private void probe(InGrace absent, long nowNanos, StepEffects out) {
+    MemberId member = absent.departure().member();
     Map<PeerPort, Long> before = passed.remove(member);
     if (before != null) {
       before.values().removeIf(it -> Instants.millisBetween(it, nowNanos) > VALID_MILLIS);
@@ -158,10 +159,10 @@ public final class GraceProbes implements Part, FieldSource {
       check.dueNanos = Instants.after(nowNanos, LIMIT_MILLIS);
       check.heard.clear();
       List<PeerPort> ports =
-          check.ports.stream().filter(it -> shouldServe(absent.departure.node(), it)).toList();
+          check.ports.stream().filter(it -> shouldServe(absent.node(), it)).toList();
       if (!ports.isEmpty()) {
         absent
-            .departure
+            .departure()
             .addresses()
             .forEach((link, host) -> out.frame(new Effect.ProbeLink(link, host, null)));
         out.send(new Effect.ProbePeer(member, ports));

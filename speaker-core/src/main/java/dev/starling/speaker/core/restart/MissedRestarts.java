@@ -6,12 +6,15 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
+import dev.starling.speaker.core.node.InGrace;
+import dev.starling.speaker.core.node.MissedGrace;
+import dev.starling.speaker.core.node.NodeRecords;
+import dev.starling.speaker.core.node.Restart;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +23,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The owners that restart without a grace, because this speaker or a peer was cut off when they
@@ -31,58 +33,10 @@ final class MissedRestarts {
   /** No node probes such a host, so the wait for its next speaker is short. */
   static final long ARRIVAL_NANOS = 5_000_000_000L;
 
-  /** How far this speaker has followed a peer's report of a restart, since the last merge. */
-  private enum Report {
-    NONE,
-    ADOPTED,
-    WITHDRAWN
-  }
-
-  private static final class Departed {
-    final AbsentNode.Departure departure;
-    final long endNanos;
-
-    /** Until when its IPs wait, even if no new speaker has joined. */
-    long arrivalNanos;
-
-    /** The IPs that its interrupted grace had given up, or whose service has moved. */
-    final Set<ServiceIp> moved = new HashSet<>();
-
-    Set<ServiceIp> ips = Set.of();
-    Report report = Report.NONE;
-
-    /** The same IPs, the held ones first, because a long list is cut short. */
-    List<ServiceIp> declared = List.of();
-
-    Departed(AbsentNode.Departure departure, long endNanos, long arrivalNanos) {
-      this.departure = departure;
-      this.endNanos = endNanos;
-      this.arrivalNanos = arrivalNanos;
-    }
-
-    /** A withdrawal is final, or two speakers would pass the report back and forth. */
-    boolean adopts(boolean reported) {
-      if (report == Report.NONE && reported) {
-        report = Report.ADOPTED;
-      } else if (report == Report.ADOPTED && !reported) {
-        report = Report.WITHDRAWN;
-      }
-      return report == Report.ADOPTED;
-    }
-
-    void setIps(List<ServiceIp> lastOwned) {
-      ips = new HashSet<>(lastOwned);
-      declared =
-          Stream.concat(departure.held().stream().filter(ips::contains), lastOwned.stream())
-              .distinct()
-              .toList();
-    }
-  }
-
   private final MemberTable members;
   private final PeerField<RestartField> peers;
   private final OwnerTable table;
-  private final SortedMap<String, Departed> byNode = new TreeMap<>();
+  private final NodeRecords nodes;
   private final SortedMap<Long, List<ServiceIp>> declared = new TreeMap<>();
   private Map<ServiceIp, String> owners = Map.of();
   private long mergeEndNanos = Instants.NEVER;
@@ -92,29 +46,31 @@ final class MissedRestarts {
    */
   private boolean merged = true;
 
-  MissedRestarts(MemberTable members, PeerField<RestartField> peers, OwnerTable table) {
+  MissedRestarts(
+      MemberTable members, NodeRecords nodes, PeerField<RestartField> peers, OwnerTable table) {
     this.members = members;
+    this.nodes = nodes;
     this.peers = peers;
     this.table = table;
   }
 
   /** A member has left without a sign of a restart, or a merge has discarded its description. */
-  void left(AbsentNode.Departure departure, long nowNanos) {
+  void left(Restart.Departure departure, long nowNanos) {
     long endNanos = Instants.after(nowNanos, departure.graceMillis());
-    add(new Departed(departure, endNanos, Instants.NEVER));
+    add(new MissedGrace(departure, endNanos, Instants.NEVER));
   }
 
   /** A member has returned in a merge, and has crashed before it could describe itself again. */
   void crashed(String node, MemberId member, long nowNanos) {
-    Departed departed = byNode.get(node);
-    if (departed != null && departed.departure.member().equals(member)) {
+    if (nodes.restart(node) instanceof MissedGrace departed
+        && departed.departure.member().equals(member)) {
       departed.arrivalNanos = nowNanos + ARRIVAL_NANOS;
     }
   }
 
   /** A merge has ended a grace, because the other side did not know of it. */
-  void interrupted(AbsentNode absent, long nowNanos) {
-    var departed = new Departed(absent.departure, absent.endNanos, nowNanos + ARRIVAL_NANOS);
+  void interrupted(InGrace absent, long nowNanos) {
+    var departed = new MissedGrace(absent.departure(), absent.endNanos, nowNanos + ARRIVAL_NANOS);
     for (ServiceIp ip : absent.moved) {
       if (departed.moved.add(ip)) {
         departed.moved.addAll(table.standings().together(ip));
@@ -123,53 +79,53 @@ final class MissedRestarts {
     add(departed);
   }
 
-  private void add(Departed departed) {
-    Predicate<Departed> present = it -> members.members().contains(it.departure.member());
-    if (byNode.size() >= RestartField.ABSENT_MAX && !present.test(departed)) {
-      byNode.values().removeIf(present);
+  private void add(MissedGrace departed) {
+    Predicate<MissedGrace> present = it -> members.members().contains(it.departure.member());
+    if (nodes.missedGraces().size() >= RestartField.ABSENT_MAX && !present.test(departed)) {
+      end(present);
     }
-    if (byNode.size() < RestartField.ABSENT_MAX) {
-      byNode.put(departed.departure.node(), departed);
+    if (nodes.missedGraces().size() < RestartField.ABSENT_MAX) {
+      nodes.setRestart(departed.departure.node(), departed);
       owners = new HashMap<>();
     }
+  }
+
+  private void end(Predicate<MissedGrace> over) {
+    nodes.missedGraces().stream()
+        .filter(over)
+        .forEach(each -> nodes.setRestart(each.departure.node(), Restart.NONE));
   }
 
   void handle(Event event, long nowNanos) {
     if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
       merged = true;
       mergeEndNanos = nowNanos + ARRIVAL_NANOS;
-      byNode.values().forEach(each -> each.report = Report.NONE);
+      nodes.missedGraces().forEach(MissedGrace::merged);
     } else if (event instanceof Event.ForeignClaim claim && claim.states()) {
-      byNode
-          .values()
-          .removeIf(each -> each.ips.contains(claim.ip()) && !each.departure.hasMac(claim.mac()));
+      end(each -> each.ips().contains(claim.ip()) && !each.departure.hasMac(claim.mac()));
     }
   }
 
-  /**
-   * Derives the reservations.
-   *
-   * @param hasGrace tests whether this speaker honours an ordinary grace of a node
-   */
-  void update(Predicate<String> hasGrace, long nowNanos) {
+  /** Derives the reservations. */
+  void update(long nowNanos) {
     declared.clear();
 
     table.tenures.apply(new Evidence.RestartsReviewed(this::isStarting, nowNanos));
     boolean joining =
         merged && peers.all().anyMatch(each -> each.resuming() || !each.absent().isEmpty());
     merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));
-    if (byNode.isEmpty() && !joining) {
+    if (nodes.missedGraces().isEmpty() && !joining) {
       return;
     }
     Map<String, MemberId> present = new HashMap<>();
     members.others().forEach(member -> present.put(members.nameOf(member), member));
-    byNode.values().removeIf(each -> isOver(each, present, hasGrace, nowNanos));
+    end(each -> isOver(each, present, nowNanos));
     if (table.hasRefusals()) {
       // The refusal that shows a service's move ends when its new owner restarts.
       followOwners();
     }
     Map<String, Long> until = new HashMap<>();
-    for (Departed each : byNode.values()) {
+    for (MissedGrace each : nodes.missedGraces()) {
       if (present.containsValue(each.departure.member())) {
         continue;
       }
@@ -180,17 +136,17 @@ final class MissedRestarts {
               : each.arrivalNanos;
       if (joined || isRunning(arrivalNanos, nowNanos)) {
         followOwners();
-        if (!each.ips.isEmpty()) {
+        if (!each.ips().isEmpty()) {
           until.put(
               each.departure.node(),
               joined ? each.endNanos : Instants.earlier(arrivalNanos, each.endNanos));
-          declared.put(each.departure.member().node(), each.declared);
+          declared.put(each.departure.member().node(), each.declared());
         }
       }
     }
     for (String node : joining ? members.knownNodes() : List.<String>of()) {
       MemberId member = present.get(node);
-      if (!hasGrace.test(node)
+      if (!(nodes.restart(node) instanceof InGrace)
           && (isDeclared(node) || resumesUnseen(node))
           && (member == null ? isRunning(mergeEndNanos, nowNanos) : isStarting(member))) {
         until.merge(node, member == null ? mergeEndNanos : Instants.NEVER, Instants::earlier);
@@ -202,8 +158,7 @@ final class MissedRestarts {
 
   /** Whether the node has declared its restart, and its IPs wait for its next speaker. */
   boolean isAwaited(String node) {
-    Departed departed = byNode.get(node);
-    return departed != null
+    return nodes.restart(node) instanceof MissedGrace departed
         && departed.departure.planned()
         && declared.containsKey(departed.departure.member().node());
   }
@@ -232,9 +187,9 @@ final class MissedRestarts {
    * Returns the graces that this speaker and exactly the settled peers have declared, and forgets
    * them.
    */
-  List<AbsentNode> resume(Function<String, SortedMap<String, ServiceIp>> addresses) {
-    List<AbsentNode> resumed = new ArrayList<>();
-    for (Departed each : List.copyOf(byNode.values())) {
+  List<InGrace> resume(Function<String, SortedMap<String, ServiceIp>> addresses) {
+    List<InGrace> resumed = new ArrayList<>();
+    for (MissedGrace each : nodes.missedGraces()) {
       long hash = each.departure.member().node();
       Predicate<MemberId> agrees =
           it ->
@@ -249,12 +204,12 @@ final class MissedRestarts {
         long leftNanos = Instants.after(each.endNanos, -each.departure.graceMillis());
         // The link may have been down at the departure.
         var departure = each.departure.at(addresses.apply(each.departure.node()));
-        var absent = new AbsentNode(departure, Set.copyOf(members.members()), leftNanos);
+        var absent = new InGrace(departure, Set.copyOf(members.members()), leftNanos);
         table.rankings().keySet().stream()
-            .filter(ip -> !each.ips.contains(ip))
+            .filter(ip -> !each.ips().contains(ip))
             .forEach(absent.moved::add);
-        table.tenures.apply(new Evidence.LeftFree(each.ips));
-        byNode.remove(each.departure.node());
+        table.tenures.apply(new Evidence.LeftFree(each.ips()));
+        nodes.setRestart(each.departure.node(), Restart.NONE);
         resumed.add(absent);
       }
     }
@@ -265,17 +220,14 @@ final class MissedRestarts {
     return endNanos != Instants.NEVER && endNanos - nowNanos > 0;
   }
 
-  private boolean isOver(
-      Departed each, Map<String, MemberId> present, Predicate<String> hasGrace, long nowNanos) {
+  private boolean isOver(MissedGrace each, Map<String, MemberId> present, long nowNanos) {
     MemberId member = present.get(each.departure.node());
     // A speaker that has merged gets no ordinary grace until it has settled and sent its fields.
     boolean back =
         member != null
             && !isStarting(member)
             && (members.hasFields(member) || !member.equals(each.departure.member()));
-    return back
-        || Instants.hasCome(each.endNanos, nowNanos)
-        || hasGrace.test(each.departure.node());
+    return back || Instants.hasCome(each.endNanos, nowNanos);
   }
 
   private boolean isStarting(String node) {
@@ -292,12 +244,12 @@ final class MissedRestarts {
     if (owners != table.owners()) {
       owners = table.owners();
       Map<String, List<ServiceIp>> last = table.lastOwned();
-      byNode.forEach(
-          (node, each) -> {
-            List<ServiceIp> ips = last.getOrDefault(node, List.of());
-            ips.stream().filter(ip -> hasServiceMoved(ip, node)).forEach(each.moved::add);
-            each.setIps(ips.stream().filter(ip -> !each.moved.contains(ip)).toList());
-          });
+      for (MissedGrace each : nodes.missedGraces()) {
+        String node = each.departure.node();
+        List<ServiceIp> ips = last.getOrDefault(node, List.of());
+        ips.stream().filter(ip -> hasServiceMoved(ip, node)).forEach(each.moved::add);
+        each.setIps(ips);
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.node.InGrace;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ElectionInputs;
 import dev.starling.speaker.core.ownership.ElectionPart;
@@ -93,26 +94,21 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     } else if (event instanceof Event.ForeignClaim claim && claim.states()) {
       stale |= handBack.announced(claim.ip());
     }
-    for (AbsentNode each : grace.absent.all()) {
+    for (InGrace each : grace.absent.all()) {
       if (event instanceof Event.ProbeAnswered reply) {
-        DeadHostCheck check = each.checks.get(reply.link());
-        if (check != null) {
-          check.answered(reply, step.listeningAtArrival(nowNanos));
-        }
-        HostMonitor monitor = each.monitors.get(reply.link());
-        boolean first = monitor != null && monitor.mac() == null;
-        if (monitor != null && monitor.answered(reply, listening.at(nowNanos))) {
+        boolean first = each.probes.macOn(reply.link()) == null;
+        if (each.probes.answered(
+            reply, step.listeningAtArrival(nowNanos), listening.at(nowNanos))) {
           each.lastHeardNanos = step.arrivedNanos();
           stale |= first;
         }
-      } else if (event instanceof Event.HostAnswered(String peer)
-          && peer.equals(each.departure.node())) {
-        each.echo.resetMisses();
+      } else if (event instanceof Event.HostAnswered(String peer) && peer.equals(each.node())) {
+        each.probes.echoed();
         each.lastHeardNanos = step.arrivedNanos();
       } else if (event instanceof Event.ForeignClaim claim
           && claim.states()
-          && each.proxies.containsKey(claim.ip())
-          && !each.departure.hasMac(claim.mac())
+          && each.proxies().containsKey(claim.ip())
+          && !each.departure().hasMac(claim.mac())
           && each.moved.add(claim.ip())) {
         // The clients have followed that announcement.
         revision++;
@@ -142,7 +138,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       String owner,
       @Nullable String winner,
       SortedMap<String, NodeFacts> facts) {
-    AbsentNode absent = grace.absent.get(owner);
+    InGrace absent = grace.absent.get(owner);
     ServicePlan service = ranking.service();
     if (absent == null
         || routedByOwner.contains(ranking.ip())
@@ -176,12 +172,12 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
     return null;
   }
 
-  private List<String> sharedLinks(AbsentNode absent, ServicePlan service) {
+  private List<String> sharedLinks(InGrace absent, ServicePlan service) {
     SortedSet<String> names = service.linksOf(node);
-    return (names.isEmpty() ? service.linksOf(absent.departure.node()) : names)
+    return (names.isEmpty() ? service.linksOf(absent.node()) : names)
         .stream()
             .flatMap(name -> usable.getOrDefault(name, Collections.emptySortedSet()).stream())
-            .filter(link -> absent.departure.addresses().containsKey(link))
+            .filter(link -> absent.departure().addresses().containsKey(link))
             .distinct()
             .toList();
   }
@@ -199,9 +195,8 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       publish(out);
     }
     lastStalled = stalled.get();
-    for (AbsentNode each : grace.absent.all()) {
-      each.monitors.values().forEach(monitor -> monitor.probe(listening.at(nowNanos), out));
-      each.echo.probe(each.departure.node(), listening.at(nowNanos), out);
+    for (InGrace each : grace.absent.all()) {
+      each.probes.probe(each.node(), listening.at(nowNanos), out);
     }
   }
 
@@ -237,7 +232,7 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
             (ip, proxy) -> {
               proxies.computeIfAbsent(proxy.owner(), _ -> new TreeMap<>()).put(ip, proxy.node());
               if (proxy.node().equals(node) || standsIn(proxy, assignment.services().apply(ip))) {
-                AbsentNode absent = Objects.requireNonNull(grace.absent.get(proxy.owner()));
+                InGrace absent = Objects.requireNonNull(grace.absent.get(proxy.owner()));
                 ServicePlan service = Objects.requireNonNull(assignment.services().apply(ip));
                 if (service.isProvided()) {
                   pinged.add(proxy.owner());
@@ -249,12 +244,11 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
             });
     stale |= !elected.isEmpty() || !answered.isEmpty();
     answered = Map.copyOf(elected);
-    for (AbsentNode each : grace.absent.all()) {
-      each.elected(proxies.getOrDefault(each.departure.node(), Collections.emptySortedMap()), node);
+    for (InGrace each : grace.absent.all()) {
+      each.elected(proxies.getOrDefault(each.node(), Collections.emptySortedMap()), node);
       Set<String> used = new HashSet<>();
-      each.proxies.keySet().forEach(ip -> used.addAll(answered.getOrDefault(ip, List.of())));
-      each.monitor(used, listeningNanos);
-      each.echo.enable(used.isEmpty() && pinged.contains(each.departure.node()), listeningNanos);
+      each.proxies().keySet().forEach(ip -> used.addAll(answered.getOrDefault(ip, List.of())));
+      each.probes.use(each.departure(), used, pinged.contains(each.node()), listeningNanos);
     }
   }
 
@@ -272,12 +266,11 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
       answers.forEach((link, ips) -> next.computeIfAbsent(link, _ -> new TreeMap<>()).putAll(ips));
     }
     handBack.addTo(next);
-    for (AbsentNode each : grace.absent.all()) {
+    for (InGrace each : grace.absent.all()) {
       each.answered = new HashSet<>();
-      for (ServiceIp ip : each.proxies.keySet()) {
+      for (ServiceIp ip : each.proxies().keySet()) {
         for (String link : answered.getOrDefault(ip, List.of())) {
-          HostMonitor monitor = each.monitors.get(link);
-          MacAddress mac = monitor == null ? null : monitor.mac();
+          MacAddress mac = each.probes.macOn(link);
           if (mac != null && each.isKnownToServe.test(ip)) {
             next.computeIfAbsent(link, _ -> new TreeMap<>()).put(ip, mac);
             each.answered.add(ip);

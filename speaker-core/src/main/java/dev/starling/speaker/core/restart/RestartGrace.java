@@ -13,6 +13,13 @@ import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.core.node.HostMonitor;
+import dev.starling.speaker.core.node.InGrace;
+import dev.starling.speaker.core.node.KernelProbes;
+import dev.starling.speaker.core.node.NodeRecords;
+import dev.starling.speaker.core.node.Restart;
 import dev.starling.speaker.core.ownership.FailoverTracker;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
@@ -112,6 +119,7 @@ public final class RestartGrace implements Part, FieldSource {
   public RestartGrace(
       StepContext step,
       LocalNode self,
+      NodeRecords nodes,
       OwnerTable table,
       LinkChecks linkChecks,
       Placement placement,
@@ -132,8 +140,8 @@ public final class RestartGrace implements Part, FieldSource {
     isolation = self.isolation();
     own = new OwnRestart(members, drain);
     catchUp = new CatchUp(listening);
-    missed = new MissedRestarts(members, peers, table);
-    absent = new AbsentNodes(members, peers, missed, table, step.crashHints());
+    missed = new MissedRestarts(members, nodes, peers, table);
+    absent = new AbsentNodes(members, nodes, peers, missed, table, step.crashHints());
     timeoutNanos = step.leaseNanos();
     missesWithinTimeout = HostMonitor.missesWithin(timeoutNanos);
     missLimit = missesWithinTimeout;
@@ -174,8 +182,8 @@ public final class RestartGrace implements Part, FieldSource {
    * Until this speaker settles, its election gives its own IPs to a peer. That peer has not served
    * them if it is their proxy, or has started beside this speaker and claimed none.
    */
-  private void excludeOwnIps(AbsentNode peer) {
-    Set<ServiceIp> held = Set.copyOf(peer.departure.held());
+  private void excludeOwnIps(InGrace peer) {
+    Set<ServiceIp> held = Set.copyOf(peer.departure().held());
     if (restored == null && resuming && hasJustLeft(peer)) {
       inferOwnIps(peer, held);
     }
@@ -188,7 +196,7 @@ public final class RestartGrace implements Part, FieldSource {
   }
 
   /** Without a restart file, only the peers' declarations show which IPs are this node's. */
-  private void inferOwnIps(AbsentNode peer, Set<ServiceIp> held) {
+  private void inferOwnIps(InGrace peer, Set<ServiceIp> held) {
     declaredOwn.stream().filter(ip -> !held.contains(ip)).forEach(peer.moved::add);
     // An older proxy or a full field omits IPs, and an answer for one would give it two hosts. So
     // this speaker stays silent where it ranks first, or may do so after its first checks.
@@ -201,21 +209,20 @@ public final class RestartGrace implements Part, FieldSource {
     peer.isKnownToServe = served::contains;
   }
 
-  private boolean ranksBefore(IpRanking ranking, AbsentNode peer) {
-    return ranking.demand().eligibility().of(node) != null
-        && ranking.precedes(node, peer.departure.node());
+  private boolean ranksBefore(IpRanking ranking, InGrace peer) {
+    return ranking.demand().eligibility().of(node) != null && ranking.precedes(node, peer.node());
   }
 
-  private boolean hasJustLeft(AbsentNode peer) {
-    return step.viewChange().leavers().containsKey(peer.departure.node());
+  private boolean hasJustLeft(InGrace peer) {
+    return step.viewChange().leavers().containsKey(peer.node());
   }
 
   /** During a grace that this speaker has missed, its election takes the proxy for the owner. */
-  private void doubtOwnership(AbsentNode peer) {
+  private void doubtOwnership(InGrace peer) {
     if (awaitEndNanos != Instants.NEVER
-        && !peers.of(peer.departure.node()).absent().isEmpty()
+        && !peers.of(peer.node()).absent().isEmpty()
         && hasJustLeft(peer)) {
-      peer.isKnownToServe = Set.copyOf(peer.departure.held())::contains;
+      peer.isKnownToServe = Set.copyOf(peer.departure().held())::contains;
     }
   }
 
@@ -230,9 +237,9 @@ public final class RestartGrace implements Part, FieldSource {
   /** Brings the graces up to date, before the speaker describes itself. */
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    for (AbsentNode each : absent.all()) {
+    for (InGrace each : absent.all()) {
       if (each.lastHeardNanos != 0) {
-        failovers.servedInGrace(each.departure.node(), each.lastHeardNanos, nowNanos);
+        failovers.servedInGrace(each.node(), each.lastHeardNanos, nowNanos);
       }
     }
     boolean cutOff = isolation.isCutOff() || evidence.allLate.getAsBoolean();
@@ -270,13 +277,15 @@ public final class RestartGrace implements Part, FieldSource {
     }
     absent.locate(linkChecks::addressesOf);
     absent.update(
-        each -> isDead(each, cutOff, listening.at(nowNanos), out),
+        each ->
+            each.probes.isDead(
+                this::witnessesOn, cutOff, missLimit, timeoutNanos, listening.at(nowNanos), out),
         evidence.anyStalled.getAsBoolean(),
         nowNanos,
         out);
     SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
-    absent.all().forEach(each -> honoured.put(each.departure.member().node(), each.declared));
-    missed.update(name -> absent.get(name) != null, nowNanos);
+    absent.all().forEach(each -> honoured.put(each.departure().member().node(), each.declared()));
+    missed.update(nowNanos);
     missed.declared().entrySet().stream()
         .limit(RestartField.ABSENT_MAX - honoured.size())
         .forEach(each -> honoured.put(each.getKey(), each.getValue()));
@@ -318,26 +327,11 @@ public final class RestartGrace implements Part, FieldSource {
             it -> !honoured.contains(it) && exempt.stream().noneMatch(each -> each.node() == it));
   }
 
-  private boolean isDead(AbsentNode each, boolean cutOff, long listeningNanos, StepEffects out) {
-    if (cutOff) {
-      each.echo.resetMisses();
-    }
-    boolean dead = each.echo.isSilent(timeoutNanos);
-    for (var on : each.monitors.entrySet()) {
-      String link = on.getKey();
-      dead |=
-          each.checks
-              .computeIfAbsent(link, _ -> new DeadHostCheck())
-              .isHostDead(
-                  link,
-                  on.getValue(),
-                  linkChecks.evidence().get(link),
-                  cutOff,
-                  missLimit,
-                  listeningNanos,
-                  out);
-    }
-    return dead;
+  private KernelProbes.Witnesses witnessesOn(String link) {
+    LinkEvidence known = linkChecks.evidence().get(link);
+    return known == null
+        ? new KernelProbes.Witnesses(List.of(), false)
+        : new KernelProbes.Witnesses(known.witnesses(), known.reach() == Reach.WITNESS);
   }
 
   /**
@@ -369,8 +363,8 @@ public final class RestartGrace implements Part, FieldSource {
     }
     Map<String, List<ServiceIp>> owned = table.lastOwned();
     List<RestartState.Peer> others = new ArrayList<>();
-    for (AbsentNode each : absent.possible(linkChecks::addressesOf, nowNanos)) {
-      AbsentNode.Departure peer = each.departure;
+    for (InGrace each : absent.possible(linkChecks::addressesOf, nowNanos)) {
+      Restart.Departure peer = each.departure();
       others.add(
           new RestartState.Peer(
               peer.node(),
@@ -443,7 +437,7 @@ public final class RestartGrace implements Part, FieldSource {
   /** Whether {@code peer} may be a proxy for a restarting node that has no grace here. */
   public boolean hasMissedAGraceOf(String peer, Map<String, NodeFacts> present) {
     Set<Long> missing = new HashSet<>(peers.of(peer).absent().keySet());
-    absent.all().forEach(each -> missing.remove(each.departure.member().node()));
+    absent.all().forEach(each -> missing.remove(each.departure().member().node()));
     present.values().stream()
         .filter(NodeFacts::settled)
         .forEach(each -> missing.remove(MemberId.hash(each.node())));
@@ -474,8 +468,8 @@ public final class RestartGrace implements Part, FieldSource {
 
   /** Whether the node is within the grace of a planned restart, or the wait that replaces it. */
   public boolean isAwaited(String node) {
-    AbsentNode known = absent.get(node);
-    return known == null ? missed.isAwaited(node) : known.departure.planned();
+    InGrace known = absent.get(node);
+    return known == null ? missed.isAwaited(node) : known.departure().planned();
   }
 
   /** Whether this speaker is to end now, and to leave its addresses and routes in place. */
@@ -495,10 +489,10 @@ public final class RestartGrace implements Part, FieldSource {
         .map(
             each ->
                 new Grace(
-                    each.departure.node(),
-                    each.departure.planned(),
+                    each.node(),
+                    each.departure().planned(),
                     each.endNanos,
-                    each.proxies,
+                    each.proxies(),
                     each.answered))
         .toList();
   }
@@ -511,14 +505,11 @@ public final class RestartGrace implements Part, FieldSource {
   @Override
   public long deadlineNanos() {
     long next = Instants.earlier(own.deadlineNanos(), waitEndNanos());
-    for (AbsentNode each : absent.all()) {
+    for (InGrace each : absent.all()) {
       next =
           Instants.earlier(
               next, Instants.earlier(each.endNanos, each.declarations.deadlineNanos()));
-      next = Instants.earlier(next, listening.when(each.echo.deadlineNanos()));
-      for (HostMonitor monitor : each.monitors.values()) {
-        next = Instants.earlier(next, listening.when(monitor.deadlineNanos()));
-      }
+      next = Instants.earlier(next, listening.when(each.probes.deadlineNanos()));
     }
     return next;
   }

@@ -4,7 +4,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.node.HostFacts;
-import dev.starling.speaker.core.restart.HostMonitor;
+import dev.starling.speaker.core.node.HostMonitor;
 import dev.starling.speaker.core.time.Instants;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,4 +1,4 @@
-package dev.starling.speaker.core.restart;
+package dev.starling.speaker.core.node;
 
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.step.StepEffects;

@@ -1,14 +1,11 @@
-package dev.starling.speaker.core.restart;
+package dev.starling.speaker.core.node;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.linkcheck.LinkEvidence;
-import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Distinguishes the death of a restarting host from an outage of its proxy, on one link. Missed
@@ -41,12 +38,12 @@ final class DeadHostCheck {
   boolean isHostDead(
       String link,
       HostMonitor monitor,
-      @Nullable LinkEvidence evidence,
+      KernelProbes.Witnesses witnesses,
       boolean cutOff,
       int limit,
       long nowNanos,
       StepEffects out) {
-    if (cutOff || (evidence != null && evidence.reach() == Reach.WITNESS)) {
+    if (cutOff || witnesses.answer()) {
       witnessedUntilNanos = nowNanos + WITNESS_NANOS;
     }
     boolean witnessed =
@@ -54,8 +51,8 @@ final class DeadHostCheck {
     if (monitor.unanswered() < MISSES) {
       probed = List.of();
       answered = false;
-    } else if (probed.isEmpty() && evidence != null && witnessed) {
-      probed = evidence.witnesses();
+    } else if (probed.isEmpty() && witnessed) {
+      probed = witnesses.addresses();
       probedNanos = nowNanos;
       probed.forEach(ip -> out.frame(new Effect.ProbeLink(link, ip, null)));
     }

@@ -1,4 +1,4 @@
-package dev.starling.speaker.core.restart;
+package dev.starling.speaker.core.node;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
@@ -18,7 +18,7 @@ public final class HostMonitor {
   static final long RETRY_NANOS = 10_000_000L;
 
   /** Unanswered probes that mean a dead host with {@code detection.hostProbe}. */
-  static final int MISSES_MIN = 4;
+  public static final int MISSES_MIN = 4;
 
   private final String link;
   private final ServiceIp target;
