@@ -33,6 +33,11 @@ final class OwnRestart {
     return graceMillis;
   }
 
+  /** Whether the peers have declared whether they honour a grace of this node. */
+  boolean knowsPeers() {
+    return graceMillis == 0 || members.hasAllFields();
+  }
+
   /** Starts the restart, or a drain if the peers would not grant a grace. */
   void request(long nowNanos, StepEffects out) {
     if (isRestarting()) {
