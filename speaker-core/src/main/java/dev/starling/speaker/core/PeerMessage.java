@@ -5,7 +5,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.ExtensionFields;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -60,7 +59,7 @@ public sealed interface PeerMessage {
    * The sender's description number {@code sequence}, sent in {@code view}.
    *
    * @param established whether the group has finished forming
-   * @param macs the MAC addresses that the sender's claims come from, and its {@link Capability}
+   * @param macs the MAC addresses that the sender's claims come from, and its {@code Capability}
    *     bits
    */
   record Described(
@@ -77,8 +76,8 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * A description with further fields. A speaker may send it only to members that have {@link
-   * Capability#EXTENSION_FIELDS}. A receiver skips the types that it does not know, and a relay
+   * A description with further fields. A speaker may send it only to members that have {@code
+   * Capability.EXTENSION_FIELDS}. A receiver skips the types that it does not know, and a relay
    * passes them on.
    *
    * @param fields the values by type, from 0 to 255

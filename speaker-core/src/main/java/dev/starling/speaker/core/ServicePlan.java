@@ -3,7 +3,6 @@ package dev.starling.speaker.core;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
-import dev.starling.speaker.core.link.LinkPolicy;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -75,7 +74,7 @@ public record ServicePlan(
     return terms == null ? Collections.emptySortedSet() : terms.links();
   }
 
-  /** Returns the link names of one IP on {@code node}, given {@link LinkPolicy#ipLinks}. */
+  /** Returns the link names of one IP on {@code node}, given {@code LinkPolicy.ipLinks}. */
   @Internal
   public SortedSet<String> linksOf(
       String node, ServiceIp ip, Map<ServiceIp, SortedSet<String>> ipLinks) {

@@ -53,7 +53,9 @@ public final class Speaker {
       Observers observers,
       long seed,
       long nowNanos) {
-    pipeline = new Pipeline(self, node, patience, observers, seed, nowNanos);
+    pipeline =
+        new Pipeline(
+            self, node, patience.settleNanos(), patience.leaseNanos(), observers, seed, nowNanos);
     inspector = pipeline.inspector();
   }
 

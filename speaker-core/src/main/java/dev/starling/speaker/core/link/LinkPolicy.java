@@ -1,7 +1,6 @@
 package dev.starling.speaker.core.link;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.ServicePlan;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,7 @@ import java.util.SortedSet;
  *
  * @param node the name of this node
  * @param bind the address that the speaker uses for the group
- * @param anyLink what {@link ServicePlan#ANY_LINK} stands for
+ * @param anyLink what {@code ServicePlan.ANY_LINK} stands for
  * @param witnesses the configured witnesses; if empty, a link's default gateways are used
  * @param speakers the addresses of the other speakers, as far as they are known
  * @param reservesHostAddresses whether the addresses of the node and its gateways are refused as

@@ -2,7 +2,6 @@ package dev.starling.speaker.core.pipeline;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
-import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.address.HostAddresses;
 import dev.starling.speaker.core.bgp.BgpAdvertiser;
 import dev.starling.speaker.core.cluster.LocalNode;
@@ -80,12 +79,13 @@ final class Parts {
   Parts(
       MemberId self,
       String node,
-      Speaker.Patience patience,
+      long settleNanos,
+      long leaseNanos,
       Observers observers,
       long seed,
       long nowNanos) {
-    step = new StepContext(node, patience.leaseNanos());
-    local = LocalNode.start(self, node, patience.settleNanos());
+    step = new StepContext(node, leaseNanos);
+    local = LocalNode.start(self, node, settleNanos);
     MemberTable members = local.members();
     var failovers = new FailoverTracker();
     quorums = new QuorumTracker(step, local);

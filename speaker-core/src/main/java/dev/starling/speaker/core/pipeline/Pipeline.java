@@ -5,7 +5,6 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.ownership.Assignment;
@@ -37,18 +36,19 @@ public final class Pipeline {
   public Pipeline(
       MemberId self,
       String node,
-      Speaker.Patience patience,
+      long settleNanos,
+      long leaseNanos,
       Observers observers,
       long seed,
       long nowNanos) {
-    parts = new Parts(self, node, patience, observers, seed, nowNanos);
+    parts = new Parts(self, node, settleNanos, leaseNanos, observers, seed, nowNanos);
     step = parts.step;
     local = parts.local;
     recorder = new Recorder(step, local.members(), parts.quorums, parts.restarts, parts.stalls);
     gate = new KernelGate(parts);
   }
 
-  /** See {@link Speaker#defer}. */
+  /** Keeps a report for a later step, and returns true, if {@link DeferredReports} says so. */
   public boolean defer(Event event, long arrivedNanos, long nowNanos) {
     return isRunning()
         && local.members().isLarge()

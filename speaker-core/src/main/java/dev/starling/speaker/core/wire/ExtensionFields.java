@@ -1,6 +1,5 @@
 package dev.starling.speaker.core.wire;
 
-import dev.starling.speaker.core.PeerMessage;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -9,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the type-length-value fields of a {@link PeerMessage.Extended}. */
+/** Reads and writes the type-length-value fields of a {@code PeerMessage.Extended}. */
 public final class ExtensionFields {
   /** The most fields in one message. */
   public static final int COUNT_MAX = 32;
