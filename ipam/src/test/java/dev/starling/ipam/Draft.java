@@ -3,6 +3,7 @@ package dev.starling.ipam;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.ForeignMark;
 import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Service;
@@ -15,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A Service under construction or in the model of the API server. */
 public final class Draft {
@@ -34,7 +36,7 @@ public final class Draft {
   public List<ServiceIp> ips = List.of();
   public boolean loadBalancer = true;
   public List<ServiceIp> externalIps = List.of();
-  public String foreignMark = "";
+  public @Nullable ForeignMark foreignMark;
   public Leftovers leftovers = Leftovers.NONE;
 
   private Draft(String name) {

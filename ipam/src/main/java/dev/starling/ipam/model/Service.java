@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Service of type LoadBalancer, of any class; or one of another type that has external IPs.
@@ -15,8 +16,8 @@ import java.util.SortedMap;
  * @param annotations those in {@link Annotations#READ}, and without their values some that are
  *     ignored
  * @param ips the IPs of {@code status.loadBalancer.ingress}, in order
- * @param foreignMark what shows that an allocator other than an {@link Origin} manages the Service,
- *     such as "a host name in its status"; empty if nothing does
+ * @param foreignMark what shows that an allocator other than an {@link Origin} manages the Service;
+ *     null if nothing does
  */
 public record Service(
     ServiceKey key,
@@ -27,7 +28,7 @@ public record Service(
     Map<String, String> annotations,
     Spec spec,
     List<ServiceIp> ips,
-    String foreignMark,
+    @Nullable ForeignMark foreignMark,
     Leftovers leftovers) {
 
   /** The oldest first, in the order in which the speakers settle a conflict over an IP. */

@@ -1,5 +1,6 @@
 package dev.starling.ipam.rules;
 
+import dev.starling.ipam.model.ForeignMark;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Service;
 import java.util.List;
@@ -45,14 +46,14 @@ public record Responsibility(
   }
 
   /** Returns what shows that another allocator manages the Service, or null. */
-  @Nullable String foreignMark(Service service) {
+  @Nullable ForeignMark foreignMark(Service service) {
     for (Origin origin : Origin.values()) {
       String running = others.getOrDefault(origin, "");
       String mark = running.isEmpty() ? null : origin.markOn(service);
       if (mark != null) {
-        return mark + ", and " + running;
+        return ForeignMark.ofMetadata(mark + ", and " + running);
       }
     }
-    return service.foreignMark().isEmpty() ? null : service.foreignMark();
+    return service.foreignMark();
   }
 }

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.ForeignMark;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Service;
@@ -34,12 +35,12 @@ public record Rules(
     if (!responsibility.isKnown(service)) {
       return new Decision.Wait();
     }
-    String mark = foreignMark(service);
+    ForeignMark mark = foreignMark(service);
     if (mark != null) {
       return new Refuse(
           Cause.FOREIGN,
           "OtherAllocator",
-          "Starling leaves this Service alone: it has " + mark + takeover(service));
+          "Starling leaves this Service alone: it has " + mark.what() + takeover(service, mark));
     }
     RequestedIps requested = RequestedIps.of(service);
     String error = requested.error() != null ? requested.error() : familyError(service);
@@ -59,9 +60,8 @@ public record Rules(
   }
 
   /* An allocator that is removed leaves its status behind, and nothing shows that it is gone. */
-  private String takeover(Service service) {
-    String mark = responsibility.foreignMark(service);
-    if (mark != null && !mark.endsWith("in its status")) {
+  private static String takeover(Service service, ForeignMark mark) {
+    if (!mark.inStatus()) {
       return "";
     }
     return (". Once that allocator is off, run: kubectl -n %s patch service %s --subresource=status"
@@ -129,8 +129,8 @@ public record Rules(
     return service.recordedInSettings() == table.pools().fromSettings();
   }
 
-  private @Nullable String foreignMark(Service service) {
-    String mark = responsibility.foreignMark(service);
+  private @Nullable ForeignMark foreignMark(Service service) {
+    ForeignMark mark = responsibility.foreignMark(service);
     if (mark != null) {
       return mark;
     }
@@ -140,11 +140,13 @@ public record Rules(
       return null;
     }
     if (ips.stream().anyMatch(book::isReserved)) {
-      return "the address of a node in its status, as from k3s's servicelb";
+      return ForeignMark.ofStatus("the address of a node in its status, as from k3s's servicelb");
     }
     // The load balancer that has marked the Service is gone, so nothing else announces these IPs.
     boolean orphaned = Stream.of(Origin.values()).anyMatch(each -> each.markOn(service) != null);
-    return table.having(ips) == null && !orphaned ? ips + " from outside the pools" : null;
+    return table.having(ips) == null && !orphaned
+        ? ForeignMark.ofStatus(ips + " from outside the pools")
+        : null;
   }
 
   private static @Nullable String familyError(Service service) {

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.ipam.Draft;
 import dev.starling.ipam.TestPools.Has;
 import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.ForeignMark;
 import dev.starling.ipam.model.Pool;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +133,8 @@ class RetentionTest extends RulesCase {
             "foreign: Starling leaves this Service alone: it has [10.9.9.9] from outside the pools."
                 + " Once that allocator is off, run: kubectl -n default patch service a"
                 + " --subresource=status --type=merge -p '{\"status\":{\"loadBalancer\":null}}'");
-    assertThat(decide(service("a").with(s -> s.foreignMark = "a label"))).endsWith("has a label");
+    assertThat(decide(service("a").with(s -> s.foreignMark = ForeignMark.ofMetadata("a label"))))
+        .endsWith("has a label");
     assertThat(decide(service("a").holding("", "10.0.0.1"))).isEqualTo("lan [10.0.0.1]");
     book.reserve(Set.copyOf(ips("10.0.0.1", "10.0.0.2")));
     assertThat(decide(service("a").holding("", "10.0.0.1"))).startsWith("foreign");

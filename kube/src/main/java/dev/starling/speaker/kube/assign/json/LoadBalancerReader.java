@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.ForeignMark;
 import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
@@ -211,22 +212,23 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
       return texts.stream().map(ServiceIp::parse).filter(Objects::nonNull).toList();
     }
 
-    private String foreignMark(List<ServiceIp> ips) {
+    private @Nullable ForeignMark foreignMark(List<ServiceIp> ips) {
 
       if (metadata.annotations().containsKey(PURELB)) {
-        return "the annotation " + PURELB;
+        return ForeignMark.ofMetadata("the annotation " + PURELB);
       }
 
       if (!ingress("hostname").isEmpty()) {
-        return "a host name in its status";
+        return ForeignMark.ofStatus("a host name in its status");
       }
       if (ips.size() < ingress("ip").size()) {
-        return "a malformed IP in its status";
+        return ForeignMark.ofStatus("a malformed IP in its status");
       }
       // Leaving such a Service out would hide its IPs, and stop assigning for the whole cluster.
       return metadata.hasTooManyLabels()
-          ? "more than " + ApiObject.LABELS_MAX + " labels, which Starling does not read"
-          : "";
+          ? ForeignMark.ofMetadata(
+              "more than " + ApiObject.LABELS_MAX + " labels, which Starling does not read")
+          : null;
     }
 
     long bytes() {

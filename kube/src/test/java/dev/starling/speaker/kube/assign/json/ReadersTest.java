@@ -85,7 +85,7 @@ class ReadersTest {
   void aForeignMarkIsNamedAndTheIpsStayKnown(String from, String to, String mark)
       throws IOException {
     Service service = service(seed("service").replace(from, to));
-    assertThat(service.foreignMark()).containsIgnoringCase(mark);
+    assertThat(requireNonNull(service.foreignMark()).what()).containsIgnoringCase(mark);
     assertThat(service.ips()).contains(ServiceIp.of("192.0.2.1"));
   }
 
@@ -131,7 +131,7 @@ class ReadersTest {
             .mapToObj(i -> "'k" + i + "':'v'")
             .collect(Collectors.joining(","));
     Service service = service(seed("service").replace("'team':'web'", labels));
-    assertThat(service.foreignMark()).contains("more than 1000 labels");
+    assertThat(requireNonNull(service.foreignMark()).what()).contains("more than 1000 labels");
     assertThat(service.ips()).hasSize(2);
   }
 
