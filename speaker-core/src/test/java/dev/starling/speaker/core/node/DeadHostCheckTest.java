@@ -1,4 +1,4 @@
-package dev.starling.speaker.core.restart;
+package dev.starling.speaker.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.linkcheck.LinkEvidence;
-import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.core.node.KernelProbes.Witnesses;
 import dev.starling.speaker.core.step.StepEffects;
 import java.util.List;
 import java.util.Set;
@@ -18,8 +17,7 @@ class DeadHostCheckTest {
   private static final ServiceIp HOST = ServiceIp.of("192.0.2.11");
   private static final ServiceIp GATEWAY = ServiceIp.of("192.0.2.1");
   private static final MacAddress MAC = new MacAddress(0x020000000001L);
-  private static final LinkEvidence WITNESSED =
-      new LinkEvidence(Reach.WITNESS, false, false, List.of(GATEWAY));
+  private static final Witnesses WITNESSED = new Witnesses(List.of(GATEWAY), true);
 
   @Test
   void aSilentHostIsDeadIfTheWitnessAnswers() {
@@ -38,11 +36,12 @@ class DeadHostCheckTest {
 
   @Test
   void withoutAWitnessTheMissedProbesDecide() {
-    assertThat(probesUntilDead(null, false, 0)).isEqualTo(HostMonitor.MISSES_MIN);
+    assertThat(probesUntilDead(new Witnesses(List.of(), false), false, 0))
+        .isEqualTo(HostMonitor.MISSES_MIN);
   }
 
   private static @Nullable Integer probesUntilDead(
-      @Nullable LinkEvidence evidence, boolean witnessAnswers, long ageNanos) {
+      Witnesses evidence, boolean witnessAnswers, long ageNanos) {
     var check = new DeadHostCheck();
     var monitor = new HostMonitor("eth0", HOST, Set.of(MAC), 0);
     for (int probes = 0; probes < 200; probes++) {
