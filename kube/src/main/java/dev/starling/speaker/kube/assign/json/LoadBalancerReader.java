@@ -200,7 +200,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
           Map.of(),
           spec,
           List.of(),
-          "",
+          null,
           Leftovers.NONE);
     }
 

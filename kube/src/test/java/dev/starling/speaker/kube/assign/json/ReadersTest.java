@@ -63,7 +63,7 @@ class ReadersTest {
                     true,
                     List.of()),
                 List.of(ServiceIp.of("2001:db8::1"), ServiceIp.of("192.0.2.1")),
-                "",
+                null,
                 Leftovers.NONE));
     assertThat(service(seed("service").replace("Local", "Cluster")).spec().localSelector())
         .isEmpty();
