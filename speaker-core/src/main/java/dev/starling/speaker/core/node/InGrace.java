@@ -33,7 +33,9 @@ public final class InGrace implements Restart {
   /** The wait for the peers to declare the grace too. */
   public final PeerWait declarations = new PeerWait(Delays.SKEW_NANOS);
 
-  /** The IPs that another host has announced, or that this node resumes. They get no proxy. */
+  /**
+   * The IPs that get no proxy: it never claimed them, another host has, or this node resumes them.
+   */
   public final Set<ServiceIp> moved = new HashSet<>();
 
   /** The other IPs wait for it too, but an answer could lead their clients to the wrong host. */

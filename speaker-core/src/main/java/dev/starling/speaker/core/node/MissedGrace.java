@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The node may be restarting, but not all members have seen it leave. No proxy answers, and its IPs
- * are only reserved. {@code restart.MissedRestarts} begins and ends this state.
+ * The node may be restarting: it has left unexplained, or not all members have seen it leave. No
+ * proxy answers. Its IPs are reserved once there is a sign of a restart. {@code
+ * restart.MissedRestarts} begins and ends this state.
  */
 public final class MissedGrace implements Restart {
   /** How far this speaker has followed a peer's report of a restart, since the last merge. */

@@ -120,6 +120,7 @@ public final class NodeRecords implements Part {
       }
     }
     present.forEach(member -> of(member).forgetAbsence());
+    forgetEmpty();
   }
 
   @Override
@@ -132,6 +133,10 @@ public final class NodeRecords implements Part {
     Set<String> expected = new HashSet<>(members.knownNodes());
     byName.forEach((node, it) -> it.lastKnown = expected.contains(node) ? it.lastKnown : null);
     hosts = byName.values().stream().map(it -> it.lastKnown).filter(Objects::nonNull).toList();
+    forgetEmpty();
+  }
+
+  private void forgetEmpty() {
     byHash.values().removeIf(NodeRecord::isEmpty);
     byName.values().removeIf(NodeRecord::isEmpty);
   }

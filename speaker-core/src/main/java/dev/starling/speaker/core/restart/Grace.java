@@ -35,7 +35,9 @@ public record Grace(
     HOST_SILENT,
     /** The speaker has not crashed: a firewall rejects its peers' datagrams. */
     SPEAKER_ALIVE,
-    /** Two groups have merged, and the other may have moved the IPs. */
+    /**
+     * Merged peers, or those that a new speaker meets, lack the grace, and may have moved the IPs.
+     */
     MERGED,
     /** The node's kernel answers, but the ports that it served are silent. */
     NOT_SERVING

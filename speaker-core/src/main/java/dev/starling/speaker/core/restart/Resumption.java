@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How a restarted speaker gets its IPs back. It learns them from its restart file and from its
- * peers' declarations, and holds them as its own, so that the election leaves them here.
+ * peers' declarations. It takes over their holds, so a failback that was not due stays delayed.
  */
 final class Resumption {
   private final StepContext step;

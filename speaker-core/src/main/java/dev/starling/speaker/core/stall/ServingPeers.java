@@ -39,6 +39,7 @@ final class ServingPeers {
   /** A speaker that wakes has no lease until the next heartbeats, so the answers go on briefly. */
   void resumed(MemberId member, Collection<Map<ServiceIp, MacAddress>> answers, long untilNanos) {
     SilentPeer peer = peers.get(member);
+    // The detector has each view first, so it reports no heartbeat of an evicted peer.
     if (peer != null) {
       peer.outcome = Outcome.RESUMED;
       answers.forEach(onLink -> peer.lastAnswered.addAll(onLink.keySet()));
