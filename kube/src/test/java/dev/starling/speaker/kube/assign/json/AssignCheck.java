@@ -122,7 +122,7 @@ final class AssignCheck {
             service.annotations(),
             service.spec(),
             service.ips(),
-            "",
+            null,
             service.leftovers());
     if (rules.mayShare(service, twin)) {
       assertThat(service.spec().ports()).as("common ports").isEmpty();
