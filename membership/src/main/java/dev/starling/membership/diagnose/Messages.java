@@ -107,9 +107,9 @@ final class Messages {
   Problem silent(Peer peer) {
     return ProblemCode.PEER_SILENT.about(
         peer.node(),
-        "Nothing arrives from %s: its host or speaker is off, or UDP is blocked from it to this host"
+        "Nothing arrives from %s: its host or speaker is off or starved of CPU time, or UDP is"
                 .formatted(named(peer))
-            + " or in both directions.",
+            + " blocked from it to this host or in both directions.",
         "Start its speaker. If it runs, allow UDP port %s both ways between %s and %s, and check"
                 .formatted(peer.address().getPort(), ip(self), ip(peer))
             + " that its `peers` has this host; its own status may say more.");

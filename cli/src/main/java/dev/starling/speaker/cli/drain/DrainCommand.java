@@ -146,8 +146,8 @@ public final class DrainCommand implements Command {
           + socket
           + "; start the speaker with "
           + ControlRequest.FOLDER_VARIABLE
-          + " set, as the systemd unit does, or give --control-dir. On Kubernetes, run 'kubectl"
-          + " starling "
+          + " set, as the systemd unit does, or give --control-dir. If it is set, the speaker's log"
+          + " says why it has no socket. On Kubernetes, run 'kubectl starling "
           + name()
           + " NODE'";
     }

@@ -73,7 +73,7 @@ record DrainResult(
 
   /** Returns the result with a summary that first names the limit of the speaker's view. */
   DrainResult withoutQuorum(String speaker) {
-    String limit = " has no quorum, so this is only the view of a node that is cut off. ";
+    String limit = " has no quorum, so this is only the view of its own side. ";
     return new DrainResult(outcome, speaker + limit + summary, moves, lost, lostCount, notes);
   }
 

@@ -108,7 +108,7 @@ class DrainProcedureTest {
     cluster = new Cluster("", "", true, 0, 0);
     assertThat(run(true, false, () -> cluster = new Cluster(DRAINED, "", true, 0, 0))).isZero();
     assertThat(out.toString())
-        .startsWith("n1 has no quorum, so this is only the view of a node that is cut off.")
+        .startsWith("n1 has no quorum, so this is only the view of its own side.")
         .contains("Nodes outside this group may announce 1 IP")
         .doesNotContain("no node announced");
   }

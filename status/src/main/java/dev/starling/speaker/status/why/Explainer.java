@@ -88,7 +88,7 @@ public final class Explainer {
   }
 
   private String cutOff() {
-    return self + " has no quorum, so this is only the view of a node that is cut off.";
+    return self + " has no quorum, so this is only the view of its own side.";
   }
 
   private Explanation result() {

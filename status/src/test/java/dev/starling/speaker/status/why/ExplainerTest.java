@@ -176,7 +176,7 @@ class ExplainerTest {
         "{'services':[{'name':'web'}],"
             + "'ips':[{'ip':'10.0.0.80','elected':true,'silence':'ANSWERED_ELSEWHERE'}]}";
     Explanation answer = explain("web", cutOff, facts);
-    assertThat(answer.summary()).contains("only the view of a node that is cut off");
+    assertThat(answer.summary()).contains("only the view of its own side");
     assertThat(answer.unconfirmed()).isTrue();
     assertThat(answer.toString())
         .contains("Another host answers for 10.0.0.80")
