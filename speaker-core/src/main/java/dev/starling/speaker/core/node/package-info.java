@@ -1,4 +1,7 @@
-/** What this speaker knows of each node, in or outside its view. ARCHITECTURE.md draws the states. Pure. */
+/**
+ * What this speaker knows of each node, in or outside its view. ARCHITECTURE.md draws the states.
+ * Pure.
+ */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.node;
