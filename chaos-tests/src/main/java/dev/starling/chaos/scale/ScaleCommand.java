@@ -183,7 +183,7 @@ public final class ScaleCommand implements Callable<Integer> {
   private void crowd(int count) {
     out.printf(Locale.ROOT, "%d speakers, each watched by %d%n", count, observers);
     String detection =
-        "{observers: %d, interval: %dms, timeout: %dms}"
+        "{observers: %s, interval: %sms, timeout: %sms}"
             .formatted(observers, intervalMillis, 4 * intervalMillis);
     LabSetup setup = LabSetup.of(count, home).with(each -> each.with("detection", detection));
     Duration gap = startGap == null ? null : Duration.ofSeconds(startGap);

@@ -45,9 +45,8 @@ final class InlineSignals extends MaxOneThreadPerSender {
       deliver(message);
       return true;
     }
-    return outOfBand && !mayAwaitPeers(message)
-        ? waiting.offer(message)
-        : super.process(message, outOfBand);
+    boolean shares = outOfBand && !mayAwaitPeers(message);
+    return shares ? waiting.offer(message) : super.process(message, outOfBand);
   }
 
   private void deliver(Message message) {

@@ -26,7 +26,7 @@ class JoinBatchesTest {
   @Test
   void aRestartNeitherWaitsNorDelaysNewNodes() {
     install(30, 0);
-    install(29, 1_000 * MS);
+    install(29, 1_500 * MS);
     assertThat(batches.waitMillis(29, 2_000 * MS)).isZero();
 
     install(30, 2_000 * MS);
