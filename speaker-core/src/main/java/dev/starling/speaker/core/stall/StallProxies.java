@@ -77,7 +77,7 @@ final class StallProxies {
     return proxied;
   }
 
-  /** The state of a silent peer has changed, so the next update decides anew. */
+  /** Makes the next {@link #update} recompute the answers, after a silent peer has changed. */
   void invalidate() {
     input = null;
   }
