@@ -194,11 +194,6 @@
         <version>1.0.1</version>
       </dependency>
       <dependency>
-        <groupId>org.jetbrains</groupId>
-        <artifactId>annotations</artifactId>
-        <version>26.1.0</version>
-      </dependency>
-      <dependency>
         <groupId>org.jgroups</groupId>
         <artifactId>jgroups</artifactId>
         <version>5.5.7.Final</version>
@@ -270,18 +265,6 @@
         <artifactId>jazzer-junit</artifactId>
         <version>0.30.0</version>
       </dependency>
-      <dependency>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp</artifactId>
-        <version>0.27.0</version>
-        <exclusions>
-          <!-- Only its XML reports need it. -->
-          <exclusion>
-            <groupId>org.glassfish.jaxb</groupId>
-            <artifactId>jaxb-runtime</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
       <!-- GPL 2 with Classpath exception: for tests only, and part of nothing that is shipped. -->
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
@@ -296,12 +279,6 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-    <!-- @Internal marks what is public only to cross a package boundary. Not shipped. -->
-    <dependency>
-      <groupId>org.jetbrains</groupId>
-      <artifactId>annotations</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

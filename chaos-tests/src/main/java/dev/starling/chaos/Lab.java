@@ -34,7 +34,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,7 +129,6 @@ public final class Lab implements AutoCloseable {
   }
 
   /** Starts a speaker whose {@link #status} is never read, and so costs it no CPU time. */
-  @Internal
   public void startUnwatched(String node) {
     speakers.put(node, new Speaker(node, network.node(node), setup.launcher(), files));
   }
@@ -211,7 +209,6 @@ public final class Lab implements AutoCloseable {
   }
 
   /** What the observers and the logs have of {@code ip} since a fault of {@code victim}. */
-  @Internal
   public Observed observed(String victim, String ip, long since) {
     SortedMap<String, String> nodeOf = new TreeMap<>();
     SortedMap<String, List<LogEvent>> events = new TreeMap<>();

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +89,6 @@ public final class Election {
   }
 
   /** Whether the node may own the IP, and not only as a last resort. */
-  @Internal
   public static boolean isCandidate(Demand demand, NodeFacts facts) {
     return exclusionOf(demand, facts.node(), facts) == null;
   }

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The order in which nodes may claim an IP: ascending SHA-256(UTF-8(node) ‖ "#" ‖ text of the IP),
@@ -31,7 +30,6 @@ public final class Rendezvous {
   }
 
   /** The same order, where each node is hashed with an IP of its own choice. */
-  @Internal
   public static List<String> orderBy(Function<String, ServiceIp> ips, Collection<String> nodes) {
     return sorted(node -> suffix(ips.apply(node)), nodes);
   }

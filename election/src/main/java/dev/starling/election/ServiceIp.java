@@ -3,7 +3,6 @@ package dev.starling.election;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,6 @@ public final class ServiceIp implements Comparable<ServiceIp> {
   }
 
   /** The IP of 4 or 16 bytes. */
-  @Internal
   public static ServiceIp ofBytes(byte[] octets) {
     return new ServiceIp(octets);
   }
@@ -51,7 +49,6 @@ public final class ServiceIp implements Comparable<ServiceIp> {
   }
 
   /** Returns a copy of the 4 or 16 bytes. */
-  @Internal
   public byte[] toBytes() {
     return address.getAddress();
   }

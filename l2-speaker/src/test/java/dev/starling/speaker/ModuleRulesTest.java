@@ -475,7 +475,6 @@ final class ModuleRulesTest {
       "java.util",
       "java.util.function",
       "java.util.stream",
-      "org.jetbrains.annotations",
       "org.jspecify.annotations"
     };
     String[] all = new String[language.length + more.length];

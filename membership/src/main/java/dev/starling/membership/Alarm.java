@@ -1,12 +1,9 @@
 package dev.starling.membership;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /**
  * Wakes one thread at a deadline that other threads move. The caller serializes {@link #set} and
  * {@link #close}, and calls nothing after {@link #close}.
  */
-@Internal
 public interface Alarm extends AutoCloseable {
   /**
    * Replaces the deadline, also during an {@link #await}.

@@ -1,7 +1,5 @@
 package dev.starling.membership;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /** Why a datagram to the cluster port was dropped. */
 public enum DropReason {
   /** From an address that is neither expected nor a member's. */
@@ -28,7 +26,6 @@ public enum DropReason {
   REPLAY;
 
   /** Returns words that complete "5 datagrams", for the log and the status. */
-  @Internal
   public String describe() {
     return switch (this) {
       case UNEXPECTED_SOURCE -> "from an address that is no peer's";

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The state of the host probe on one speaker.
@@ -14,7 +13,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param hosts what is known about the kernel of each observed member
  * @param verdicts the last suspicions that the probe has caused, oldest first
  */
-@Internal
 public record HostProbeStatus<M>(
     State state,
     List<M> waitingFor,

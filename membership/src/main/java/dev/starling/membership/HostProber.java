@@ -3,10 +3,8 @@ package dev.starling.membership;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Sends probes that a peer's kernel answers without its speaker. Thread-safe; never blocks. */
-@Internal
 public interface HostProber extends AutoCloseable {
   /** Sends the probe {@code number}. Returns whether the local kernel accepted it for sending. */
   boolean send(InetAddress host, long number);

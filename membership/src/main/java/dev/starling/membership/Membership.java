@@ -4,7 +4,6 @@ import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * One speaker's access to the group. Events go to a {@link Listener}. No method blocks for longer
@@ -54,15 +53,12 @@ public interface Membership extends AutoCloseable {
   void viewTaken(View view);
 
   /** Sets whether the lease also needs recent contact with a quorum. Applies before it returns. */
-  @Internal
   default void demandQuorum(QuorumDemand demand) {}
 
   /** Sets how stalled members are treated. A stricter lease applies before this returns. */
-  @Internal
   default void stallPolicy(StallPolicy policy) {}
 
   /** Tells the detector what ARP, NDP or a witness probe has shown about a silent member. */
-  @Internal
   default void judgeStall(MemberId member, Stall.Finding finding) {}
 
   /** Sends a hello to every expected speaker outside the view now, so that live ones reply. */
@@ -78,25 +74,21 @@ public interface Membership extends AutoCloseable {
   MembershipStatus status();
 
   /** Returns what is wrong between this speaker and its peers. One volatile read. */
-  @Internal
   default List<Problem> problems() {
     return List.of();
   }
 
   /** Returns the state of the host probe, by node name. */
-  @Internal
   default HostProbeStatus<String> hostProbe() {
     return HostProbeStatus.off();
   }
 
   /** Returns whether a join or a merge is running. The value may be slightly stale. */
-  @Internal
   default Activity activity() {
     return Activity.NONE;
   }
 
   /** An operation of the group's protocol that ends by itself within seconds. */
-  @Internal
   enum Activity {
     /** None, or the speaker has not started, or cannot open its port. */
     NONE,
@@ -151,19 +143,15 @@ public interface Membership extends AutoCloseable {
      * A member's kernel has reported the port of {@code member} closed: the host lives, and the
      * process has probably crashed. Comes before the view without it, and may be repeated.
      */
-    @Internal
     default void portClosed(MemberId member, long nanos) {}
 
     /** An observed member is late, is stalled, or has ceased to be so; see {@link Stall.Phase}. */
-    @Internal
     default void stallChanged(Stall stall) {}
 
     /** These observed members answer no echo request. Replaces the last set. */
-    @Internal
     default void echoUnanswered(Set<MemberId> members) {}
 
     /** A heartbeat has come from {@code member}, which is not in the view. Repeated. */
-    @Internal
     default void signOfLife(MemberId member, long nanos) {}
 
     /**
@@ -172,7 +160,6 @@ public interface Membership extends AutoCloseable {
      * @param view the sequence number of the view
      * @param heardNanos no earlier than when the observer last heard the subject
      */
-    @Internal
     default void dropped(MemberId subject, MemberId observer, long view, long heardNanos) {}
 
     /** An expected speaker outside of the view was heard, and hears this one. */

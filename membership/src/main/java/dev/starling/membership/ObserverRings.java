@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Assigns up to K observers to each member. The members form K / 2 pseudo-random rings, in which
@@ -15,7 +14,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * adds a one-way ring. Every member computes the same rings from the view, so no message is needed.
  * With K + 1 members or fewer, each observes all others.
  */
-@Internal
 public final class ObserverRings {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 

@@ -3,7 +3,6 @@ package dev.starling.membership;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * How many observers each member of a view has.
@@ -15,7 +14,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  *
  * @param configured the setting {@code detection.observers}, or its default
  */
-@Internal
 public record Observers(int configured) {
   /** The most observers of a member if all members have left that number to the speaker. */
   public static final int REDUCED = 4;

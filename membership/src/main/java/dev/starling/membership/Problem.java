@@ -1,7 +1,6 @@
 package dev.starling.membership;
 
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A diagnosis that holds now, for the log, the status and the metrics. It changes no decision.
@@ -12,7 +11,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param remedy one sentence that says what the operator should do
  * @param ips the first 16 service IPs that are affected, if the source knows them
  */
-@Internal
 public record Problem(String cause, String peer, String message, String remedy, List<String> ips) {
   private static final int IPS_MAX = 16;
 

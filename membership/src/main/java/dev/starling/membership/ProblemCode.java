@@ -5,13 +5,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The catalogue of problems and findings. A name in lower case is the released code. The comments
  * generate the tables of docs/reference/status.md; a code without one shares the row above it.
  */
-@Internal
 public enum ProblemCode {
   // Table: verdict
   /** No node announces a service IP. */

@@ -1,7 +1,6 @@
 package dev.starling.membership;
 
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Makes the lease depend on a quorum lease. A speaker demands that while it owns a unique IP in a
@@ -12,7 +11,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param inherited whether this member's observers were a quorum until now. Its valid lease then
  *     continues briefly, until heartbeats have relayed news of the other members
  */
-@Internal
 public record QuorumDemand(Set<Long> voters, long confirmedView, boolean inherited) {
   /** The lease depends on the observers alone. */
   public static final QuorumDemand NONE = new QuorumDemand(Set.of(), 0, false);

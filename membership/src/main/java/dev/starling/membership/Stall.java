@@ -1,13 +1,10 @@
 package dev.starling.membership;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /**
  * Reports that an observed member whose heartbeats are missing has entered {@code phase}.
  *
  * @param silentNanos how long its speaker has been silent
  */
-@Internal
 public record Stall(MemberId member, Phase phase, long silentNanos) {
   /** What the observer has found. */
   public enum Phase {
@@ -26,7 +23,6 @@ public record Stall(MemberId member, Phase phase, long silentNanos) {
   }
 
   /** What this speaker has learned on its service links while a member's heartbeats are missing. */
-  @Internal
   public enum Finding {
     /** The member's kernel has just answered ARP or NDP. */
     HOST_ANSWERS,

@@ -1,7 +1,5 @@
 package dev.starling.membership;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /**
  * How the detector treats a silent speaker whose kernel answers.
  *
@@ -11,7 +9,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param linkReplies whether all members count ARP and NDP replies of any host. Older releases do
  *     so only for a host that has never answered an echo request
  */
-@Internal
 public record StallPolicy(long graceNanos, boolean sealedLease, boolean linkReplies) {
   /** No grace: kernels are not probed for a stall. */
   public static final StallPolicy OFF = new StallPolicy(0, true, false);

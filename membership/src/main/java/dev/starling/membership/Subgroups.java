@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Assigns each member of a merge to one subgroup. A member that was evicted without noticing it
@@ -37,7 +36,6 @@ public final class Subgroups {
    * The same for a merge that leaves members out. An outdated view does not count those: its
    * speaker has missed their eviction too, and its side would seem larger than the one that serves.
    */
-  @Internal
   public static List<List<MemberId>> of(List<Merged> views, Predicate<MemberId> merges) {
     List<Merged> newestFirst = new ArrayList<>(views);
     newestFirst.sort(Comparator.comparingLong(Merged::sequence).reversed());

@@ -8,13 +8,11 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.LongConsumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Sends ICMP echo requests and reads their replies: a raw socket that never blocks and has no
  * thread. It needs CAP_NET_RAW, and stays in the network namespace of the thread that opens it.
  */
-@Internal
 public final class EchoSocket implements AutoCloseable {
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;

@@ -3,7 +3,6 @@ package dev.starling.arpndp.link;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Wakes a worker when a link or an address of the host has changed, so that the worker need not
@@ -13,7 +12,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * in a storm of events, and the worker seldom sees the gap in which a DHCP client replaces an
  * address.
  */
-@Internal
 public final class HostChanges implements AutoCloseable {
   /** A fallback that ends the thread if {@link #close} fails to wake it. */
   private static final Duration WAIT_MAX = Duration.ofMinutes(1);

@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The host's addresses and ARP settings. Reading needs no capability; changes need NET_ADMIN. */
-@Internal
 public interface HostNetwork {
   /** The index of {@code lo} in every network namespace. */
   int LOOPBACK = 1;

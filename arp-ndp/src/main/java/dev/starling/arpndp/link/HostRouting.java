@@ -5,11 +5,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the kernel where packets would go. It sends none, and needs no capability. */
-@Internal
 public interface HostRouting {
   /**
    * A link.

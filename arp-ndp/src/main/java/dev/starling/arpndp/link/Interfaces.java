@@ -17,7 +17,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 public final class Interfaces {
   /** The maximum number of interfaces to scan. Each Pod on a node adds one. */
@@ -154,7 +153,6 @@ public final class Interfaces {
   }
 
   /** Returns the present state of one interface. */
-  @Internal
   public static LinkInfo read(String name) {
     return new InterfaceFiles(SYSFS).read(name, InterfaceFiles.addresses(name));
   }

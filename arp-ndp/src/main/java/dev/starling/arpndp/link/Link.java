@@ -1,7 +1,5 @@
 package dev.starling.arpndp.link;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /** An open link, which cannot be reopened after it ends. Any thread may send and query. */
 public interface Link extends AutoCloseable {
   /** The interface as it was when the link was opened. */
@@ -20,7 +18,6 @@ public interface Link extends AutoCloseable {
   long busySinceNanos();
 
   /** How long ago the kernel received the frame that the calling {@link FrameHandler} handles. */
-  @Internal
   default long frameAgeNanos() {
     return 0;
   }

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Changes the sysctls of links, and records their former values. For one thread.
@@ -17,7 +16,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * with the metric 256 times the setting plus its former value. Unlike a file, it outlasts a Pod,
  * belongs to the network namespace, and ends with the boot as the change does.
  */
-@Internal
 public final class LinkSettings {
   /** The setting that stands for the qdisc {@code clsact}. The others are a {@link Sysctl#id}. */
   public static final int QDISC = 255;

@@ -13,10 +13,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Reads each link's parent and queueing discipline. Needs no capability. Not thread-safe. */
-@Internal
 public final class LinkStack {
   private static final int RTM_GETQDISC = 38;
   private static final int TCMSG_BYTES = 20;

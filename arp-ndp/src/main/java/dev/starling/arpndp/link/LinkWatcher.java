@@ -14,7 +14,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +72,6 @@ public final class LinkWatcher implements AutoCloseable {
   }
 
   /** Also runs {@code hostChanged} whenever any interface or address may have changed. */
-  @Internal
   public LinkWatcher(Consumer<LinkInfo> linkChanged, Runnable hostChanged) {
     this(SYSFS, AddressEvents::withLinks, linkChanged, hostChanged);
   }

@@ -12,14 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The network of the calling thread's namespace, through rtnetlink. It writes nothing to {@code
  * /proc/sys}, which is read-only in a Pod and in the systemd unit. For one thread.
  */
-@Internal
 public final class Netlink implements HostNetwork {
   private static final Path SYSCTLS = Path.of("/proc/sys/net");
   private static final int DUMP_ATTEMPTS = 3;

@@ -4,10 +4,8 @@ import dev.starling.arpndp.netlink.NetlinkException;
 import dev.starling.arpndp.netlink.NetlinkSocket;
 import java.io.IOException;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Starling's routes in the calling thread's namespace, through rtnetlink. For one thread. */
-@Internal
 public final class NetlinkRoutes implements RouteTable {
   private static final int ESRCH = 3;
   private static final int EINVAL = 22;

@@ -5,11 +5,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The routing of the calling thread's namespace, through rtnetlink. For one thread. */
-@Internal
 public final class NetlinkRouting implements HostRouting {
   /** EACCES, EINVAL, ENETUNREACH and EHOSTUNREACH: prohibit, blackhole, no route, unreachable. */
   private static final Set<Integer> NO_ROUTE = Set.of(13, 22, 101, 113);

@@ -8,10 +8,8 @@ import com.sun.jna.Pointer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.IntPredicate;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Asks a card's driver, as ethtool does. Needs no capability. */
-@Internal
 public final class Offloads {
   private static final int AF_INET = 2;
   private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;

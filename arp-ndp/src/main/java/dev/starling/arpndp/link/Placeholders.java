@@ -5,13 +5,11 @@ import dev.starling.arpndp.netlink.NetlinkException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Gives links without an IPv4 address a loopback one, because Linux treats a loose {@code
  * rp_filter} as strict on such a link. The address never appears on the wire.
  */
-@Internal
 public record Placeholders(Netlink netlink) {
   public static final InetAddress ADDRESS = InetAddress.ofLiteral("127.146.0.1");
 

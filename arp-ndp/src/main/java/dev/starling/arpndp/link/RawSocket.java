@@ -8,10 +8,8 @@ import dev.starling.arpndp.netlink.NetlinkSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** A raw IP, packet or TCP socket that never blocks. For one thread. */
-@Internal
 public final class RawSocket implements AutoCloseable {
   public static final int SOL_SOCKET = 1;
   private static final int NONBLOCK_CLOEXEC = 0x800 | 0x80000;

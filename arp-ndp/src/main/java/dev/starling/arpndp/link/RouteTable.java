@@ -3,11 +3,9 @@ package dev.starling.arpndp.link;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The kernel routes that have Starling's protocol number. It cannot change any other route. */
-@Internal
 public interface RouteTable {
   /** Not assigned in linux/rtnetlink.h. */
   int PROTOCOL = 146;

@@ -1,10 +1,8 @@
 package dev.starling.arpndp.link;
 
 import java.util.Locale;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The IPv4 sysctls of a link that a speaker changes. */
-@Internal
 public enum Sysctl {
   RP_FILTER(8, 2),
   ARP_ANNOUNCE(18, 2),

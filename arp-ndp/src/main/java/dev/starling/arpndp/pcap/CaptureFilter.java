@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A kernel filter for ARP and NDP frames whose target or sender is an address of interest. It saves
@@ -55,7 +54,6 @@ public record CaptureFilter(String expression) {
    * Returns a filter that also passes every unicast reply. The targets of link probes change with
    * the peers, and a changed filter applies only a moment later.
    */
-  @Internal
   public CaptureFilter withUnicastReplies() {
     String replies = "not ether multicast and ((arp and arp[6:2]=2) or (icmp6 and ip6[40]=136))";
     return new CaptureFilter(join(List.of(expression, replies)));

@@ -10,7 +10,6 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Builds gratuitous ARP frames and unsolicited neighbour advertisements for a service IP. */
 public final class Announcements {
@@ -48,7 +47,6 @@ public final class Announcements {
   }
 
   /** Returns one round; {@code router} sets the Router flag, for a link that forwards IPv6. */
-  @Internal
   public static List<byte[]> frames(InetAddress ip, MacAddress mac, boolean router) {
     return switch (ip) {
       case Inet4Address v4 ->

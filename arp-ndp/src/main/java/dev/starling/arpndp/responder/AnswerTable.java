@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable table of one link's MAC address, service IPs, owned IPs and witnesses. */
@@ -95,13 +94,11 @@ public final class AnswerTable {
   }
 
   /** This table for a link that does or does not forward IPv6. */
-  @Internal
   public AnswerTable withRouter(boolean forwards) {
     return new AnswerTable(mac, addresses, roles, index, proxied, forwards);
   }
 
   /** Returns a copy that proxies exactly these IPs, ignoring owned and non-service IPs. */
-  @Internal
   public AnswerTable withProxied(Map<InetAddress, MacAddress> hosts) {
     if (hosts.isEmpty()) {
       return new AnswerTable(mac, addresses, roles, index, null, router);

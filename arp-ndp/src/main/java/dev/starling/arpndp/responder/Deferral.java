@@ -4,14 +4,12 @@ import dev.starling.arpndp.wire.MacAddress;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The service IPs that a responder does not defend against the probes of peer speakers. A probe
  * without a routable source address is answered: its sender is in no better state. Immutable; a
  * look-up allocates nothing.
  */
-@Internal
 public final class Deferral {
   /** Answers every probe. */
   public static final Deferral NONE = new Deferral(Set.of(), Set.of(), Set.of());

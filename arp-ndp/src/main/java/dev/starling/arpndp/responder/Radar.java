@@ -2,7 +2,6 @@ package dev.starling.arpndp.responder;
 
 import dev.starling.arpndp.wire.MacAddress;
 import java.net.InetAddress;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Receives the address claims and probe replies seen on a link. Called on the capture thread; must
@@ -51,6 +50,5 @@ public interface Radar {
   /**
    * A neighbour that {@link Responder#expectReply} named has replied to this link from {@code mac}.
    */
-  @Internal
   default void probeAnswered(InetAddress neighbour, MacAddress mac) {}
 }

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +86,6 @@ public final class Responder {
    *
    * @param sender takes a buffer, which it must not keep, and the length of the reply
    */
-  @Internal
   public void answerRecent(ObjIntConsumer<byte[]> sender) {
     byte[] scratch = new byte[UnansweredRequests.KEPT_BYTES];
     byte[] out = new byte[LONGEST_ANSWER];
@@ -100,7 +98,6 @@ public final class Responder {
   }
 
   /** Whether a request has lacked only the permit, and that has returned; true once. */
-  @Internal
   public boolean pollEndedLapse() {
     if (!lapsed || !isPermitted(permitUntilNanos.getAsLong(), clock.getAsLong())) {
       return false;
@@ -110,7 +107,6 @@ public final class Responder {
   }
 
   /** Reports later replies from {@code neighbour} to the {@link Radar}. */
-  @Internal
   public void expectReply(InetAddress neighbour) {
     replies.expect(neighbour);
   }
@@ -119,13 +115,11 @@ public final class Responder {
    * Passes on a few of the machines that have sent a request, other ones with each call. None is a
    * witness or has a service IP. For one thread.
    */
-  @Internal
   public void nextAskers(BiConsumer<InetAddress, MacAddress> probe) {
     askers.nextTurn(probe);
   }
 
   /** Adds a neighbour that the kernel has resolved to those of {@link #nextAskers}. */
-  @Internal
   public void addNeighbour(InetAddress address, MacAddress mac) {
     if (mac.isUnicast() && !published.names(address)) {
       askers.addKnown(address, mac);
@@ -136,19 +130,16 @@ public final class Responder {
    * Begins or ends a survey, which lasts a second at most. Meanwhile a reply to this link about an
    * owned IP goes to {@link Radar#probeAnswered}, and is no claim.
    */
-  @Internal
   public void surveying(boolean begins) {
     replies.surveying(begins);
   }
 
   /** Sets which probes of peers go unanswered, with effect from the next frame. */
-  @Internal
   public void defer(Deferral next) {
     deferral = next;
   }
 
   /** Counts these MAC addresses as the link's own: balance-alb writes them into its ARP replies. */
-  @Internal
   public void bondPorts(Set<MacAddress> macs) {
     bondPorts = macs.stream().mapToLong(MacAddress::value).toArray();
   }

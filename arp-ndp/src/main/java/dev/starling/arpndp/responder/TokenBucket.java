@@ -1,7 +1,6 @@
 package dev.starling.arpndp.responder;
 
 import java.time.Duration;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A rate limiter that stores only the time at which the bucket is full again (the virtual
@@ -24,7 +23,6 @@ public final class TokenBucket {
   }
 
   /** A full bucket that regains one token in each {@code interval}. */
-  @Internal
   public TokenBucket(Duration interval, int burst) {
     if (!interval.isPositive() || burst < 1) {
       throw new IllegalArgumentException("the rate and the burst must be positive");

@@ -15,7 +15,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Builds ARP and NDP probes. A witness's reply proves that the link works both ways. */
 public final class WitnessProbe {
@@ -47,14 +46,12 @@ public final class WitnessProbe {
    * Returns the same probe as a unicast to {@code to}, as a kernel confirms a neighbour (RFC 1122
    * section 2.3.2.1, RFC 4861 section 7.3.3). No other host on the segment has to look at it.
    */
-  @Internal
   public static Optional<byte[]> unicastFrame(
       InetAddress witness, MacAddress to, MacAddress mac, Collection<? extends InetAddress> own) {
     return frame(witness, mac, own).map(frame -> unicast(frame, witness, to, mac));
   }
 
   /** Returns a unicast probe from which the router learns that {@code source} has {@code mac}. */
-  @Internal
   public static byte[] unicastFrom(
       InetAddress source, InetAddress router, MacAddress to, MacAddress mac) {
     byte[] frame =

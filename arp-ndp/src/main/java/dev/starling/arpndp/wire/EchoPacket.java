@@ -3,7 +3,6 @@ package dev.starling.arpndp.wire;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The ICMP echo messages of one sender (RFC 792; RFC 4443, section 4), as a raw socket writes and
@@ -11,7 +10,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  *
  * @param token random, so that only a host that has seen a request can reply
  */
-@Internal
 public record EchoPacket(boolean ipv6, long token) {
   private static final int HEADER_BYTES = 8;
   private static final int BYTES = HEADER_BYTES + 2 * Long.BYTES;

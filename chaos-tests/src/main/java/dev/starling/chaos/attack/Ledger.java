@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * What a speaker has counted at one moment, as its pages tell. This is the one place of the attacks
@@ -52,7 +51,6 @@ public record Ledger(SortedMap<String, Long> series, JsonNode counts) {
   }
 
   /** The same for the speaker in any namespace. */
-  @Internal
   public static String page(Namespace node, String path) {
     return node.call(() -> get(path));
   }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,13 +87,11 @@ public final class KubeCluster implements AutoCloseable {
   }
 
   /** The same with the control plane on so many nodes, beginning with the service IPs' owner. */
-  @Internal
   public static KubeCluster start(KubeClusterSetup setup, int controlNodes, PodNetwork pods) {
     return start(setup, controlNodes, pods, List.of());
   }
 
   /** The same without the nodes {@code later}, which are unknown until they {@link #join}. */
-  @Internal
   public static KubeCluster start(
       KubeClusterSetup setup, int controlNodes, PodNetwork pods, List<String> later) {
     KubeFolder folder = KubeFolder.make(setup.plane().tools());
@@ -137,7 +134,6 @@ public final class KubeCluster implements AutoCloseable {
   }
 
   /** Returns the names of the nodes that have power. */
-  @Internal
   public List<String> running() {
     return nodes.values().stream().filter(KubeNode::isRunning).map(KubeNode::name).toList();
   }
@@ -182,7 +178,6 @@ public final class KubeCluster implements AutoCloseable {
    * Boots a node of a {@link PodNetwork#CALICO} cluster. Its tunnel stays down until {@code
    * beforeTunnel} has run, which begins once the node is ready.
    */
-  @Internal
   public void join(String name, Runnable beforeTunnel) {
     if (pods != PodNetwork.CALICO) {
       throw new IllegalStateException("the Pod network " + pods + " has no late tunnel");
@@ -201,7 +196,6 @@ public final class KubeCluster implements AutoCloseable {
   }
 
   /** Sets {@code NetworkUnavailable} as Calico's Pod does when it starts or stops. */
-  @Internal
   public void reportPlugin(String name, boolean up) {
     String patch =
         """

@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A real node: containerd, runc, kubelet, and kube-proxy if wanted, in a network namespace. It ends
@@ -145,7 +144,6 @@ public final class KubeNode {
   }
 
   /** Returns the script that connects the node to the Pods of the others in each boot. */
-  @Internal
   public Path podNetwork() {
     return folder.resolve("pod-network");
   }

@@ -2,10 +2,8 @@ package dev.starling.chaos.kube;
 
 import dev.starling.chaos.netns.Plan;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** How a node reaches the Pods of the others. */
-@Internal
 public enum PodNetwork {
   /** By routes to the nodes' addresses. */
   ROUTED,

@@ -4,7 +4,6 @@ import dev.starling.chaos.nodes.LogEvent;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * What the speakers logged while nothing was broken, summed over all nodes.
@@ -14,7 +13,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param views views that were installed
  * @param claims claims of a service IP
  */
-@Internal
 public record FalseFailovers(long suspicions, long byHostProbe, long views, long claims) {
   /** Counts the events of each node. */
   public static FalseFailovers in(Map<String, List<LogEvent>> events) {

@@ -13,13 +13,11 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The logs in the folders of this JVM's labs. A test often closes its lab before the failure is
  * reported, so the logs of a closed lab stay in memory.
  */
-@Internal
 public final class LabLogs {
   private static final int FILES_MAX = 100;
   private static final int BYTES_MAX = 512 << 10;

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The machines and the switch between them: a bridge in a namespace of its own, a namespace for
@@ -130,7 +129,6 @@ public final class Network {
   }
 
   /** The hardware address that the kernel gave a node's card on the network behind. */
-  @Internal
   public String macBehind(String node) {
     byte[] address =
         node(node).call(() -> NetworkInterface.getByName(BACK_CARD).getHardwareAddress());
@@ -258,7 +256,6 @@ public final class Network {
   }
 
   /** The port of {@code node} keeps its carrier, but passes nothing while {@code wait} runs. */
-  @Internal
   public void silence(String node, Runnable wait) {
     try (Command end = armRules()) {
       rule(mute(node) + deafen(node));

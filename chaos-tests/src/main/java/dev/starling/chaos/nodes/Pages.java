@@ -6,10 +6,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Fetches single pages from the HTTP port of the speaker in a namespace. */
-@Internal
 public final class Pages {
   private static final int HTTP_PORT = 7473;
   private static final int HTTP_LIMIT_MILLIS = 3_000;

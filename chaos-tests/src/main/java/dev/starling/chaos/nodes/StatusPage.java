@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Reads a speaker's status page from inside its namespace, again and again: a long page less often,
@@ -51,7 +50,6 @@ public final class StatusPage implements AutoCloseable {
   }
 
   /** Returns when the speaker last applied its settings file, or empty before its first answer. */
-  @Internal
   public String settingsLoadedAt() {
     return NodeStatus.settingsLoadedAt(lastText);
   }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The table at the end: medians of every fault and family; lost probes with the most behind. */
 public final class Summary {
@@ -46,7 +45,6 @@ public final class Summary {
   }
 
   /** The table of the time to the first announcement of the IPv4 address, over all runs. */
-  @Internal
   public static List<String> percentiles(Screen screen, Report report) {
     List<String> lines = new ArrayList<>();
     lines.add(screen.dim(percentileRow("fault", Stream.of("p50", "p90", "p99", "longest"))));

@@ -1,11 +1,9 @@
 package dev.starling.speaker.cli;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** A subcommand. */
-@Internal
 public interface Command {
   /** What it is called by. */
   String name();

@@ -3,12 +3,10 @@ package dev.starling.speaker.cli;
 import dev.starling.speaker.manifest.StaticPod;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** The settings file of a command line that names none. */
-@Internal
 public record DefaultFile(Path path) {
   /** Where the systemd unit has it. */
   static final DefaultFile STANDARD = new DefaultFile(Path.of("/etc/starling/starling.yaml"));

@@ -19,7 +19,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,7 +78,6 @@ public final class Starling {
   }
 
   /** Returns the command {@code kubectl starling}, which runs the program {@code kubectl}. */
-  @Internal
   public Starling asPlugin(String kubectl) {
     return new Starling(this, kubectl);
   }
@@ -91,7 +89,6 @@ public final class Starling {
   }
 
   /** Returns the commands and their options, from which the manual page is generated. */
-  @Internal
   public CommandLine model() {
     String[] versionLines = {"starling " + version, "commit " + commit()};
     CommandSpec root = spec(plugin ? KubectlPlugin.NAME : "starling").version(versionLines);

@@ -10,10 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Where {@code starling status} looks for a speaker if the command line names none. */
-@Internal
 public final class StatusAddresses {
   public static final String DEFAULT = "127.0.0.1:7473";
 

@@ -2,9 +2,7 @@
  * The checks of {@code starling doctor}: pure functions from facts to findings. A fault that breaks
  * clients also belongs in ClientPathAudit, and needs a row in DoctorVerdictTest.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.doctor;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,9 +4,7 @@
  * <p>The protocol is undocumented, but {@code frr-reload.py} takes half a second, and a route must
  * follow a health check within 100 ms.
  */
-@Internal
 @NullMarked
 package dev.starling.frr.vty;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -8,9 +8,7 @@
  * that removal to remember the Service's name. A speaker that needs the IP removes the entry by the
  * same rule. An address of spec.externalIPs takes the same path.
  */
-@Internal
 @NullMarked
 package dev.starling.ipam.claims;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -25,7 +25,6 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -185,7 +184,6 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /** Returns when the server last sent anything over the connection of the watches. */
-  @Internal
   public OptionalLong heardNanos() {
     ApiClient client = monitor.current();
     return client.wasHeard() ? OptionalLong.of(client.heardNanos()) : OptionalLong.empty();
@@ -195,7 +193,6 @@ public final class ApiConnection implements AutoCloseable {
    * Sets what runs when {@link #heardNanos} or the state of a watch has changed. It runs on any
    * thread, and must not block.
    */
-  @Internal
   public void onActivity(Runnable listener) {
     activity = listener;
   }
@@ -205,7 +202,6 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /** Asks the server for a response, which shows in {@link #heardNanos}. Does not block. */
-  @Internal
   public void probe() {
     monitor.probe();
   }
@@ -300,7 +296,6 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /** Returns a one-line description of an exception. */
-  @Internal
   public static String reason(Throwable why) {
     if (why instanceof JsonEOFException) {
       return "the response was truncated";

@@ -2,7 +2,6 @@ package dev.starling.speaker.kube;
 
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,7 +9,6 @@ import org.slf4j.LoggerFactory;
  * Logs the start and the end of an API server outage once for all watched kinds. Refusals are
  * tracked separately, so that a permanently forbidden kind does not hide an outage. Thread-safe.
  */
-@Internal
 public final class ApiHealth {
   private static final Logger LOG = LoggerFactory.getLogger(ApiHealth.class);
   private static final long NANOS_PER_MILLI = 1_000_000;

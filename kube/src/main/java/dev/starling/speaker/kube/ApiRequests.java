@@ -15,11 +15,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Sends single requests, as opposed to watches. */
-@Internal
 public final class ApiRequests implements ApiCalls {
   private final ApiConnection api;
   private final KubeTimes times;

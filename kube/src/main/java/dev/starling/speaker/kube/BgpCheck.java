@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +12,6 @@ import org.slf4j.LoggerFactory;
  * Warns a speaker without BGP once at start-up if MetalLB has BGPAdvertisements. A missing
  * permission or CRD ends the check silently. {@link #findsNone} repeats the check on demand.
  */
-@Internal
 public final class BgpCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpCheck.class);
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);

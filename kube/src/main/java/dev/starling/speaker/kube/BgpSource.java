@@ -22,7 +22,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,6 @@ import org.slf4j.LoggerFactory;
  * Watches MetalLB's BGP objects and the password Secrets that this node needs. Each watch stands
  * alone: one that has no answer holds no other back, and its cached objects stay in force.
  */
-@Internal
 public final class BgpSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpSource.class);
   private static final long CLOSE_MILLIS = 1_000;

@@ -3,7 +3,6 @@ package dev.starling.speaker.kube;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param single the name of the one object to get instead of listing, or null
  * @param optional whether a 404, as for a missing CRD, counts as an empty collection
  */
-@Internal
 public record KubeResource<T>(
     String name,
     String path,

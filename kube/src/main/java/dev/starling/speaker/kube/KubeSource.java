@@ -31,7 +31,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,13 +49,13 @@ public final class KubeSource implements AutoCloseable {
    * The memory limit for Services. All kinds together get 36/64 of the heap. The young generation
    * may take 16/64 (see bin/starling), and the rest is for snapshots and plans.
    */
-  @Internal public static final long SERVICES_BYTES = HeapShare.of64(12);
+  public static final long SERVICES_BYTES = HeapShare.of64(12);
 
-  @Internal public static final long SLICES_BYTES = HeapShare.of64(6);
-  @Internal public static final long NODES_BYTES = HeapShare.of64(9);
+  public static final long SLICES_BYTES = HeapShare.of64(6);
+  public static final long NODES_BYTES = HeapShare.of64(9);
 
   /** The limit for each of Pods, IPAddressPools and L2Advertisements. */
-  @Internal public static final long OTHERS_BYTES = HeapShare.of64(3);
+  public static final long OTHERS_BYTES = HeapShare.of64(3);
 
   private static final long BURST_MILLIS = 500;
 
@@ -188,7 +187,6 @@ public final class KubeSource implements AutoCloseable {
    * Lets a few snapshots follow one another without a rest. A new Service changes twice or more
    * before it can be announced, and would otherwise wait after each. Call it before {@link #start}.
    */
-  @Internal
   public void allowBursts() {
     rest = new RestBudget(BURST_MILLIS);
   }
@@ -197,7 +195,6 @@ public final class KubeSource implements AutoCloseable {
    * Sets what runs when a kind of {@link #kindsOfSnapshot} changes its state, its error, or whether
    * objects are left out. It runs on any thread, and must not block.
    */
-  @Internal
   public void onStatusChange(Runnable listener) {
     statusListener = listener;
   }
@@ -206,7 +203,6 @@ public final class KubeSource implements AutoCloseable {
    * Returns each kind as it is now, and as it was for the last snapshot that was delivered. A fault
    * thus shows at once, and stays until the listener has the objects that the fault was hiding.
    */
-  @Internal
   public List<KindStatus> kindsOfSnapshot() {
     return Stream.concat(kinds().stream(), deliveredKinds.stream()).toList();
   }
@@ -221,7 +217,6 @@ public final class KubeSource implements AutoCloseable {
   }
 
   /** Returns the last known slices of all Services that have a cluster IP. */
-  @Internal
   public List<CountedSlice> slices() {
     lock.lock();
     try {

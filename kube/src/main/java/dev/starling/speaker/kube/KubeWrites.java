@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link KubeWriter}, with the watches of the status objects and the Secret that it writes. */
@@ -57,7 +56,6 @@ public final class KubeWrites implements AutoCloseable {
    * that {@link #watchOrphans} selects: one {@code ServiceBGPStatus} for each node and Service is
    * too many for every speaker to cache.
    */
-  @Internal
   public KubeWrites(
       ApiConnection api,
       KubeTimes times,
@@ -114,7 +112,6 @@ public final class KubeWrites implements AutoCloseable {
    * Has the leader watch the {@code ServiceBGPStatus} objects of nodes outside its view. Each
    * change of the view costs a list, so call this every few seconds and not at each change.
    */
-  @Internal
   public synchronized void watchOrphans(Members members) {
     String living =
         members.nodes().stream().map(StatusNames::label).collect(Collectors.joining(","));

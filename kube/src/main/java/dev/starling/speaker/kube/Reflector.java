@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * relists if the server is behind. Informers build whole objects first, so 5,000 Nodes would not
  * fit the heap.
  */
-@Internal
 public final class Reflector<T> implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Reflector.class);
   private static final long NANOS_PER_MILLI = 1_000_000;

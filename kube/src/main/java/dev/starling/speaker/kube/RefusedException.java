@@ -2,7 +2,6 @@ package dev.starling.speaker.kube;
 
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import java.io.IOException;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The API server responded with an error status. */
 public final class RefusedException extends IOException {
@@ -13,7 +12,6 @@ public final class RefusedException extends IOException {
 
   private final transient ApiStatus status;
 
-  @Internal
   public RefusedException(ApiStatus status) {
     super(
         status.text().startsWith(Integer.toString(status.code()))
@@ -27,7 +25,6 @@ public final class RefusedException extends IOException {
   }
 
   /** Whether retries will fail until an operator acts, as with a missing permission. */
-  @Internal
   public boolean isFinal() {
     int code = status.code();
     return code >= CLIENT_ERRORS && code < SERVER_ERRORS && code != TIMEOUT && code != THROTTLED;

@@ -12,7 +12,6 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,6 @@ public final class SecretWatch implements AutoCloseable {
   private volatile @Nullable Trouble seen;
 
   /** Why a generating watch has no key to hand out. */
-  @Internal
   public sealed interface Trouble {
     /** The Secret does not exist. */
     record Missing() implements Trouble {}
@@ -87,7 +85,6 @@ public final class SecretWatch implements AutoCloseable {
   }
 
   /** Creates a watch that also writes a new key whenever the Secret exists and has none. */
-  @Internal
   public static SecretWatch generating(
       ApiConnection api,
       String namespace,
@@ -107,7 +104,6 @@ public final class SecretWatch implements AutoCloseable {
   }
 
   /** Returns why there is no key; null if nothing is wrong, or the watch is not generating. */
-  @Internal
   public @Nullable Trouble trouble() {
     if (generator == null) {
       return null;

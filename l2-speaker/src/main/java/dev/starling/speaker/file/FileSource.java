@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,25 +110,21 @@ public final class FileSource {
   }
 
   /** Keeps accepted settings in {@code next}, and starts with those if the file has faults. */
-  @Internal
   public void backUpTo(SettingsBackup next) {
     backup = next;
   }
 
   /** Returns all settings of the last {@link Outcome.Applied}. */
-  @Internal
   public SpeakerSettings inForce() {
     return Objects.requireNonNull(config, "no settings are in force");
   }
 
   /** Returns the last good keys of the key file; none if it has been empty since the start. */
-  @Internal
   public List<KeyText> keys() {
     return keys;
   }
 
   /** Whether the files have faults now. */
-  @Internal
   public boolean isRefused() {
     return !faults.isEmpty();
   }
@@ -139,7 +134,6 @@ public final class FileSource {
    * a change of them: a write in place awaits its second look, or the files are refused, perhaps
    * for the permissions of a program.
    */
-  @Internal
   public Set<Path> pathsAtRest() {
     List<WatchedFile> files = new ArrayList<>(passwords.files());
     files.add(configFile);

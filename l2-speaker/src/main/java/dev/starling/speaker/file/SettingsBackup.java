@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Optional;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * change would stop them all at the next power outage. A new Pod has no backup, so that a rollout
  * stops at its first Pod. A graceful node shutdown replaces the Pod, and so loses the backup too.
  */
-@Internal
 public final class SettingsBackup {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsBackup.class);
 

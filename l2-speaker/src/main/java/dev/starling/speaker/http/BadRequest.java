@@ -1,9 +1,6 @@
 package dev.starling.speaker.http;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /** A wrong query. The client gets status 400, and the message as the field {@code error}. */
-@Internal
 public final class BadRequest extends RuntimeException {
   /** The message names the parameter and what is wrong with it. */
   public BadRequest(String message) {

@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Refuses DNS rebinding: a web page that points its own name at the speaker, to read it through the
@@ -16,7 +15,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param node this node's name
  * @param hosts the setting {@code http.hosts}, in lower case and without a final dot
  */
-@Internal
 public record HostGuard(String node, List<String> hosts) {
   public static final HostGuard DEFAULT = new HostGuard("localhost", List.of());
 

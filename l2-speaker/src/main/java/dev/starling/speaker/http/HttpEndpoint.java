@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +76,6 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   /** Also serves {@code routes}, by path, and asks {@code guard} which names a browser may use. */
-  @Internal
   public static HttpEndpoint start(
       InetSocketAddress address,
       NodePages sources,
@@ -93,13 +91,11 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   /** Serves the pages of a speaker that cannot start yet: healthy, not ready, and the cause. */
-  @Internal
   public static HttpEndpoint startWaiting(InetSocketAddress address, Supplier<Problem> cause) {
     return startWaiting(address, cause, HostGuard.DEFAULT);
   }
 
   /** Like {@link #startWaiting(InetSocketAddress, Supplier)}, with the settings' host names. */
-  @Internal
   public static HttpEndpoint startWaiting(
       InetSocketAddress address, Supplier<Problem> cause, HostGuard guard) {
     return serve(address, () -> guard, uri -> answerWhileWaiting(uri.getPath(), cause.get()));

@@ -3,10 +3,8 @@ package dev.starling.speaker.http;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The sources of one speaker's own pages, under the rules of {@link HttpSources}. */
-@Internal
 public record NodePages(
     Supplier<Health> health,
     Supplier<Health> readiness,

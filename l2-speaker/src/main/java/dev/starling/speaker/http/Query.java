@@ -4,11 +4,9 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a request. Of two with one name, the last counts. */
-@Internal
 public final class Query {
   private final Map<String, String> parameters;
 

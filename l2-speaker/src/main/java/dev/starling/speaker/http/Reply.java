@@ -5,14 +5,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * An HTTP response.
  *
  * @param length in bytes; 0 for a body that is sent in chunks as it is made
  */
-@Internal
 public record Reply(int code, String type, int length, Body body) {
   static final String JSON = "application/json";
   private static final String TEXT = "text/plain; charset=utf-8";

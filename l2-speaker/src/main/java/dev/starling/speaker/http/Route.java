@@ -1,9 +1,6 @@
 package dev.starling.speaker.http;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /** A read-only HTTP route. It is called on the server's threads, several at once. */
-@Internal
 @FunctionalInterface
 public interface Route {
   /**

@@ -11,14 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.event.Level;
 
 /**
  * Replaces the lines of repeated short lapses, of the lease or of a peer, by a summary each minute.
  * A lapse that lasts, or during which anything else happens, is logged in full. For one thread.
  */
-@Internal
 public final class LapseSummary {
   private static final int LOGGED_MAX = 3;
   private static final long PERIOD_NANOS = 60_000_000_000L;

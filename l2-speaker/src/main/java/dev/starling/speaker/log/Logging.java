@@ -9,7 +9,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -83,7 +82,6 @@ public final class Logging {
   }
 
   /** Writes a line of a failed start to standard error, where the journal takes it for an error. */
-  @Internal
   public static void printFault(String line) {
     System.err.println(JournalLayout.isWanted() ? "<3>" + line : line);
   }

@@ -4,7 +4,6 @@ import dev.starling.speaker.core.Note;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -44,7 +43,6 @@ public final class NoteLog {
   }
 
   /** Writes a line that is no note of the core, or counts it. */
-  @Internal
   public void write(NoteLine line, long nowNanos) {
     settle(nowNanos);
     if (!logger.isEnabledForLevel(line.level())) {

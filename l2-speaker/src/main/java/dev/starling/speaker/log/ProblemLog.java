@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -14,7 +13,6 @@ import org.slf4j.event.Level;
  * Logs when a problem begins and ends. Cause and peer identify a problem. A token bucket limits the
  * lines; a line over the limit is written later if it is still true. For one thread.
  */
-@Internal
 public final class ProblemLog {
   static final int BURST_LINES = 32;
   static final long NANOS_PER_LINE = 2_000_000_000L;

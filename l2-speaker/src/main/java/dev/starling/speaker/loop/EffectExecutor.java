@@ -11,11 +11,9 @@ import dev.starling.speaker.core.restart.RestartState;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the core's effects in order, on the loop's thread. */
-@Internal
 public final class EffectExecutor {
   private final LinkOutput ports;
   private final Consumer<Effect.ConfigureLinks> configureLinks;

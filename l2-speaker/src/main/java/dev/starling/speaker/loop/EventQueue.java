@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * full, and counted otherwise, so that a storm of frames leaves room for what must not be lost. An
  * event of the latter kind that finds the queue full breaks an invariant.
  */
-@Internal
 public final class EventQueue {
   /** How many items wait at most. */
   static final int CAPACITY = 10_000;

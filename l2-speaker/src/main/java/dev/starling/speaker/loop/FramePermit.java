@@ -1,7 +1,6 @@
 package dev.starling.speaker.loop;
 
 import java.util.function.LongSupplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Until when frames may be sent. Whoever is alone has a permit without an end, for there is nobody
@@ -9,7 +8,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * its capture answers what has piled up before the loop has looked. So that permit ends unless the
  * loop goes on turning.
  */
-@Internal
 public final class FramePermit implements LongSupplier {
   /** How long the loop may stand still: twice its longest rest. */
   static final long LONE_NANOS = 500_000_000L;

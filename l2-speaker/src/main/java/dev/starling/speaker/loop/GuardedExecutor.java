@@ -5,14 +5,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Runs tasks on one daemon thread, and reports every exception as a fatal error. A plain scheduled
  * executor would swallow it and stop repeating the task. Tasks that arrive after {@link #close} are
  * discarded.
  */
-@Internal
 public final class GuardedExecutor implements Executor, AutoCloseable {
   private final ScheduledThreadPoolExecutor thread;
   private final Consumer<Throwable> fatalErrors;

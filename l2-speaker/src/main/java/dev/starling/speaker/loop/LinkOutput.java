@@ -6,10 +6,8 @@ import dev.starling.speaker.core.Effect;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The frame operations that the loop performs on links. None of them may block. */
-@Internal
 public interface LinkOutput {
   /** Answers for exactly these IPs on each link. */
   void publish(SortedMap<String, SortedSet<ServiceIp>> answers);

@@ -21,7 +21,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * performs the effects in their order. Looks at the permit before each step, when the membership
  * reports its end or return, and every {@link #REST_NANOS} while it is not held.
  */
-@Internal
 public final class Loop {
   /** How long the loop rests without a permit, in case the report of its return is lost. */
   static final long REST_NANOS = 250_000_000;

@@ -11,10 +11,8 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What the membership tells, as events. An outsider repeats itself, so that may be lost. */
-@Internal
 public final class MembershipEvents implements Membership.Listener {
   private final EventQueue queue;
   private final Consumer<View> onView;

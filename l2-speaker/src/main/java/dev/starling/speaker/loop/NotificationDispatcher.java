@@ -5,14 +5,12 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Hands the core's notes to a listener on another thread, because formatting a log line costs more
  * than sending a frame. A note that finds the queue full is counted as lost.
  */
-@Internal
 public final class NotificationDispatcher implements AutoCloseable {
   private static final int NOTES_MAX = 16_384;
   private static final long LOOK_MILLIS = 250;

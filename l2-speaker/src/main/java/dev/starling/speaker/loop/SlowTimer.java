@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The thread "timer", which runs the speaker's slow polls in one wake-up. A task must end within a
  * fraction of the interval, because the {@link Watchdog} is one of them. Runs that a pause of the
  * process has cost are not made up. Thread-safe.
  */
-@Internal
 public final class SlowTimer implements AutoCloseable {
   /** The time between two runs of the tasks. */
   public static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -2,13 +2,11 @@ package dev.starling.speaker.loop;
 
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Ends a speaker whose loop is stuck, for example on a card that accepts no more frames. Its
  * membership would go on answering heartbeats, so no peer would take over its IPs.
  */
-@Internal
 public final class Watchdog {
   /** The looks without a turn of the loop that end the speaker, one in each second. */
   static final int LOOKS = 10;

@@ -16,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param subnets those in which the node has an address, by link
  * @param deadNodes null for a speaker that ignores dead nodes
  */
-@Internal
 public record EdgeCounters(
     List<MetricSources.Count> answered,
     List<MetricSources.Count> dropped,

@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,6 @@ public final class SpeakerMetrics {
   }
 
   /** Reads the status and the counters at each scrape. */
-  @Internal
   public SpeakerMetrics(Supplier<NodeStatus> status, Supplier<EdgeCounters> edges) {
     this(() -> Scrape.of(status.get(), edges.get()));
   }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A Kubernetes Service, whether or not it is announced.
@@ -17,7 +16,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param ips as its status spells them
  * @param reason why the plan leaves it out; empty if it does not
  */
-@Internal
 public record ClusterService(
     String name,
     List<String> ips,

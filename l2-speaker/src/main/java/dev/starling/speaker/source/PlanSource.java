@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,17 +47,14 @@ public interface PlanSource extends AutoCloseable {
   default void watch(Consumer<String> key, BooleanSupplier keyConverged) {}
 
   /** Returns why the source cannot keep a key for new speakers. It must not block. */
-  @Internal
   default List<Problem> keyProblems() {
     return List.of();
   }
 
   /** Gives {@code deadNodes} the API server and its snapshots. Call it before {@link #watch}. */
-  @Internal
   default void supply(DeadNodes deadNodes) {}
 
   /** Gives {@code deadPods} the nodes and the endpoints. Call it before {@link #watch}. */
-  @Internal
   default void supply(DeadPods deadPods) {}
 
   /**
@@ -66,7 +62,6 @@ public interface PlanSource extends AutoCloseable {
    *
    * @return what asks the source's server for a response, without blocking
    */
-  @Internal
   default Runnable monitor(Consumer<Event> events) {
     return () -> {};
   }
@@ -78,77 +73,63 @@ public interface PlanSource extends AutoCloseable {
   default void ownersChanged(Owners owners) {}
 
   /** Receives each view of the group, on the membership's thread. It must not block. */
-  @Internal
   default void viewInstalled(View view) {}
 
   /** Returns the state of this speaker's allocator, or null without {@code kubernetes.assign}. */
-  @Internal
   default @Nullable AllocatorStatus allocatorStatus() {
     return null;
   }
 
   /** Returns the Services with an IP that no advertisement selects. It must not block. */
-  @Internal
   default List<String> unadvertisedServices() {
     return List.of();
   }
 
   /** Returns why the plan leaves out a Service that nothing else announces, by name. */
-  @Internal
   default Map<String, String> withheldServices() {
     return Map.of();
   }
 
   /** Sets the Warnings that this speaker posts, by Service. It must not block. */
-  @Internal
   default void warn(Map<String, String> texts) {}
 
   /** Returns all Services of a Kubernetes cluster. It must not block. */
-  @Internal
   default List<ClusterService> clusterServices() {
     return List.of();
   }
 
   /** Returns the node whose allocator leads; empty if that is not known, or none assigns. */
-  @Internal
   default String allocatorLeader() {
     return "";
   }
 
   /** Receives each report of BGP, on FRR's thread. It must not block. */
-  @Internal
   default void routesChanged(BgpReport report) {}
 
   /** Returns whether SIGTERM is part of a restart. It may ask a server, for at most 2 s. */
-  @Internal
   default boolean isRestarting() throws InterruptedException {
     return false;
   }
 
   /** Returns whether no later speaker on this node can remove the forwarding rules. */
-  @Internal
   default boolean mustRemoveRules() {
     return false;
   }
 
   /** Applies {@code kubernetes.ping} to all IPs but the reserved ones. Call it after the join. */
-  @Internal
   default void beginPing(Supplier<List<ReservedAddresses.Withheld>> reserved) {}
 
   /** Returns the refused edits of pools, advertisements and BGP objects. It must not block. */
-  @Internal
   default List<Problem> editProblems() {
     return List.of();
   }
 
   /** Returns why an IP answers no ping. It must not block. */
-  @Internal
   default List<Problem> pingProblems() {
     return List.of();
   }
 
   /** Stops keeping the rules for ping. */
-  @Internal
   default void endPing() throws InterruptedException {}
 
   /** Receives each note of the core. */

@@ -14,7 +14,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Suspects dead members, and computes until when this member's own lease is valid.
@@ -55,7 +54,6 @@ public final class Detector {
   }
 
   /** With {@code hostProbe}, the caller must also call {@link #hostRepliesRead}. */
-  @Internal
   public Detector(MemberId self, DetectorSettings settings, boolean hostProbe) {
     this.self = self;
     this.settings = settings;
@@ -77,7 +75,6 @@ public final class Detector {
   }
 
   /** Installs a view with its sequence number, which quorum leases need. */
-  @Internal
   public List<Effect> viewInstalled(
       List<MemberId> view, long sequence, boolean merge, long nowNanos) {
     if (!view.contains(self)) {
@@ -118,7 +115,6 @@ public final class Detector {
   }
 
   /** Makes the lease also depend on the quorum lease that {@code demand} describes. */
-  @Internal
   public void demandQuorum(QuorumDemand demand, long nowNanos) {
     long untilNanos = permitUntilNanos();
     quorum.demand(demand, untilNanos == Long.MAX_VALUE || untilNanos - nowNanos > 0, nowNanos);
@@ -182,7 +178,6 @@ public final class Detector {
    * passes the waiting ones to {@link #receivedRoutine} before each other input. The host probe
    * needs each heartbeat at once, so its caller must offer no batches.
    */
-  @Internal
   public void batchWith(MemberId peer, long nowNanos) {
     Subject subject = subjects.get(peer);
     if (subject != null) {
@@ -196,7 +191,6 @@ public final class Detector {
    *
    * @param arrivedNanos no earlier than its true arrival
    */
-  @Internal
   public List<Effect> receivedRoutine(
       MemberId from, Signal signal, long arrivedNanos, long nowNanos) {
     batchWith(from, nowNanos);
@@ -211,14 +205,12 @@ public final class Detector {
   }
 
   /** Sets the stall policy. With a grace, call {@link #hostReplied} before each {@link #tick}. */
-  @Internal
   public void stallPolicy(StallPolicy policy, long nowNanos) {
     stalls.policy(policy);
     updateLeaseEnd(nowNanos);
   }
 
   /** See {@link dev.starling.membership.Membership#judgeStall}. */
-  @Internal
   public void judgeStall(MemberId member, Stall.Finding finding, long nowNanos) {
     switch (finding) {
       case HOST_ANSWERS -> {
@@ -235,13 +227,11 @@ public final class Detector {
   }
 
   /** {@code member} is leaving the group, so its silence gets no stall grace. */
-  @Internal
   public void leaving(MemberId member) {
     subjects.leaving(member);
   }
 
   /** The local kernel has accepted the {@link Effect.ProbeHost} with this number for sending. */
-  @Internal
   public void hostProbeLeft(long number, long nowNanos) {
     if (!StallProbes.isOwn(number)) {
       hostProbes.sent(number, nowNanos);
@@ -249,7 +239,6 @@ public final class Detector {
   }
 
   /** A kernel has replied to the {@link Effect.ProbeHost} with this number. */
-  @Internal
   public void hostReplied(long number, long nowNanos) {
     subjects.outage.heard(nowNanos);
     hostProbes.replied(number, nowNanos);
@@ -258,7 +247,6 @@ public final class Detector {
   }
 
   /** Whether the caller must read the kernels' replies and call {@link #hostRepliesRead}. */
-  @Internal
   public boolean awaitsHostReplies(long nowNanos) {
     return stalls.awaitsReplies() || hostProbes.isDue(nowNanos);
   }
@@ -269,7 +257,6 @@ public final class Detector {
    *
    * @param all whether {@link #hostReplied} has had each reply that came before {@code nowNanos}
    */
-  @Internal
   public List<Effect> hostRepliesRead(boolean all, long nowNanos) {
     List<Effect> effects = new ArrayList<>();
     for (MemberId silent : hostProbes.step(all, nowNanos, effects)) {
@@ -279,7 +266,6 @@ public final class Detector {
   }
 
   /** Returns the state of the host probe. */
-  @Internal
   public HostProbeStatus<MemberId> hostProbeStatus() {
     return hostProbes.status();
   }
@@ -301,7 +287,6 @@ public final class Detector {
   }
 
   /** Returns the late member that {@code sender} replaces on its node. That is a crash hint. */
-  @Internal
   public Optional<MemberId> replacedBy(MemberId sender) {
     return stalls.lateMembers().stream()
         .filter(late -> late.node() == sender.node() && !late.equals(sender))
@@ -348,7 +333,6 @@ public final class Detector {
    * Cancels this round's check for late acknowledgements if all have arrived and nothing else is
    * pending, so that its tick would do nothing. Calling this is optional, and saves a wake-up.
    */
-  @Internal
   public void cancelIdleCheck() {
     if (acksAwaited && verdicts.isIdle()) {
       acksAwaited = stalls.awaitsReplies() || !subjects.areAtRest();

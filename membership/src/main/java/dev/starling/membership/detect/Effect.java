@@ -3,7 +3,6 @@ package dev.starling.membership.detect;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** An action that the detector's caller carries out. */
 public sealed interface Effect {
@@ -11,7 +10,6 @@ public sealed interface Effect {
   record Send(MemberId to, Signal signal) implements Effect {}
 
   /** Send a heartbeat that {@code to} reads in its next batch. */
-  @Internal
   record SendRoutine(MemberId to, Signal signal) implements Effect {}
 
   /**
@@ -38,21 +36,17 @@ public sealed interface Effect {
   record Knock(MemberId member) implements Effect {}
 
   /** Ping the host of {@code member}. If that is sent, call {@link Detector#hostProbeLeft}. */
-  @Internal
   record ProbeHost(MemberId member, long number) implements Effect {}
 
   /** Notify the speaker that an observed member is late, is stalled, or has ceased to be so. */
-  @Internal
   record StallChanged(Stall stall) implements Effect {}
 
   /**
    * Notify the speaker of the observed members that have answered none of several echo requests.
    */
-  @Internal
   record EchoUnanswered(Set<MemberId> members) implements Effect {}
 
   /** Notify the speaker of a {@link Signal.Dropped}, with the time on this member's clock. */
-  @Internal
   record Dropped(MemberId subject, MemberId observer, long view, long heardNanos)
       implements Effect {}
 }

@@ -1,10 +1,8 @@
 package dev.starling.membership.detect;
 
 import java.util.Arrays;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** When each member of a view was last known to be in it; see {@link QuorumLease}. Immutable. */
-@Internal
 public final class Sightings {
   /** The age of a member that was not seen, or too long ago. */
   static final int UNSEEN = 255;

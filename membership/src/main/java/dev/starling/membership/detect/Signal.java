@@ -1,7 +1,6 @@
 package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** A message between detectors. A signal may be lost, delayed or duplicated without harm. */
 public sealed interface Signal {
@@ -37,19 +36,15 @@ public sealed interface Signal {
    *
    * @param reply whether this answers an offer, and needs no answer itself
    */
-  @Internal
   record HostOffer(boolean reply) implements Signal {}
 
   /** The kernel of {@code subject} has missed a probe: its other observers should probe it too. */
-  @Internal
   record HostCall(MemberId subject) implements Signal {}
 
   /** The kernel of {@code subject} has left several probes of an observer unanswered. */
-  @Internal
   record HostReport(MemberId subject) implements Signal {}
 
   /** A {@link Probe} or an {@link Ack} that carries the evidence for quorum leases. */
-  @Internal
   record Relay(Signal heartbeat, Sightings sightings) implements Signal {}
 
   /**
@@ -58,6 +53,5 @@ public sealed interface Signal {
    * @param view the sequence number of that view
    * @param silentNanos how long ago the observer last heard the subject
    */
-  @Internal
   record Dropped(MemberId subject, long view, long silentNanos) implements Signal {}
 }

@@ -2,9 +2,7 @@
  * Diagnoses why a peer is not in the group, for the operator. Pure. No decision depends on it,
  * because much of the evidence is not authenticated.
  */
-@Internal
 @NullMarked
 package dev.starling.membership.diagnose;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,13 +4,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A second socket on the cluster port, on which no thread waits. It gets the datagrams that begin
  * with {@link #MARK}. One thread may read while another sends. No call follows {@link #close}.
  */
-@Internal
 public interface HeartbeatSocket extends AutoCloseable {
   /** Precedes the sealed frame of a routine heartbeat. No frame has this version. */
   byte MARK = 0x51;

@@ -4,7 +4,6 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jgroups.Address;
 import org.jgroups.Header;
 import org.jgroups.PhysicalAddress;
@@ -36,7 +35,6 @@ public final class HelloHeader extends Header {
    * @param echoes whether {@code echo} is valid
    * @param echo the number of the last hello that the sender has received from the receiver
    */
-  @Internal
   public record Hello(
       ViewId view, int viewSize, PhysicalAddress address, long number, boolean echoes, long echo) {}
 

@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
@@ -98,7 +97,6 @@ public final class JGroupsMembership implements Membership {
   }
 
   /** With {@code fewerObservers}, this speaker accepts {@link Observers#REDUCED} observers. */
-  @Internal
   public JGroupsMembership(Config config, Listener listener, boolean fewerObservers) {
     this(config, listener, fewerObservers, SealedTransport::new);
   }
@@ -126,7 +124,6 @@ public final class JGroupsMembership implements Membership {
    *
    * @param evictEarly the setting {@code detection.hostProbe}
    */
-  @Internal
   public void probeHostsBy(HostProber.Opener opener, boolean evictEarly) {
     evictsEarly = evictEarly;
     prober = new HostProbeSocket(opener);
@@ -138,7 +135,6 @@ public final class JGroupsMembership implements Membership {
    * @param timers if it returns none, a plain Java timer is used
    * @param leaseChanged runs when the lease may have run out or returned, and must not block
    */
-  @Internal
   public void restBy(
       Supplier<Optional<Alarm>> timers, HeartbeatSocket.Opener socket, Runnable leaseChanged) {
     alarms = timers;
@@ -394,7 +390,6 @@ public final class JGroupsMembership implements Membership {
   }
 
   /** Words the remedies for a speaker whose peers come from Kubernetes. */
-  @Internal
   public JGroupsMembership inPod(boolean inPod) {
     this.inPod = inPod;
     return this;

@@ -2,7 +2,6 @@ package dev.starling.membership.seal;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The unencrypted start of a frame, {@value #LENGTH} bytes, big-endian: version (1), key id (4),
@@ -38,7 +37,6 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
   }
 
   /** Returns the header, unauthenticated, if the {@code length} bytes have a frame's shape. */
-  @Internal
   public static Optional<FrameHeader> peek(byte[] datagram, int offset, int length) {
     return length >= OVERHEAD && datagram[offset] == VERSION
         ? Optional.of(read(datagram, offset))
@@ -46,7 +44,6 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
   }
 
   /** Returns by how many seconds the sender's clock was ahead of {@code nowUnixSeconds}. */
-  @Internal
   public int secondsAheadOf(long nowUnixSeconds) {
     return unixSeconds - (int) nowUnixSeconds;
   }

@@ -12,7 +12,6 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Authenticates and decrypts frames. Any input gives an {@link Opened}, never an exception. The
@@ -20,7 +19,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  */
 public final class Opener {
   /** How far a sender's clock may differ from this host's, at the first frame of its session. */
-  @Internal public static final long CLOCK_TOLERANCE_SECONDS = 60;
+  public static final long CLOCK_TOLERANCE_SECONDS = 60;
 
   private final long ownSession;
   private final byte[] cluster;

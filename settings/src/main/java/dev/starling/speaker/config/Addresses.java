@@ -5,11 +5,9 @@ import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads addresses. Null means that a value is absent or has a noted fault. */
-@Internal
 public final class Addresses {
   private static final String WANTED =
       "an IPv4 or IPv6 address, such as 192.0.2.10 or 2001:db8::10";

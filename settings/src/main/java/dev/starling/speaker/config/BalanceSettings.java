@@ -1,7 +1,6 @@
 package dev.starling.speaker.config;
 
 import dev.starling.speaker.core.balance.Balance;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The setting {@code balance} of a service that has it on.
@@ -9,5 +8,4 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param impliesAddress whether the service has {@code address: owner} only because of it
  * @param impliesDrain whether the service has its drain time only because of it
  */
-@Internal
 public record BalanceSettings(Balance.Group group, boolean impliesAddress, boolean impliesDrain) {}

@@ -7,11 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Reads values of the command line, and of annotations, by the rules of the settings file. */
-@ApiStatus.Internal
 public final class CommandValues {
   private CommandValues() {}
 

@@ -8,7 +8,6 @@ import dev.starling.speaker.config.yaml.YamlTree;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a speaker's YAML file. Never throws, whatever the file holds. */
@@ -23,7 +22,6 @@ public final class ConfigFile {
    * @param kubernetes whether the file has that section, so that its key file is a Secret
    * @param config all settings; null if the file has faults
    */
-  @ApiStatus.Internal
   public record Reading(
       List<Fault> faults,
       @Nullable String keyFile,
@@ -54,25 +52,21 @@ public final class ConfigFile {
   }
 
   /** As {@link #read(byte[], Surroundings)}, of decoded text. */
-  @ApiStatus.Internal
   public static Reading read(String content, Surroundings host) {
     return read(content, false, host, null, Variables.NONE);
   }
 
   /** As {@link #parse(byte[], Surroundings)}, with all settings. */
-  @ApiStatus.Internal
   public static Reading read(byte[] content, Surroundings host) {
     return read(content, host, null);
   }
 
   /** As {@link #read(byte[], Surroundings)}, with the value of {@code STARLING_FRR_SOCKETS}. */
-  @ApiStatus.Internal
   public static Reading read(byte[] content, Surroundings host, @Nullable String frrSockets) {
     return read(content, host, frrSockets, Variables.NONE);
   }
 
   /** As {@link #read(byte[], Surroundings, String)}, with the variables that give defaults. */
-  @ApiStatus.Internal
   public static Reading read(
       byte[] content, Surroundings host, @Nullable String frrSockets, Variables variables) {
     if (content.length > Settings.MAX_FILE_BYTES) {
@@ -107,7 +101,6 @@ public final class ConfigFile {
   }
 
   /** Returns the names in {@code peers}, even of a file with faults. */
-  @ApiStatus.Internal
   public static List<String> nodeNames(byte[] content) {
     Faults ignored = new Faults();
     YamlNode root =

@@ -1,14 +1,12 @@
 package dev.starling.speaker.config;
 
 import java.time.Duration;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The section {@code connections}.
  *
  * @param drain zero is off
  */
-@Internal
 public record ConnectionSettings(Duration drain, boolean reset) {
   public static final ConnectionSettings OFF = new ConnectionSettings(Duration.ZERO, false);
 

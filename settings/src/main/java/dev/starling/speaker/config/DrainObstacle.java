@@ -2,11 +2,9 @@ package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.address.AddressMode;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Why a service does not inherit {@code connections.drain}. */
-@Internal
 public enum DrainObstacle {
   UNIQUE("policy: unique forbids that two nodes serve at once", "policy: available"),
   LINK("with address: link the old owner's kernel would go on answering ARP", "address: owner"),

@@ -7,11 +7,9 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Durations as Go, systemd, ISO 8601 and people write them: 200ms, 0.2 s, 1m30s, PT1S. */
-@Internal
 public final class Durations {
   private static final Pattern PART =
       Pattern.compile(" *(?=\\.?[0-9])([0-9]{0,9})(?:\\.([0-9]{1,9}))? *([a-zA-Zµμ]+)");

@@ -2,10 +2,8 @@ package dev.starling.speaker.config;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import org.jetbrains.annotations.ApiStatus;
 
 /** Decodes the settings file and the key file, in each encoding of YAML 1.2, section 5.2. */
-@ApiStatus.Internal
 public final class Encodings {
   /** U+FFFD, which stands in the text for bytes that are not valid in the encoding. */
   public static final char REPLACEMENT = 0xfffd;

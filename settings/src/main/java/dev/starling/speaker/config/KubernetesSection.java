@@ -5,7 +5,6 @@ import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param autoRotate null for never
  * @param balance the default for Services with {@code externalTrafficPolicy: Local}
  */
-@Internal
 public record KubernetesSection(
     String namespace,
     @Nullable String kubeconfig,

@@ -2,11 +2,9 @@ package dev.starling.speaker.config;
 
 import java.util.Collection;
 import java.util.Locale;
-import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Guesses which word was meant. */
-@ApiStatus.Internal
 public final class Nearest {
   private static final int MAX_LENGTH = 64;
 

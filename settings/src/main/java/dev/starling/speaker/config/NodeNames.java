@@ -4,11 +4,9 @@ import dev.starling.speaker.config.yaml.Faults;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads lists of nodes. {@code known} is null where the file does not name the nodes. */
-@Internal
 public final class NodeNames {
   private NodeNames() {}
 

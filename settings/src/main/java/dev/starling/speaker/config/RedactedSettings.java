@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
@@ -29,7 +28,6 @@ import org.snakeyaml.engine.v2.schema.FailsafeSchema;
  * Redacts a settings file for a support bundle. This class serializes the parsed tree with only the
  * values known to be safe, so comments and unparsable text never appear.
  */
-@Internal
 public final class RedactedSettings {
   /** Stands for what is left out. */
   public static final String HIDDEN = "<hidden>";

@@ -1,10 +1,8 @@
 package dev.starling.speaker.config;
 
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Converts the settings to the released records, which take no new component. */
-@Internal
 public final class ReleasedViews {
   private ReleasedViews() {}
 

@@ -6,11 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the changed settings that a reload cannot apply. */
-@Internal
 public final class RestartKeys {
   private final SpeakerSettings was;
   private final SpeakerSettings next;

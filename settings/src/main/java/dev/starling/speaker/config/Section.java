@@ -18,11 +18,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of one section of the file, with those that are unknown or repeated told as faults. */
-@Internal
 public final class Section {
   private final YamlNode node;
   private final String prefix;

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param balance null if only the owner serves
  * @param probePorts null if the file names none
  */
-@Internal
 public record ServiceSettings(
     String name,
     List<ServiceIp> ips,

@@ -9,14 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derives a JSON Schema from the table of settings. It has the keys and the forms of values, and no
  * rule that involves two settings. It uses draft 7, which most editors support.
  */
-@Internal
 public final class SettingsSchema {
   private final Map<String, Object> definitions = new TreeMap<>();
 

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param witness empty for the default gateway of each link
  * @param restartGrace zero if a restart hands the IPs over
  */
-@Internal
 public record SpeakerSettings(
     String node,
     InetAddress bind,

@@ -3,11 +3,9 @@ package dev.starling.speaker.config;
 import dev.starling.speaker.config.Setting.Kind;
 import java.util.ArrayList;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a part of the table of settings. Its rows stand in the order of their declaration. */
-@Internal
 public final class Table {
   private final String prefix;
   private final List<Setting> rows = new ArrayList<>();

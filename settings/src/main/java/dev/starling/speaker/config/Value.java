@@ -19,14 +19,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The value of a setting, or an element of its list, at its place in the file. A method returns
  * null, or no element, if the value is absent or after it has noted a fault.
  */
-@Internal
 public final class Value {
   private static final int MAX_LINK_NAME = 15;
   static final Set<String> TRUE = Set.of("true", "yes", "on", "y", "1");

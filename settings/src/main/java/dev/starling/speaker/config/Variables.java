@@ -2,13 +2,11 @@ package dev.starling.speaker.config;
 
 import java.util.Map;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Environment variables that are each the default of one setting. With them a kustomize component
  * changes a setting without replacing the user's file.
  */
-@Internal
 public record Variables(Map<String, String> environment) {
   public static final String ASSIGN = "STARLING_ASSIGN";
   public static final String GENERATE_KEY = "STARLING_GENERATE_KEY";

@@ -3,7 +3,6 @@ package dev.starling.speaker.host;
 import dev.starling.arpndp.link.HostNetwork.Arp;
 import dev.starling.arpndp.link.HostNetwork.Device;
 import java.util.Collection;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * applies the larger of the values of {@code all} and of the link, and treats an undefined value as
  * 0.
  */
-@Internal
 public record ArpRules(Arp all) {
   /** Returns the setting that lets the kernel use ARP for the address on the link, or null. */
   public @Nullable String leak(Device device, boolean hostScope) {

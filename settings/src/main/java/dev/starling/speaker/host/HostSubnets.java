@@ -9,10 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Reads the subnets of all interfaces, including those that the speaker has not opened. */
-@Internal
 public final class HostSubnets {
   private HostSubnets() {}
 

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the files of a speaker from the disk. */
@@ -110,7 +109,6 @@ public final class SettingsFiles {
   /**
    * Advises on a key file that is unreadable for this {@link #reason}. A new key splits a cluster.
    */
-  @Internal
   public static String keyAdvice(String reason) {
     return reason.equals(reason(new NoSuchFileException("")))
         ? "copy a peer's key there, or make the first with 'starling keygen'"

@@ -4,7 +4,6 @@ import dev.starling.election.Subnet;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The state that a speaker broadcasts to its peers, and that they elect by.
@@ -20,7 +19,6 @@ public record Description(
     SortedSet<String> usableLinks,
     SortedSet<Subnet> lostSubnets) {
   /** Stands in for a description that has not arrived. */
-  @Internal
   public static final Description UNKNOWN = new Description(false, false, new TreeSet<>());
 
   /** Copies the sets. */

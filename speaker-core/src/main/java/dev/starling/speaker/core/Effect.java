@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** A command from the core to the edges. A step's effects must be executed in their order. */
@@ -36,7 +35,6 @@ public sealed interface Effect {
    * Configure the links for a plan, then post {@link Event.LinksConfigured}. Only {@link
    * Event.PlanChanged} leads to this effect.
    */
-  @Internal
   record ConfigureLinks(Plan plan, LinkPolicy policy) implements Effect {}
 
   /**
@@ -47,7 +45,6 @@ public sealed interface Effect {
    * @param fading the addresses that stay if they are there, but are neither added nor renewed
    * @param cards the IPs that belong on a card instead
    */
-  @Internal
   record SetAddresses(
       long number,
       SortedMap<ServiceIp, String> services,
@@ -65,12 +62,10 @@ public sealed interface Effect {
    * @param failing the checks to run if they fail now
    * @param quick whether to skip the checks that take long
    */
-  @Internal
   record RunChecks(long id, String service, int passing, int failing, boolean quick)
       implements Effect {}
 
   /** Bring FRR to this state, and post {@link Event.SessionsChanged}. Replaces the last request. */
-  @Internal
   record SetRoutes(Routing routing, BgpStatus status) implements Effect {}
 
   /** Send these announcements on {@code link}, in this order, while the lease is valid. */
@@ -90,21 +85,18 @@ public sealed interface Effect {
    *
    * @param mac where to send it, or null for a broadcast
    */
-  @Internal
   record ProbeLink(String link, ServiceIp target, @Nullable MacAddress mac) implements Effect {}
 
   /**
    * Send a unicast probe to a few of the machines that have asked for an address on {@code link}. A
    * reply arrives as {@link Event.ProbeAnswered}.
    */
-  @Internal
   record ProbeNeighbours(String link) implements Effect {}
 
   /**
    * Probe for other machines that have these owned IPs. A reply arrives as {@link
    * Event.ProbeAnswered}, so it is no claim and causes no defence.
    */
-  @Internal
   record Survey(String link, List<ServiceIp> ips) implements Effect {}
 
   /**
@@ -114,7 +106,6 @@ public sealed interface Effect {
    * @param macs the MAC addresses of the peers
    * @param speakers the IP addresses of the peers
    */
-  @Internal
   record Defer(SortedSet<ServiceIp> ips, Set<MacAddress> macs, Set<InetAddress> speakers)
       implements Effect {
     /** Answers every probe. */
@@ -122,35 +113,27 @@ public sealed interface Effect {
   }
 
   /** See {@link dev.starling.membership.Membership#demandQuorum}. */
-  @Internal
   record DemandQuorum(QuorumDemand demand) implements Effect {}
 
   /** See {@link dev.starling.membership.Membership#stallPolicy}. */
-  @Internal
   record SetStallPolicy(StallPolicy policy) implements Effect {}
 
   /** See {@link dev.starling.membership.Membership#judgeStall}. */
-  @Internal
   record JudgeStall(MemberId member, Stall.Finding finding) implements Effect {}
 
   /** A request to the edges that keep connections. */
-  @Internal
   record AskKernel(KernelRequest request) implements Effect {}
 
   /** Run a round of service probes, and post {@link Event.ServicesProbed}. */
-  @Internal
   record ProbeServices(ProbeRound round) implements Effect {}
 
   /** Probe the node of an absent speaker, and post {@link Event.PeerProbed}. */
-  @Internal
   record ProbePeer(MemberId peer, List<PeerPort> ports) implements Effect {}
 
   /** Run the command for an IP, and post {@link Event.RouteCommandEnded}. */
-  @Internal
   record RouteIp(ServiceIp ip, RouteCommand command, String reason) implements Effect {}
 
   /** Send an ICMP echo request to a peer, and post replies as {@link Event.HostAnswered}. */
-  @Internal
   record PingHost(String node) implements Effect {}
 
   /** Send a message to every other member. */
@@ -168,7 +151,6 @@ public sealed interface Effect {
   record Hail() implements Effect {}
 
   /** Probe the plan source's server. A response shows in {@link Event.SourceSeen}. */
-  @Internal
   record ProbeSource() implements Effect {}
 
   /** Report a note to the log and the metrics. */
@@ -178,13 +160,11 @@ public sealed interface Effect {
   record Leave() implements Effect {}
 
   /** Leave the group and end, but leave the addresses and routes in place for the next speaker. */
-  @Internal
   record Restart(RestartState state) implements Effect {}
 
   /**
    * Replace the IPs of absent or stalled nodes that each link answers for, each with the MAC
    * address of its node. Answers also need a valid lease. The collections must not be modified.
    */
-  @Internal
   record PublishProxies(SortedMap<String, Map<ServiceIp, MacAddress>> answers) implements Effect {}
 }

@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** An input of the core. Each event causes one {@link Speaker#step}. */
@@ -55,7 +54,6 @@ public sealed interface Event {
    *     those of its peers
    * @param addresses the setting {@code address} by service; those with {@code none} are missing
    */
-  @Internal
   record PlanChanged(
       Plan plan,
       LinkPolicy linkPolicy,
@@ -117,7 +115,6 @@ public sealed interface Event {
    * @param lagNanos how long the slowest check may take to follow a change; 0 if no check answers
    *     an {@link Effect.RunChecks}
    */
-  @Internal
   record HealthChanged(String service, ServiceHealth health, int weight, int failing, long lagNanos)
       implements Event {
 
@@ -132,11 +129,9 @@ public sealed interface Event {
    *
    * @param unsteady whether one of them has recently had a result that contradicts its verdict
    */
-  @Internal
   record ChecksRan(long id, boolean unsteady) implements Event {}
 
   /** The names of the neighbors whose BGP sessions are established; replaces the last set. */
-  @Internal
   record SessionsChanged(Set<String> established) implements Event {
     /** Copies the set. */
     public SessionsChanged {
@@ -145,19 +140,15 @@ public sealed interface Event {
   }
 
   /** The first {@link LinkSeen} of each of these links follows. */
-  @Internal
   record LinksListed(Set<String> names) implements Event {}
 
   /** The links are configured for the last {@link Effect.ConfigureLinks}. */
-  @Internal
   record LinksConfigured() implements Event {}
 
   /** The host has added what it can of the {@link Effect.SetAddresses} with this number. */
-  @Internal
   record AddressesSet(long number) implements Event {}
 
   /** The services whose addresses this host cannot add; replaces the last set. */
-  @Internal
   record AddressesRefused(Set<String> services) implements Event {
     /** Copies the set. */
     public AddressesRefused {
@@ -166,7 +157,6 @@ public sealed interface Event {
   }
 
   /** The addresses that this node must not claim, each with the reason; replaces the last set. */
-  @Internal
   record AddressesReserved(SortedMap<ServiceIp, Silence> addresses) implements Event {
     /** Copies the map. */
     public AddressesReserved {
@@ -182,15 +172,12 @@ public sealed interface Event {
    * @param heardNanos when the server was last heard while that was so
    * @param changedNanos when the last change arrived, even one that left the plan as it was
    */
-  @Internal
   record SourceSeen(boolean connected, long heardNanos, long changedNanos) implements Event {}
 
   /** A report of the edges that keep connections. */
-  @Internal
   record KernelReported(KernelReport report) implements Event {}
 
   /** The end of an {@link Effect.ProbeServices}. */
-  @Internal
   record ServicesProbed(RoundResult result) implements Event {}
 
   /**
@@ -198,25 +185,20 @@ public sealed interface Event {
    *
    * @param servedHere whether a silent port has accepted a connection through this node
    */
-  @Internal
   record PeerProbed(
       MemberId peer, List<PeerPort> answered, List<PeerPort> silent, boolean servedHere)
       implements Event {}
 
   /** A tool prepares the drain of a node, and waits for new service probes on the others. */
-  @Internal
   record ProbesWanted() implements Event {}
 
   /** The command of each IP that a provider routes. It precedes {@link Restored} and the plan. */
-  @Internal
   record ProviderConfigured(Map<ServiceIp, RouteCommand> commands) implements Event {}
 
   /** The end of an {@link Effect.RouteIp}; {@code error} is empty after a success. */
-  @Internal
   record RouteCommandEnded(ServiceIp ip, String error) implements Event {}
 
   /** The kernel of a node has answered an {@link Effect.PingHost}. */
-  @Internal
   record HostAnswered(String node) implements Event {}
 
   /** The membership has installed a view. */
@@ -229,7 +211,6 @@ public sealed interface Event {
   record Unsuspected(MemberId member) implements Event {}
 
   /** See {@link Membership.Listener#dropped}. */
-  @Internal
   record Dropped(MemberId subject, MemberId observer, long view, long heardNanos)
       implements Event {}
 
@@ -250,7 +231,6 @@ public sealed interface Event {
    *
    * @param witnesses the gateways or configured witnesses that are expected on this link
    */
-  @Internal
   record LinkAddressed(String link, List<LinkAddress> addresses, List<ServiceIp> witnesses)
       implements Event {
     /** Copies the lists. */
@@ -261,18 +241,15 @@ public sealed interface Event {
   }
 
   /** The paths that are not {@link ReplyPath#DIRECT}, by link; replaces the last set. */
-  @Internal
   record ReplyPathsChanged(Map<String, ReplyPath> paths) implements Event {}
 
   /** The MAC addresses that the ports of this host's bonds have; replaces the last set. */
-  @Internal
   record BondPortsChanged(Set<MacAddress> macs) implements Event {}
 
   /**
    * The target of an {@link Effect.ProbeLink}, {@link Effect.ProbeNeighbours} or {@link
    * Effect.Survey} has replied from {@code mac}.
    */
-  @Internal
   record ProbeAnswered(String link, ServiceIp target, MacAddress mac) implements Event {}
 
   /** The witness of a link has answered. */
@@ -297,7 +274,6 @@ public sealed interface Event {
    * @param graceNanos how long the peers answer for this node's IPs after a restart or a crash; 0
    *     is off
    */
-  @Internal
   record RestartConfigured(long graceNanos, boolean hostProbe) implements Event {}
 
   /**
@@ -305,35 +281,27 @@ public sealed interface Event {
    * after {@link DrainRequested} if it has no grace, is draining, or has a peer of an older
    * release.
    */
-  @Internal
   record RestartRequested() implements Event {}
 
   /** What the previous speaker left at its restart. It comes before the first plan. */
-  @Internal
   record Restored(RestartState state) implements Event {}
 
   /** The setting {@code detection.stallGrace}; 0 is off. */
-  @Internal
   record StallConfigured(long graceNanos) implements Event {}
 
   /** The setting {@code failbackDamping}. It is off until this event. */
-  @Internal
   record DampingConfigured(boolean enabled) implements Event {}
 
   /** See {@link Membership.Listener#stallChanged}. */
-  @Internal
   record StallChanged(Stall stall) implements Event {}
 
   /** See {@link Membership.Listener#echoUnanswered}. */
-  @Internal
   record EchoUnanswered(Set<MemberId> members) implements Event {}
 
   /** See {@link Membership.Listener#portClosed}. */
-  @Internal
   record PortClosed(MemberId member) implements Event {}
 
   /** See {@link Membership.Listener#signOfLife}. */
-  @Internal
   record SignOfLife(MemberId member) implements Event {}
 
   /** The deadline from {@link Speaker#nextDeadlineNanos} has passed. */

@@ -1,7 +1,6 @@
 package dev.starling.speaker.core;
 
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * One failover with its phases, as the new owner saw it. All times are on the monotonic clock, in
@@ -46,7 +45,6 @@ public record FlightRecord(
     /** The configured services changed. */
     CONFIGURATION,
     /** A health check fails on the owner. */
-    @Internal
     UNHEALTHY
   }
 }

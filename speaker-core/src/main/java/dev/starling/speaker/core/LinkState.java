@@ -3,7 +3,6 @@ package dev.starling.speaker.core;
 import dev.starling.election.Subnet;
 import java.util.List;
 import java.util.Objects;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +47,6 @@ public record LinkState(
   /**
    * Whether the link may have been reconnected since {@code before}, and needs new announcements.
    */
-  @Internal
   public boolean isOtherWireThan(LinkState before) {
     return index != before.index || flaps != before.flaps || !Objects.equals(mac, before.mac);
   }
@@ -57,7 +55,6 @@ public record LinkState(
    * Whether the link is unchanged since {@code before}, apart from what only the election reads:
    * its witness, its subnets and {@link #general}.
    */
-  @Internal
   public boolean isNoNewsAfter(@Nullable LinkState before) {
     if (before == null || !present) {
       return equals(before);
@@ -70,7 +67,6 @@ public record LinkState(
   }
 
   /** Returns the log's word for the change since {@code before}. */
-  @Internal
   public String changeFrom(@Nullable LinkState before) {
     if (!present) {
       return "gone";

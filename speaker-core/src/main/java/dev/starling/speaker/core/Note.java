@@ -4,7 +4,6 @@ import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.restart.Grace;
 import java.util.List;
 import java.util.SortedSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** A change to log or to count in a metric. An unchanged state causes no note. */
 public sealed interface Note {
@@ -75,33 +74,26 @@ public sealed interface Note {
   record DrainFinished(int unconfirmed, int unowned, long tookMillis) implements Note {}
 
   /** The speaker of {@code node} has left for a restart, or has crashed, and keeps its IPs. */
-  @Internal
   record GraceBegan(String node, boolean planned, long graceMillis) implements Note {}
 
   /** The grace of {@code node}, which had kept {@code ips} IPs, is over. */
-  @Internal
   record GraceEnded(String node, Grace.End reason, int ips) implements Note {}
 
   /** The speaker of {@code node} is silent while its kernel answers, and keeps its IPs. */
-  @Internal
   record StallBegan(String node, long graceMillis) implements Note {}
 
   /** The stall of {@code node} is over, after {@code millis} of silence. */
-  @Internal
   record StallEnded(String node, String outcome, long millis) implements Note {}
 
   /**
    * This node has lost {@code ips} IPs, of which {@code ip} is one, and keeps their connections.
    */
-  @Internal
   record ConnectionDrainBegan(String ip, int ips) implements Note {}
 
   /** The drain of {@code ips} IPs is over, and {@code connections} were still open. */
-  @Internal
   record ConnectionDrainEnded(String ip, int ips, int connections, String reason) implements Note {}
 
   /** The shares of so many balanced {@code ips} have changed; {@code ip} is the first of them. */
-  @Internal
   record SharesChanged(String ip, int ips, BalanceStatus status) implements Note {}
 
   /**
@@ -110,14 +102,11 @@ public sealed interface Note {
    *
    * @param service empty for all services
    */
-  @Internal
   record DampingBegan(String service, int failures, long delayMillis) implements Note {}
 
   /** The delay of {@link DampingBegan} has passed, or was lifted. */
-  @Internal
   record DampingEnded(String service) implements Note {}
 
   /** This speaker drains instead of a restart, because older speakers run on {@code nodes}. */
-  @Internal
   record GraceUnsupported(List<String> nodes) implements Note {}
 }

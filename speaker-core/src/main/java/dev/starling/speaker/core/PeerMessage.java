@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +81,6 @@ public sealed interface PeerMessage {
    *
    * @param fields the values by type, from 0 to 255
    */
-  @Internal
   record Extended(Described described, SortedMap<Integer, List<Byte>> fields)
       implements PeerMessage {
     /** Copies the fields, and checks their limits. */

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The nodes and services that the configuration asks for.
@@ -43,7 +42,6 @@ public record Plan(SortedSet<String> expected, List<ServicePlan> services, Strin
   }
 
   /** Returns the IPs of each election key. Services that share an IP have the same key. */
-  @Internal
   public Map<ServiceIp, SortedSet<ServiceIp>> ipsByKey() {
     Map<ServiceIp, SortedSet<ServiceIp>> ips = new HashMap<>();
     for (ServicePlan service : services) {

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +36,13 @@ public record ServicePlan(
    * The only link of a service that has an owner but is not announced on layer 2. A node has it
    * while it can reach a router. No interface can have this name.
    */
-  @Internal public static final String ROUTED = "bgp/static";
+  public static final String ROUTED = "bgp/static";
 
   /**
    * Stands among the links of a service that a provider routes. No node has it: the other links
    * decide which nodes are candidates, but answer no ARP or NDP for the service.
    */
-  @Internal public static final String PROVIDED = "provider/api";
+  public static final String PROVIDED = "provider/api";
 
   /** Copies the IPs. */
   public ServicePlan {
@@ -62,20 +61,17 @@ public record ServicePlan(
   }
 
   /** Returns the IP that is hashed to elect the owner of {@code ip}. */
-  @Internal
   public ServiceIp keyOf(ServiceIp ip) {
     return key == null ? ip : key;
   }
 
   /** Returns the service's link names on {@code node}; empty if the node is not eligible. */
-  @Internal
   public SortedSet<String> linksOf(String node) {
     Terms terms = eligibility.of(node);
     return terms == null ? Collections.emptySortedSet() : terms.links();
   }
 
   /** Returns the link names of one IP on {@code node}, given {@code LinkPolicy.ipLinks}. */
-  @Internal
   public SortedSet<String> linksOf(
       String node, ServiceIp ip, Map<ServiceIp, SortedSet<String>> ipLinks) {
     SortedSet<String> all = linksOf(node);
@@ -83,13 +79,11 @@ public record ServicePlan(
   }
 
   /** Whether the service has an owner but is not announced on layer 2. */
-  @Internal
   public boolean isRouted() {
     return hasLink(ROUTED) || isProvided();
   }
 
   /** Whether a provider routes the service's IPs to their owner. */
-  @Internal
   public boolean isProvided() {
     return hasLink(PROVIDED);
   }
@@ -103,7 +97,6 @@ public record ServicePlan(
   }
 
   /** Returns the policy's name, as the configuration spells it. */
-  @Internal
   public String policy() {
     return unique ? "unique" : "available";
   }

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +44,6 @@ public final class Speaker {
   }
 
   /** The same for a group whose members need not all observe one another. */
-  @Internal
   public Speaker(
       MemberId self,
       String node,
@@ -65,7 +63,6 @@ public final class Speaker {
   }
 
   /** The same for an event that has waited since {@code arrivedNanos}, in a capture or a queue. */
-  @Internal
   public List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
     return pipeline.step(event, arrivedNanos, nowNanos);
   }
@@ -74,7 +71,6 @@ public final class Speaker {
    * Keeps {@code event} for a later step if it is a report about a peer, and this speaker is late
    * in a large view. Returns false if the event needs a step now.
    */
-  @Internal
   public boolean defer(Event event, long arrivedNanos, long nowNanos) {
     return pipeline.defer(event, arrivedNanos, nowNanos);
   }
@@ -85,7 +81,6 @@ public final class Speaker {
   }
 
   /** Reports that events wait long or are dropped, so that the open probes prove nothing. */
-  @Internal
   public void fellBehind() {
     pipeline.fellBehind();
   }
@@ -104,31 +99,26 @@ public final class Speaker {
    * Returns the state if it keeps the speaker from answering and should end by itself. Returns null
    * otherwise, and while the speaker has no plan or no view, or another has taken its name.
    */
-  @Internal
   public @Nullable SpeakerState transientState() {
     return inspector.transientState();
   }
 
   /** Whether commands may follow {@link #owners}. A slow first check delays no release. */
-  @Internal
   public boolean knowsOwners() {
     return inspector.knowsOwners();
   }
 
   /** Returns the IPs whose commands wait for a drain, also for one that a start may inherit. */
-  @Internal
   public Set<ServiceIp> draining() {
     return inspector.draining();
   }
 
   /** Returns the IPs of this node that a member has announced during a start or a lost lease. */
-  @Internal
   public Set<ServiceIp> takenOver() {
     return inspector.takenOver();
   }
 
   /** Returns the IPs that this node has won and leaves free, each with its reason. */
-  @Internal
   public Map<ServiceIp, Reservation> reserved() {
     return inspector.reserved();
   }
@@ -144,19 +134,16 @@ public final class Speaker {
   }
 
   /** Like {@link #status}, with the inputs of the election. */
-  @Internal
   public Supplier<ElectionSnapshot> snapshot(long permitUntilNanos, long nowNanos) {
     return inspector.snapshot(permitUntilNanos, nowNanos);
   }
 
   /** Returns the problems that the parts have found, and the state of graces and connections. */
-  @Internal
   public Diagnosis diagnosis() {
     return inspector.diagnosis();
   }
 
   /** Returns, for each capability of this build, the members that lack it. */
-  @Internal
   public List<Capability.Support> capabilities() {
     return inspector.capabilities();
   }

@@ -4,7 +4,6 @@ import dev.starling.speaker.core.explain.MappedList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,6 @@ public record SpeakerStatus(
     List<IpStatus> ips,
     List<FlightRecord> failovers) {
   /** Returns a copy with these IPs. */
-  @Internal
   public SpeakerStatus with(List<IpStatus> other) {
     return with(links, other);
   }

@@ -3,9 +3,7 @@
  * The core does not use it. It is in this module because {@code status} and {@code kube} both need
  * it, and neither depends on the other. Pure.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.json;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

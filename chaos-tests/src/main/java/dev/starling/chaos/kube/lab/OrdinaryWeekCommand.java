@@ -3,10 +3,8 @@ package dev.starling.chaos.kube.lab;
 import dev.starling.chaos.netns.LabException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** {@code bin/lab --kubernetes --week}, which checks the options. */
-@Internal
 public final class OrdinaryWeekCommand {
   private OrdinaryWeekCommand() {}
 

@@ -23,7 +23,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,7 +144,6 @@ public final class Assigner implements AutoCloseable {
   }
 
   /** Signals that the state of the watches behind {@link #setCluster} has changed. */
-  @Internal
   public void kindsChanged() {
     wakeUps.release();
   }

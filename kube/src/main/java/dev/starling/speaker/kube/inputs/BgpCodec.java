@@ -14,13 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The objects for BGP as the bytes of a file. The header is that of {@link SnapshotCodec} with the
  * word {@code starling-bgp}. The JSON after it has a list of objects under the key of each watch.
  */
-@Internal
 public final class BgpCodec {
   private static final String WORD = "starling-bgp";
   private static final JsonFactory FACTORY = Json.factory();

@@ -10,11 +10,9 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an object of any of MetalLB's BGP kinds, with its whole spec. */
-@Internal
 public final class BgpObjectReader implements ObjectReader<BgpObject> {
   /** The values of a selector's expression, the deepest known field, are at level 6. */
   private static final int DEPTH_MAX = 8;

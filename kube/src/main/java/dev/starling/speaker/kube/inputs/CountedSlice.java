@@ -16,14 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An EndpointSlice with its ready Pods. They are packed, because the slices of all Services must
  * fit into memory.
  */
-@Internal
 public final class CountedSlice {
   private static final int OBJECT_BYTES = 48;
 

@@ -4,10 +4,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The zones and the nodes whose kube-proxy should prefer an endpoint. */
-@Internal
 public record Hints(List<String> zones, List<String> nodes) {
   static final Hints NONE = new Hints(List.of(), List.of());
 

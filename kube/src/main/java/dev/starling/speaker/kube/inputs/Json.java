@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,14 +52,12 @@ public final class Json {
 
   /** Reads one field of an object. An object or array that it leaves unread is skipped. */
   @FunctionalInterface
-  @Internal
   public interface Field {
     void read(String name, JsonParser json) throws IOException;
   }
 
   /** Reads one element of a list; null for one to be left out. */
   @FunctionalInterface
-  @Internal
   public interface Element<T> {
     @Nullable T read(JsonParser json) throws IOException;
   }
@@ -75,7 +72,6 @@ public final class Json {
   }
 
   /** Calls {@code field} for each field of an object. */
-  @Internal
   public static void object(JsonParser json, Field field) throws IOException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       skip(json);
@@ -90,7 +86,6 @@ public final class Json {
   }
 
   /** Descends into the object in the field {@code wanted}, and ignores the other fields. */
-  @Internal
   public static Field in(String wanted, Field field) {
     return (name, json) -> {
       if (name.equals(wanted)) {
@@ -100,13 +95,11 @@ public final class Json {
   }
 
   /** The texts in the field {@code wanted} of the objects in a list. */
-  @Internal
   public static List<String> textsOf(JsonParser json, String wanted) throws IOException {
     return list(json, element -> map(element, wanted::equals).get(wanted));
   }
 
   /** Reads an array, without the elements for which {@code element} returns null. */
-  @Internal
   public static <T> List<T> list(JsonParser json, Element<T> element) throws IOException {
     if (json.currentToken() != JsonToken.START_ARRAY) {
       skip(json);
@@ -126,13 +119,11 @@ public final class Json {
     return list;
   }
 
-  @Internal
   public static List<String> texts(JsonParser json) throws IOException {
     return list(json, Json::text);
   }
 
   /** Reads the string fields of an object whose names match {@code wanted}. */
-  @Internal
   public static SortedMap<String, String> map(JsonParser json, Predicate<String> wanted)
       throws IOException {
     SortedMap<String, String> map = new TreeMap<>();
@@ -151,13 +142,11 @@ public final class Json {
     return json.currentToken() == JsonToken.VALUE_STRING ? json.getText() : null;
   }
 
-  @Internal
   public static String textOrEmpty(JsonParser json) throws IOException {
     String text = text(json);
     return text == null ? "" : text;
   }
 
-  @Internal
   public static @Nullable Boolean truth(JsonParser json) {
     return switch (json.currentToken()) {
       case VALUE_TRUE -> true;
@@ -167,7 +156,6 @@ public final class Json {
   }
 
   /** Reads an int; {@code otherwise} for another type or a long, and 0 for a larger integer. */
-  @Internal
   public static int number(JsonParser json, int otherwise) throws IOException {
     if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) {
       return otherwise;

@@ -10,11 +10,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** A JSON object for the body of a request. Its fields keep their order. */
-@Internal
 public final class JsonBody {
   /** The field manager, and the source of Events. */
   public static final String MANAGER = "starling-speaker";

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value a result of {@link JsonReader}; its maps and collections may also contain trees
  */
-@Internal
 public record JsonTree(@Nullable Object value) {
   public static final JsonTree NONE = new JsonTree(null);
 

@@ -8,11 +8,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the {@code metadata} of an object while the object is parsed. */
-@Internal
 public final class Metadata {
   private final Predicate<String> labelWanted;
   private final Predicate<String> annotationWanted;

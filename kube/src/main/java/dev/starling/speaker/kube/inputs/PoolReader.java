@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads MetalLB's IPAddressPools (metallb.io/v1beta1). */
@@ -20,7 +19,7 @@ public final class PoolReader implements ObjectReader<AddressPool> {
    * The key of the UID and the whole spec, as JSON, among the annotations. A released record takes
    * no new component, and no object of the API can have a key with a space.
    */
-  @Internal public static final String SPEC = "pool spec";
+  public static final String SPEC = "pool spec";
 
   private static final JsonFactory FACTORY = Json.factory();
 
@@ -34,7 +33,6 @@ public final class PoolReader implements ObjectReader<AddressPool> {
   }
 
   /** A reader that may also keep {@link #SPEC}. */
-  @Internal
   public PoolReader(Predicate<String> annotationWanted, boolean keepsSpec) {
     this.keepsSpec = keepsSpec;
     this.annotationWanted = annotationWanted;

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one entry of a Secret. */
@@ -47,7 +46,6 @@ public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
   }
 
   /** Whether the entry is absent or has no bytes, so that writing it destroys nothing. */
-  @Internal
   public boolean isEmpty(KeyValue value) {
     return value.equals(decode(null)) || value.equals(decode(""));
   }

@@ -9,13 +9,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Reads a {@code LabelSelector}. A part of the wrong JSON type becomes an invalid requirement,
  * because dropping it would widen the selector.
  */
-@Internal
 public final class SelectorReader {
   private static final Requirement UNREADABLE = new Requirement("", "", List.of());
 

@@ -4,7 +4,6 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * repeated value keeps its slot while it is referenced, which bounds the memory that {@link Weight}
  * does not count.
  */
-@Internal
 public final class Shared<T> {
   private static final int SLOTS = 1 << 13;
 

@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +40,11 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   }
 
   /** Returns a reader that also keeps an endpoint of each node where none is ready. */
-  @Internal
   public static SliceReader withUnready() {
     return new SliceReader(true);
   }
 
   /** Returns a reader like {@link #withUnready} that also keeps the ready Pods. */
-  @Internal
   public static ObjectReader<CountedSlice> counting() {
     return withUnready()::readCounted;
   }

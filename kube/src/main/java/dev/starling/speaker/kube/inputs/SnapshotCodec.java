@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,6 @@ public final class SnapshotCodec {
   }
 
   /** Writes what follows the header. It is called twice, and must write the same bytes. */
-  @Internal
   @FunctionalInterface
   public interface Body {
     void writeTo(OutputStream out) throws IOException;
@@ -51,7 +49,6 @@ public final class SnapshotCodec {
   }
 
   /** Writes any body, after a header that begins with {@code word}. */
-  @Internal
   public static boolean write(String word, Body body, OutputStream out, long bytesMax)
       throws IOException {
     Digest digest = new Digest(bytesMax - HEADER_BYTES_MAX);
@@ -86,7 +83,6 @@ public final class SnapshotCodec {
   }
 
   /** Checks the header of a file against its body. Returns null if they agree. */
-  @Internal
   public static @Nullable CacheFault verify(String word, Source file, long bytesMax)
       throws IOException {
     Digest digest = new Digest(bytesMax);
@@ -100,7 +96,6 @@ public final class SnapshotCodec {
   }
 
   /** Opens a file after its header. */
-  @Internal
   public static InputStream body(Source file) throws IOException {
     InputStream in = new BufferedInputStream(file.open(), BUFFER_BYTES);
     try {

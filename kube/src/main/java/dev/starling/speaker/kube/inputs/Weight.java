@@ -3,10 +3,8 @@ package dev.starling.speaker.kube.inputs;
 import dev.starling.speaker.kube.model.LabelSelector;
 import java.util.Collection;
 import java.util.SortedMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Estimates heap sizes in bytes. */
-@Internal
 public final class Weight {
   /** The fixed cost of a cached object. */
   public static final int OBJECT = 300;

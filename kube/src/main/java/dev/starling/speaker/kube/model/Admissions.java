@@ -2,7 +2,6 @@ package dev.starling.speaker.kube.model;
 
 import java.util.List;
 import java.util.SortedMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A resolution for layer 2, with the intermediate results that BGP builds on.
@@ -10,7 +9,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param services the oldest first
  * @param nodes the asking node has no exclusion here
  */
-@Internal
 public record Admissions(
     Resolution resolution,
     List<Admitted> services,

@@ -2,12 +2,10 @@ package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A Service whose IPs have passed the checks that layer 2 and BGP share.
  *
  * @param unique whether a partition without a quorum stays silent
  */
-@Internal
 public record Admitted(KubeService service, List<ServiceIp> ips, Pools.Pool pool, boolean unique) {}

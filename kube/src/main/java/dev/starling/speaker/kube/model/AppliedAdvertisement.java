@@ -12,7 +12,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param interfaces the valid interface names; null for all interfaces
  * @param scores the preference score of each selected node
  */
-@Internal
 public record AppliedAdvertisement(
     Advertisement object,
     SelectorList pools,

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * KubeService#HEALTH_CHECK_PORT}, each fact stands among the annotations under a key with a space,
  * and so also in the cache file.
  */
-@Internal
 public final class BalanceFacts {
   /** The key of the TCP and UDP ports, such as {@code tcp/53 udp/53}. */
   public static final String PORTS = "service ports";
@@ -33,7 +31,6 @@ public final class BalanceFacts {
   private static final int DIGITS_MAX = 9;
 
   /** A TCP or UDP port. */
-  @Internal
   public record Port(boolean udp, int number) {}
 
   private BalanceFacts() {}

@@ -7,10 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Where the Services have endpoints that can serve. */
-@Internal
 public final class Endpoints {
   /** Has no entry for a Service without servable endpoints. Unordered, so do not iterate it. */
   private final Map<ObjectName, SortedSet<String>> nodesByService = new HashMap<>();

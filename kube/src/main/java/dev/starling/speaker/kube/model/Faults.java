@@ -5,10 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Collects faults of objects, and truncates lists that are too long. */
-@Internal
 public final class Faults {
   private final SortedSet<ObjectFault> found = new TreeSet<>();
 

@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube.model;
 
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,6 @@ public record KubeEndpoints(ObjectName service, List<Endpoint> endpoints) {
       return isReady() || (serving != null && serving);
     }
 
-    @Internal
     public boolean isReady() {
       return ready == null || ready;
     }

@@ -3,7 +3,6 @@ package dev.starling.speaker.kube.model;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * What is kept of a Node.
@@ -44,7 +43,6 @@ public record KubeNode(
    * @param text as the API spells it
    */
   public record Address(String type, String text) {
-    @Internal
     public boolean isInternal() {
       return type.equals(INTERNAL_IP);
     }

@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +33,9 @@ public record KubeService(
    * The key of {@code spec.healthCheckNodePort} among the annotations, because a released record
    * takes no new component. No object of the API can have a key with a space.
    */
-  @Internal public static final String HEALTH_CHECK_PORT = "health check port";
+  public static final String HEALTH_CHECK_PORT = "health check port";
 
   /** Oldest first, then by UID. The older Service wins a conflict. */
-  @Internal
   public static final Comparator<KubeService> BY_AGE =
       Comparator.comparing(KubeService::created)
           .thenComparing(KubeService::uid)
@@ -50,7 +48,6 @@ public record KubeService(
   }
 
   /** Returns the port on which the service proxy reports a node's Pods; 0 without one. */
-  @Internal
   public int healthCheckPort() {
     String text = annotations.getOrDefault(HEALTH_CHECK_PORT, "");
     int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
@@ -68,7 +65,6 @@ public record KubeService(
     return type.equals(LOAD_BALANCER);
   }
 
-  @Internal
   public boolean isLocal() {
     return LOCAL.equals(externalTrafficPolicy);
   }

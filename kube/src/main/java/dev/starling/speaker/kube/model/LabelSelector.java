@@ -2,7 +2,6 @@ package dev.starling.speaker.kube.model;
 
 import java.util.List;
 import java.util.SortedMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** A Kubernetes label selector. Its requirements are ANDed; an empty one matches everything. */
@@ -96,7 +95,6 @@ public record LabelSelector(
   }
 
   /** Whether the labels match. The selector must have no {@link #fault}. */
-  @Internal
   public boolean matches(SortedMap<String, String> labels) {
     for (var label : matchLabels.entrySet()) {
       if (!label.getValue().equals(labels.get(label.getKey()))) {

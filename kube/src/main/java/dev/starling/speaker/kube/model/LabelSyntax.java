@@ -1,13 +1,10 @@
 package dev.starling.speaker.kube.model;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /**
  * The API's rules for labels: a key is a name, or a DNS subdomain and a name with a slash between;
  * a value is empty or a name. A name has 1 to 63 letters, digits, {@code -}, {@code _} and {@code
  * .}, and neither starts nor ends with the latter three. All of it is ASCII.
  */
-@Internal
 public final class LabelSyntax {
   private static final int NAME_LENGTH_MAX = 63;
   private static final int SUBDOMAIN_LENGTH_MAX = 253;

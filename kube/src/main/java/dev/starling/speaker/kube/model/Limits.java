@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube.model;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /** Limits on the input. Any excess is ignored, and usually reported as a fault or a verdict. */
 public final class Limits {
   /** Distinct IPs of all announced Services; older Services take precedence. */
@@ -40,10 +38,10 @@ public final class Limits {
   /** Reported faults. */
   public static final int FAULTS = 1_000;
 
-  @Internal public static final int NAME_LENGTH = 253;
+  public static final int NAME_LENGTH = 253;
   static final int NAMESPACE_LENGTH = 63;
-  @Internal public static final int INTERFACE_NAME_BYTES = 15;
-  @Internal public static final int WEIGHT = 100;
+  public static final int INTERFACE_NAME_BYTES = 15;
+  public static final int WEIGHT = 100;
 
   private Limits() {}
 }

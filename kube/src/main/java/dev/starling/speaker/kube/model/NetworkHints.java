@@ -2,7 +2,6 @@ package dev.starling.speaker.kube.model;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * It should merely rank the node last. Older speakers exclude the node, as MetalLB does, so the
  * {@link Resolver} must see the condition while one of them is a member.
  */
-@Internal
 public final class NetworkHints {
   private static final String CONDITION = "NetworkUnavailable";
 

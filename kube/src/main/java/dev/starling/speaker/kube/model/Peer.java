@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,6 @@ public record Peer(String node, @Nullable ServiceIp ipv4, @Nullable ServiceIp ip
   }
 
   /** Returns a copy with {@code host} as the address of that family. */
-  @Internal
   public Peer at(ServiceIp host) {
     return host.isIpv6() ? new Peer(node, ipv4, host) : new Peer(node, host, ipv6);
   }

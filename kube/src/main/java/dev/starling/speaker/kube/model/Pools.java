@@ -6,11 +6,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The pools whose ranges could be read, sorted by name. */
-@Internal
 public final class Pools {
   /** A pool with at least one range. */
   public record Pool(AddressPool object, List<AddressRange> ranges) {

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +101,6 @@ public final class Resolver {
    *
    * @param onLayer2 whether a pool of {@link Rules#pools} is announced on layer 2, by its name
    */
-  @Internal
   public static Admissions admit(
       Snapshot snapshot, Rules rules, String self, Predicate<String> onLayer2) {
     Resolver resolver = new Resolver(snapshot, rules, self, onLayer2);

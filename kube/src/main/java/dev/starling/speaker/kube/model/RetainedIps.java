@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * renumbers the Service. A status alone proves nothing: this speaker must have seen the IPs in that
  * pool, or their claims must name the Service. For one thread.
  */
-@Internal
 public final class RetainedIps {
   /** A Service's owner can delay its renumbering, but must not keep an address for good. */
   public static final Duration LIMIT = Duration.ofHours(1);

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The speaker's Kubernetes settings. They must match on all speakers, or the elections differ.
@@ -22,39 +21,35 @@ public record Rules(
       new Rules("", NodeRules.DEFAULTS, "starling.dev/policy", List.of());
 
   /** The annotation of a Service with its preferred nodes. */
-  @Internal public static final String PREFER_ANNOTATION = "starling.dev/prefer";
+  public static final String PREFER_ANNOTATION = "starling.dev/prefer";
 
   /** The annotation of a Service with its failback delay. */
-  @Internal public static final String FAILBACK_ANNOTATION = "starling.dev/failback";
+  public static final String FAILBACK_ANNOTATION = "starling.dev/failback";
 
   /** The annotation of a Service that overrides {@code connections.drain}. */
-  @Internal
   public static final String CONNECTIONS_DRAIN_ANNOTATION = "starling.dev/connections-drain";
 
   /** The annotation of a Service that overrides {@code connections.reset}. */
-  @Internal
   public static final String CONNECTIONS_RESET_ANNOTATION = "starling.dev/connections-reset";
 
   /** The annotation of a Service that stands in for an empty {@code loadBalancerSourceRanges}. */
-  @Internal
   public static final String SOURCE_RANGES_ANNOTATION =
       "service.beta.kubernetes.io/load-balancer-source-ranges";
 
   /** The annotation of a Service that turns {@code balance} on or off. */
-  @Internal public static final String BALANCE_ANNOTATION = "starling.dev/balance";
+  public static final String BALANCE_ANNOTATION = "starling.dev/balance";
 
   /** The annotation of a balanced Service that chooses its hash. */
-  @Internal public static final String BALANCE_HASH_ANNOTATION = "starling.dev/balance-hash";
+  public static final String BALANCE_HASH_ANNOTATION = "starling.dev/balance-hash";
 
   /** The annotation of a Service or an IPAddressPool that names the routers for replies. */
-  @Internal public static final String GATEWAY_ANNOTATION = "starling.dev/gateway";
+  public static final String GATEWAY_ANNOTATION = "starling.dev/gateway";
 
   public Rules {
     pools = List.copyOf(pools);
   }
 
   /** Joins several classes into one {@link #loadBalancerClass}. No class contains a line break. */
-  @Internal
   public static String anyOf(List<String> classes) {
     return String.join("\n", classes);
   }

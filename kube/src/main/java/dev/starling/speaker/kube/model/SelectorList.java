@@ -2,7 +2,6 @@ package dev.starling.speaker.kube.model;
 
 import java.util.List;
 import java.util.SortedMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A list of selectors that are ORed.
@@ -10,7 +9,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param unconstrained whether the list was empty, and so matches everything
  * @param selectors the valid selectors. If all were invalid, the list matches nothing
  */
-@Internal
 public record SelectorList(boolean unconstrained, List<LabelSelector> selectors) {
   public boolean matches(SortedMap<String, String> labels) {
     return unconstrained || matchesOne(labels);

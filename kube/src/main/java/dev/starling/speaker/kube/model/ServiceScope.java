@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param selectsNode whether any of the advertisements selects a node, excluded or not
  */
-@Internal
 public record ServiceScope(
     SortedMap<String, Candidate> candidates,
     SortedMap<String, NodeExclusion> excluded,

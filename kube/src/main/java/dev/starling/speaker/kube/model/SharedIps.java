@@ -9,10 +9,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Which Services may share an IP, and which do. */
-@Internal
 public final class SharedIps {
   /** The annotations with which MetalLB's controller lets Services share an IP. */
   private static final List<String> ALLOWING =

@@ -2,7 +2,6 @@ package dev.starling.speaker.kube.model;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,13 +32,11 @@ public record SpeakerPod(
     return node != null && !isOver();
   }
 
-  @Internal
   public boolean isOver() {
     return phase.equals("Failed") || phase.equals("Succeeded");
   }
 
   /** Returns {@code hostIp}, followed by the other {@code hostIps}. */
-  @Internal
   public List<String> addresses() {
     List<String> all = new ArrayList<>();
     if (hostIp != null) {

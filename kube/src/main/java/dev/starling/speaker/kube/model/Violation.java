@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param reason one camelCase word
  * @param detail never has a password
  */
-@Internal
 public record Violation(List<ObjectKey> objects, String reason, String detail) {
   /** An object in MetalLB's namespace, or a pool of the settings. */
   public record ObjectKey(String kind, String name) implements Comparable<ObjectKey> {

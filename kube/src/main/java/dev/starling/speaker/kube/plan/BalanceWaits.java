@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Withholds the weights of nodes that have ready Pods but should get no new flow. Not thread-safe.
@@ -17,7 +16,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * then stops its offer, which is how the peers learn of it. An offer covers all Services of an IP,
  * so on a shared IP every node also delays the weight of a node that has just got its first Pod.
  */
-@Internal
 public final class BalanceWaits {
   /** How long a node of a shared IP waits for its first weight in a Service. */
   public static final long DELAY_NANOS = ProxyWaits.UNANSWERED_NANOS;

@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube.plan;
 
 import dev.starling.speaker.kube.model.Snapshot;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param speakersAreStale whether the speakers come from an earlier snapshot
  */
-@Internal
 public record CheckedSnapshot(Snapshot snapshot, boolean speakersAreStale) {
   /** Checks {@code next} against the snapshot before it, which is null at the start. */
   public static CheckedSnapshot of(Snapshot next, @Nullable Snapshot before) {

@@ -23,14 +23,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derives each IP's rule for connections from the annotations of its Services. For a shared IP, the
  * drain and the reset come from the oldest Service that has a valid value.
  */
-@Internal
 public final class ConnectionPlanner {
   private static final String DRAIN = Rules.CONNECTIONS_DRAIN_ANNOTATION;
   private static final String RESET = Rules.CONNECTIONS_RESET_ANNOTATION;
@@ -45,7 +43,6 @@ public final class ConnectionPlanner {
   private final Parser<Boolean> hashesClient;
 
   /** Reads a value by the rules of the settings file. */
-  @Internal
   @FunctionalInterface
   public interface Parser<T> {
     /** Returns the value, or passes the error to {@code refusal} and returns null. */
@@ -53,11 +50,9 @@ public final class ConnectionPlanner {
   }
 
   /** The default of an annotation, and its parser. */
-  @Internal
   public record Setting<T>(T otherwise, Parser<T> parser) {}
 
   /** The rules, and the faults of annotations. No fault costs a Service its IPs. */
-  @Internal
   public record Result(
       Map<ServiceIp, ConnectionRule> rules, Map<ObjectName, IgnoredAnnotations> ignored) {
     public static final Result NONE = new Result(Map.of(), Map.of());

@@ -16,14 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the IPs for which this node should rank after others. Each node declares that itself, so
  * the speakers elect one owner although they see a change at different times.
  */
-@Internal
 public final class DemotionPlanner {
   /**
    * A node without a Pod declares its demotion in advance, or its peers would elect it for a moment

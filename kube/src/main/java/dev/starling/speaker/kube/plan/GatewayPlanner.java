@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Finds the gateway of each IP: that of its oldest Service with the annotation, or else that of its
@@ -25,13 +24,11 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param ownPools the gateways of the settings' pools, by name
  * @param parser returns an empty list for {@code none}
  */
-@Internal
 public record GatewayPlanner(
     Map<String, List<ServiceIp>> ownPools, Parser<List<ServiceIp>> parser) {
   private static final String GATEWAY = Rules.GATEWAY_ANNOTATION;
 
   /** The gateways by service IP, and the annotations that are ignored. */
-  @Internal
   public record Result(
       Map<ServiceIp, ServiceIp> gateways,
       List<Unplanned> faults,

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the owners of IPs into the {@link Ownership} for status objects and Events. */
@@ -56,7 +55,6 @@ public final class OwnershipRecord {
    * @param uids also of the Services that only routers reach, which {@code plain} lacks
    * @param warnings the cause and the remedy, by {@code namespace/name}
    */
-  @Internal
   public static Ownership warned(
       Ownership plain, Map<ObjectName, String> uids, Map<String, String> warnings) {
     SortedMap<ObjectName, OwnedService> services = new TreeMap<>(plain.services());

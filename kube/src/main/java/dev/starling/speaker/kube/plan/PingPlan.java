@@ -21,7 +21,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Who gets a reply to an echo request. All nodes have the same plan, so a move changes nothing.
@@ -29,7 +28,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param sources the allowed sources of each IP, in its family
  * @param beyondLimit the Services that allow no source, because their ranges do not fit
  */
-@Internal
 public record PingPlan(Map<ServiceIp, Set<Subnet>> sources, List<ObjectName> beyondLimit) {
   public static final PingPlan NONE = new PingPlan(Map.of(), List.of());
 

@@ -23,14 +23,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derives the placement rules of a plan from the annotations of its Services. Services that share
  * an IP get one rule: each setting comes from the oldest of them that has a valid value.
  */
-@Internal
 public final class PlacementPlanner {
   private static final List<FaultReason> REASONS =
       List.of(
@@ -44,7 +42,6 @@ public final class PlacementPlanner {
   private final Faults faults = new Faults();
 
   /** Reads a value of {@code failback} by the rules of the settings file. */
-  @Internal
   @FunctionalInterface
   public interface FailbackParser {
     /** Returns the duration, or passes the error to {@code refusal} and returns null. */
@@ -52,7 +49,6 @@ public final class PlacementPlanner {
   }
 
   /** The rules, and the faults of annotations and defaults. No fault costs a Service its IPs. */
-  @Internal
   public record Result(PlacementRules rules, List<Unplanned> faults) {}
 
   private record Wish(ObjectName service, Preference preference) {}

@@ -16,12 +16,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Finds the ports at which a node is probed: the first TCP port of each Service that it can serve.
  */
-@Internal
 public final class ProbePlanner {
   private ProbePlanner() {}
 

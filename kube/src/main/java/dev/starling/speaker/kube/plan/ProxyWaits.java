@@ -8,14 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this node demoted for a Local Service after its first Pod there has become ready, until the
  * service proxy confirms its rules on the Service's {@code healthCheckNodePort}. Not thread-safe.
  */
-@Internal
 public final class ProxyWaits {
   /** The wait if the proxy serves no health check. kube-proxy syncs once a second. */
   static final long UNANSWERED_NANOS = 2_000_000_000L;
@@ -30,7 +28,6 @@ public final class ProxyWaits {
   static final long DUAL_STACK_NANOS = 1_500_000_000L;
 
   /** The result of one request to a health check port. */
-  @Internal
   public enum Answer {
     READY,
     NOT_READY,

@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube.plan;
 
 import java.util.Comparator;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A Kubernetes object that is not announced or applied as specified.
@@ -25,7 +24,6 @@ public record Unplanned(String what, String reason, String detail, boolean fault
   }
 
   /** Whether {@code what} names a whole Service. Other names begin with a kind and a space. */
-  @Internal
   public static boolean isService(String what) {
     return what.contains("/") && !what.contains(" ");
   }

@@ -5,9 +5,7 @@
  * once. An empty or older list may come from a proxy's stale cache, so the speaker waits up to a
  * minute before it accepts one.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.kube.store;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

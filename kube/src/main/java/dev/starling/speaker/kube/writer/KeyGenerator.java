@@ -6,13 +6,11 @@ import dev.starling.speaker.kube.writes.Outcome;
 import dev.starling.speaker.kube.writes.Write;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Performs the writes of a {@link KeyGeneration} on a thread of its own. Thread-safe. */
-@Internal
 public final class KeyGenerator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KeyGenerator.class);
 

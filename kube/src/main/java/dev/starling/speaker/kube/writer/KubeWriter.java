@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to the API server on its own thread, so that updates never block. Thread-safe. */
@@ -69,7 +68,6 @@ public final class KubeWriter implements AutoCloseable {
   }
 
   /** The faulty annotations that this speaker warns of. */
-  @Internal
   public void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {
     inbox.ignored(annotations);
   }

@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Performs writes, one at a time. */
 public final class WriteExchange {
@@ -40,7 +39,6 @@ public final class WriteExchange {
   }
 
   /** An exchange for the status objects of one protocol. */
-  @Internal
   public WriteExchange(
       String node,
       WriterPlace place,

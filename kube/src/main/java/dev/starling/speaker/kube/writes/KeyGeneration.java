@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * repeated write is harmless. The outcome of a write only sets the time of the next one: every
  * speaker, also the one whose write succeeded, reads the key from its watch of the Secret.
  */
-@Internal
 public final class KeyGeneration {
   /** The least time between two generated keys, in case a controller keeps emptying the Secret. */
   static final long REFILL_MILLIS = 10_000;

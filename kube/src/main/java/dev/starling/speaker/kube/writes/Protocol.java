@@ -1,14 +1,12 @@
 package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.kube.model.ObjectName;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The protocol whose announcements a {@link Registrar} records in status objects and Events. For
  * BGP, {@link OwnedService#interfaces} names the peers, and each speaker counts as the owner of the
  * Services that it announces.
  */
-@Internal
 public enum Protocol {
   LAYER2("layer2", "ServiceL2Status", "servicel2statuses", "l2-"),
   BGP("bgp", "ServiceBGPStatus", "servicebgpstatuses", "bgp-");

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +58,6 @@ public final class Registrar {
   }
 
   /** Creates a registrar for the status objects and the Events of one protocol. */
-  @Internal
   public Registrar(WriterRules rules, Protocol protocol, long seed, long nowNanos) {
     this.rules = rules;
     startNanos = nowNanos;
@@ -106,7 +104,6 @@ public final class Registrar {
   }
 
   /** Records the invalid annotations for which this speaker posts Warnings. */
-  @Internal
   public void ignored(Map<ObjectName, IgnoredAnnotations> annotations, long nowNanos) {
     if (rules.events() && !leaving) {
       events.ignored(annotations, nowNanos);

@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A status object as read from the API server. A missing string is empty.
@@ -39,7 +38,6 @@ public record SeenStatus(
   }
 
   /** Returns whether a Starling speaker wrote the object. MetalLB's objects have random names. */
-  @Internal
   public boolean isOurs() {
     return Stream.of(Protocol.values())
         .anyMatch(each -> name.equals(each.objectName(service, nodeLabel)));

@@ -4,7 +4,6 @@ import dev.starling.speaker.kube.model.ObjectName;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,6 @@ public record StatusContent(
   }
 
   /** Returns the object as the API server has it after this content is written. */
-  @Internal
   public SeenStatus asSeen(Protocol protocol, String uid, String resourceVersion) {
     SortedSet<String> pods = new TreeSet<>();
     if (pod != null) {
@@ -43,7 +41,6 @@ public record StatusContent(
   }
 
   /** Returns whether {@code seen} already has this content, so that no write is needed. */
-  @Internal
   public boolean isIn(SeenStatus seen) {
     return seen.service().equals(service)
         && seen.nodeLabel().equals(nodeLabel())

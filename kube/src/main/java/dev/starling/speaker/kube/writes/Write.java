@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube.writes;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
-
 /** One idempotent change at the API server. */
 public sealed interface Write {
   /** Identifies what is written. A newer write replaces a pending one with the same key. */
@@ -23,7 +21,6 @@ public sealed interface Write {
   }
 
   /** Creates or updates a {@code ServiceBGPStatus}. */
-  @Internal
   record ApplyBgpStatus(StatusContent content) implements Write {
     @Override
     public String key() {

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,6 @@ public record WriterStatus(
   }
 
   /** Returns the sum of this writer and another. */
-  @Internal
   public WriterStatus plus(WriterStatus other) {
     return new WriterStatus(
         sum(attempts, other.attempts),

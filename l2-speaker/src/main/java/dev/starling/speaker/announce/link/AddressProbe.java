@@ -27,7 +27,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +34,6 @@ import org.slf4j.LoggerFactory;
  * Finds the hosts that use given addresses in this node's subnets. It opens a capture of its own,
  * because the speaker's captures drop frames about addresses outside the plan.
  */
-@Internal
 public final class AddressProbe {
   private static final Logger LOG = LoggerFactory.getLogger(AddressProbe.class);
   private static final int ROUNDS = 3;

@@ -7,10 +7,8 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Opens the prober that tests whether a peer's host is up, by ICMP echo from the bind address. */
-@Internal
 public final class EchoProbers implements HostProber.Opener {
   private final InetAddress bind;
   private volatile String failure = "";

@@ -10,13 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Executes {@link Effect.PingHost} on the loop's thread. Each request first collects the replies to
  * earlier ones, so nothing waits.
  */
-@Internal
 public final class PeerPinger implements Consumer<Effect.PingHost> {
   private final HostProber.Opener opener;
   private final Supplier<SpeakerSettings> settings;

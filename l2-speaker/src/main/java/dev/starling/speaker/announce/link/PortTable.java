@@ -25,7 +25,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,7 +198,6 @@ public final class PortTable implements LinkOutput {
    * neighbour, because a switch with ARP suppression answers broadcasts for a dead host. Any thread
    * may call it.
    */
-  @Internal
   public boolean solicit(InetAddress neighbour) {
     ServiceIp ip = new ServiceIp(neighbour);
     return solicit(ip, port -> macOf(port, ip));
@@ -227,7 +225,6 @@ public final class PortTable implements LinkOutput {
   }
 
   /** Reports each reply to a probe to {@code listener}, on a capture's thread. */
-  @Internal
   public void onNeighbourReply(Consumer<ServiceIp> listener) {
     neighbourReplies = listener;
   }

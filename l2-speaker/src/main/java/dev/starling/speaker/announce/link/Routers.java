@@ -16,10 +16,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The thread that makes the links' routers follow a claim. It has sockets only after a claim. */
-@Internal
 public final class Routers {
   private static final int QUEUE_MAX = 4_096;
 

@@ -2,9 +2,7 @@
  * Network interfaces: captures, frames, multicast groups and routes. I/O only; the policy is in
  * {@code core.l2}.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.announce.link;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

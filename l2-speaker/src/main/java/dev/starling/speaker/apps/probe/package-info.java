@@ -7,9 +7,7 @@
  * that the node's rules must return, and for comparison one to port 9 of the IP and of the node.
  * Under IPVS only the ACK returns, and under an eBPF proxy neither does.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.apps.probe;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

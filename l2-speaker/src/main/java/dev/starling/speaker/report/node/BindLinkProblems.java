@@ -9,10 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Blames this host's link instead of the silent peers while that link has no carrier. */
-@Internal
 public final class BindLinkProblems implements Supplier<List<Problem>> {
   private final InetAddress bind;
   private final Supplier<List<Problem>> membership;

@@ -5,10 +5,8 @@ import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.restart.Grace;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Hides the silence of a peer within its restart grace, which the verdict explains better. */
-@Internal
 public final class GraceFilter implements Supplier<List<Problem>> {
   private final Supplier<List<Problem>> problems;
   private final Supplier<List<Grace>> graces;

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * Names what keeps the host probe from working, and logs its suspicions. The {@link ProblemMonitor}
  * calls it, so that no failover waits for a log line.
  */
-@Internal
 public final class HostProbeMonitor implements Supplier<List<Problem>> {
   /** A member with the setting says so within milliseconds, unless it is starved. */
   static final long PATIENCE_NANOS = 10_000_000_000L;

@@ -9,10 +9,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Drops address conflicts with this host's own cards. The core knows only the service links. */
-@Internal
 public final class OwnCardFilter implements Supplier<List<Problem>> {
 
   private final Supplier<List<Problem>> source;

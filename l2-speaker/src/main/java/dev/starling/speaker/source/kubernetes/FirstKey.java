@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * necessary, or from the file if the kubelet is faster. Meanwhile the speaker is healthy and not
  * ready, so the kubelet does not restart it, and its log and status keep the cause.
  */
-@Internal
 public final class FirstKey {
   private static final Logger LOG = LoggerFactory.getLogger(FirstKey.class);
   private static final long POLL_MILLIS = 250;

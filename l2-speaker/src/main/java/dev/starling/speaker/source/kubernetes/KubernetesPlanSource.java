@@ -42,7 +42,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,7 +94,6 @@ public final class KubernetesPlanSource implements PlanSource {
   }
 
   /** Returns the way to the API server, for settings that {@link #hasApiServer} accepts. */
-  @Internal
   public static KubeAccess access(SpeakerSettings config) {
     KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
     return Objects.requireNonNull(
@@ -135,20 +133,17 @@ public final class KubernetesPlanSource implements PlanSource {
     opened.start();
   }
 
-  @Internal
   @Override
   public void supply(DeadNodes receiver) {
     deadNodes = receiver;
     planner.shareVerdicts(receiver::planned);
   }
 
-  @Internal
   @Override
   public void supply(DeadPods receiver) {
     deadPods = receiver;
   }
 
-  @Internal
   @Override
   public Runnable monitor(Consumer<Event> receiver) {
     events = receiver;
@@ -161,26 +156,22 @@ public final class KubernetesPlanSource implements PlanSource {
     return open == null ? List.of() : open.keyProblems();
   }
 
-  @Internal
   @Override
   public List<Problem> editProblems() {
     EditGate open = gate;
     return open == null ? List.of() : open.problems();
   }
 
-  @Internal
   @Override
   public void beginPing(Supplier<List<ReservedAddresses.Withheld>> reserved) {
     pings.start(first.cluster(), reserved);
   }
 
-  @Internal
   @Override
   public List<Problem> pingProblems() {
     return pings.problems();
   }
 
-  @Internal
   @Override
   public void endPing() throws InterruptedException {
     pings.end();
@@ -220,7 +211,6 @@ public final class KubernetesPlanSource implements PlanSource {
     }
   }
 
-  @Internal
   @Override
   public void viewInstalled(View view) {
     if (assign != null) {
@@ -228,13 +218,11 @@ public final class KubernetesPlanSource implements PlanSource {
     }
   }
 
-  @Internal
   @Override
   public @Nullable AllocatorStatus allocatorStatus() {
     return assign == null ? null : assign.status();
   }
 
-  @Internal
   @Override
   public List<String> unadvertisedServices() {
     String reason = WithheldReason.NO_MATCHING_ADVERTISEMENT.word();
@@ -247,7 +235,6 @@ public final class KubernetesPlanSource implements PlanSource {
     return services.isEmpty() || open == null || open.mayLeaveBgpToMetalLb() ? List.of() : services;
   }
 
-  @Internal
   @Override
   public Map<String, String> withheldServices() {
     Map<String, String> reasons = new HashMap<>();
@@ -273,25 +260,21 @@ public final class KubernetesPlanSource implements PlanSource {
     return !waitingFor.isEmpty() && !Assigner.isTransient(waitingFor);
   }
 
-  @Internal
   @Override
   public void warn(Map<String, String> texts) {
     planner.warn(texts);
   }
 
-  @Internal
   @Override
   public List<ClusterService> clusterServices() {
     return planner.services();
   }
 
-  @Internal
   @Override
   public String allocatorLeader() {
     return assign == null ? "" : assign.leaderNode();
   }
 
-  @Internal
   @Override
   public boolean isRestarting() throws InterruptedException {
     ClusterConnection open = connection;
@@ -308,7 +291,6 @@ public final class KubernetesPlanSource implements PlanSource {
     return termination.restart();
   }
 
-  @Internal
   @Override
   public boolean mustRemoveRules() {
     ClusterConnection open = connection;

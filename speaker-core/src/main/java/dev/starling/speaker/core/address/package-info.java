@@ -6,9 +6,7 @@
  * the owner. A new owner adds it before it announces the IP, or the kernel would drop the clients'
  * packets.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.address;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -6,9 +6,7 @@
  *
  * <p>A minority may not lower the MED, because it would attract all traffic.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.bgp;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -10,9 +10,7 @@
  * If the witness returns and no peer shows up within 1.5 s, the claim becomes an ordinary one, and
  * the speaker announces it again for the router.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.cluster;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

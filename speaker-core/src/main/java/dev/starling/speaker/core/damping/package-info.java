@@ -4,9 +4,7 @@
  *
  * <p>Only a failure that moved an IP counts, or a restart of the switch would damp every node.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.damping;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -8,9 +8,7 @@
  * node sends an unknown datagram round the serving nodes, and serves it only if it returns. Sticky
  * clients find their node in the same way.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.division;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

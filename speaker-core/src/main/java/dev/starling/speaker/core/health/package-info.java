@@ -11,9 +11,7 @@
  * hangs delays no demotion. A returning host reports {@code standby} before {@code owner}, because
  * the first script may prepare what the second needs.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.health;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,7 +212,6 @@ public final class LinkPlan {
   }
 
   /** Returns the neighbours that must learn of a claim: the gateways and the witnesses. */
-  @Internal
   public List<InetAddress> routers(List<InetAddress> gateways, SortedSet<ServiceIp> ips) {
     return Stream.concat(foreignGateways(gateways, ips).stream(), witnesses(gateways, ips).stream())
         .distinct()

@@ -9,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * The request is a unicast, because the old owner of a planned move would defend the IP against a
  * broadcast.
  */
-@Internal
 public final class RouterUpdate {
   /** Covers the rounds that follow a claim, and not the refresh each minute. */
   private static final long CLAIM_MILLIS = 5_000;

@@ -13,9 +13,7 @@
  * <p>The speaker asks the kernel for the routes every 2.5 s, and after each change of a link. A
  * demotion for a lost address lasts at least 1 s.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.linkcheck;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -11,9 +11,7 @@
  * pair one late peer delays that, so the owner keeps them for up to 3 s, but releases an IP that
  * another host announces.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.ownership;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

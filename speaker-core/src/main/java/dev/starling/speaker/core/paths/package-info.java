@@ -3,9 +3,7 @@
  *
  * <p>A lost probe causes a warning, but changes no ring, because real packets may still pass.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.paths;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,9 +4,7 @@
  * <p>A node that has stopped in order could only call after a start behind a partition, so it
  * causes only the slowest refreshes. A minority waits 3 s before it calls, and refreshes as slowly.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.provider;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,9 +4,7 @@
  *
  * <p>pf drops the SYN-ACK that wakes a client, because its numbers are outside the window.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.reset;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -14,9 +14,7 @@
  * <p>A speaker that cannot tell a restart from a stop assumes a stop. That mistake only costs a
  * move, whereas the opposite one would leave the IPs on a node that is going away.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.restart;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -14,9 +14,7 @@
  * connection. That applies while the node is cut off, for up to 5 s after it has lost its quorum,
  * and for 1 s after a merge.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.ring;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,9 +5,7 @@
  * <p>A list only removes candidates, because adding one would override {@code nodes} in the other
  * files.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.servicelist;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

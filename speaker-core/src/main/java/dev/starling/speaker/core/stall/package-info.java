@@ -13,9 +13,7 @@
  * run. If the heartbeats travel on a service link, only replies there count, and only those to
  * unicast requests, because a switch may answer broadcasts for a dead host.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.stall;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,5 @@
 /** What all parts of the core share in a step: their interface, the facts and the effects. Pure. */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.step;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

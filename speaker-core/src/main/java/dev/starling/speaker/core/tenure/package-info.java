@@ -2,9 +2,7 @@
  * Remembers who has served each IP, and for which nodes this speaker leaves IPs free. Any part may
  * read that, but only {@code Tenures} writes it, from {@code Evidence}. Pure.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.tenure;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,9 +3,7 @@
  * name and meaning are stable: add components, and rename none. Words are strings, because a client
  * prints those of a newer speaker too. Times are in ISO 8601.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.status.node;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -7,9 +7,7 @@
  * policies stop all probes. A mark needs a missed probe 0.8 s after the failover, so that a pause
  * of the switch causes none.
  */
-@Internal
 @NullMarked
 package dev.starling.speaker.kube.deadnode.rules;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,5 @@
 /** What the settings and Kubernetes ask of BGP on this node, and the merge of peers. Pure. */
-@Internal
 @NullMarked
 package dev.starling.speaker.core.bgp.plan;
 
-import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.NullMarked;
