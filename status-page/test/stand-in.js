@@ -8,7 +8,7 @@ import { largeCluster, manyIps, why } from "./large-cluster.js";
 
 const PREFIX = "/some/proxy/";
 const FILES = new URL(
-  "../../l2-speaker/src/main/resources/dev/starling/speaker/http/",
+  "../../l2-speaker/src/main/resources/dev/starling/speaker/serve/http/",
   import.meta.url,
 );
 const TYPES = new Map([

@@ -370,7 +370,8 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_METRICS_AND_HTTP_SEE_MICROMETER =
       noClasses()
           .that()
-          .resideOutsideOfPackages("dev.starling.speaker.metrics..", "dev.starling.speaker.http..")
+          .resideOutsideOfPackages(
+              "dev.starling.speaker.serve.metrics..", "dev.starling.speaker.serve.http..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.micrometer..", "io.prometheus..");
@@ -379,7 +380,7 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_THE_LOG_SEES_LOGBACK =
       noClasses()
           .that()
-          .resideOutsideOfPackage("dev.starling.speaker.log..")
+          .resideOutsideOfPackage("dev.starling.speaker.serve.log..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("ch.qos.logback..");

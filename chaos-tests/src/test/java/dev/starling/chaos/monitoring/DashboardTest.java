@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.Needs;
-import dev.starling.speaker.metrics.Metric;
-import dev.starling.speaker.metrics.Metrics;
+import dev.starling.speaker.serve.metrics.Metric;
+import dev.starling.speaker.serve.metrics.Metrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package dev.starling.speaker.cli;
 
-import dev.starling.speaker.log.LogFormat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

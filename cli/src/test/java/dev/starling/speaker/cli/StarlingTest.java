@@ -2,7 +2,6 @@ package dev.starling.speaker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.log.LogFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.app;
 
-import dev.starling.speaker.log.Logging;
+import dev.starling.speaker.serve.log.Logging;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;

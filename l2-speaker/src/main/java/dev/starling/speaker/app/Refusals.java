@@ -1,6 +1,6 @@
 package dev.starling.speaker.app;
 
-import dev.starling.speaker.metrics.SpeakerMetrics;
+import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import org.jspecify.annotations.Nullable;
 
 /** Counts refused configurations, from when there are metrics. */

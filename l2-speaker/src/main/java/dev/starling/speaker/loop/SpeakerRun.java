@@ -1,10 +1,11 @@
 package dev.starling.speaker.loop;
 
 import dev.starling.speaker.app.SpeakerApplication;
+import dev.starling.speaker.cli.LogFormat;
 import dev.starling.speaker.cli.SpeakerOptions;
 import dev.starling.speaker.cli.SpeakerProcess;
 import dev.starling.speaker.jvm.WarmUps;
-import dev.starling.speaker.log.Logging;
+import dev.starling.speaker.serve.log.Logging;
 
 /**
  * The entry point of {@code starling speaker}. Exit codes: 0 after a requested stop; 1 if a file or
@@ -30,7 +31,7 @@ public final class SpeakerRun implements SpeakerProcess {
 
   @Override
   public int run(SpeakerOptions options) {
-    Logging.configure(options.logFormat(), options.logLevel());
+    Logging.configure(options.logFormat() == LogFormat.JSON, options.logLevel());
     return application.run(options.config());
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.speaker.config.Surroundings;
-import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.source.file.FileSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,11 +1,11 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.http.Health;
-import dev.starling.speaker.http.HostGuard;
-import dev.starling.speaker.http.HttpEndpoint;
-import dev.starling.speaker.http.HttpSources;
-import dev.starling.speaker.http.NodePages;
-import dev.starling.speaker.http.Route;
+import dev.starling.speaker.serve.http.Health;
+import dev.starling.speaker.serve.http.HostGuard;
+import dev.starling.speaker.serve.http.HttpEndpoint;
+import dev.starling.speaker.serve.http.HttpSources;
+import dev.starling.speaker.serve.http.NodePages;
+import dev.starling.speaker.serve.http.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.node;
 
 import dev.starling.speaker.core.Note;
-import dev.starling.speaker.log.LapseSummary;
-import dev.starling.speaker.log.NoteLog;
 import dev.starling.speaker.loop.NotificationDispatcher;
+import dev.starling.speaker.serve.log.LapseSummary;
+import dev.starling.speaker.serve.log.NoteLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

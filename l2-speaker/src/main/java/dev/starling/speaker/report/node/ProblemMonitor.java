@@ -1,8 +1,8 @@
 package dev.starling.speaker.report.node;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.log.ProblemLog;
 import dev.starling.speaker.loop.SlowTimer;
+import dev.starling.speaker.serve.log.ProblemLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

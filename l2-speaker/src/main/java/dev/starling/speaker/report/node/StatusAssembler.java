@@ -12,7 +12,7 @@ import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.probe.ProbeStatus;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.ring.ConnectionStatus;
-import dev.starling.speaker.log.FlightStory;
+import dev.starling.speaker.serve.log.FlightStory;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.AssignmentStatus;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.why;
 
-import dev.starling.speaker.http.BadRequest;
-import dev.starling.speaker.http.Query;
-import dev.starling.speaker.http.Reply;
-import dev.starling.speaker.http.Route;
+import dev.starling.speaker.serve.http.BadRequest;
+import dev.starling.speaker.serve.http.Query;
+import dev.starling.speaker.serve.http.Reply;
+import dev.starling.speaker.serve.http.Route;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.why.Explainer;
 import dev.starling.speaker.status.why.Explanation;

@@ -11,7 +11,7 @@ import dev.starling.speaker.core.paths.PathStatus;
 import dev.starling.speaker.core.probe.ProbeStatus;
 import dev.starling.speaker.core.ring.ConnectionStatus;
 import dev.starling.speaker.core.stall.StallStatus;
-import dev.starling.speaker.metrics.SpeakerMetrics;
+import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Instant;
 import java.util.List;

@@ -3,10 +3,10 @@ package dev.starling.speaker.report.overview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.starling.speaker.http.Query;
 import dev.starling.speaker.report.overview.peers.OverviewMessages;
 import dev.starling.speaker.report.why.WhyRoute;
 import dev.starling.speaker.report.why.WhySamples;
+import dev.starling.speaker.serve.http.Query;
 import dev.starling.speaker.status.cluster.LargeCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

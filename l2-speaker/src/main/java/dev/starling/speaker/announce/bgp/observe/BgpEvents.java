@@ -6,7 +6,7 @@ import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.Rejection;
-import dev.starling.speaker.log.NoteLine;
+import dev.starling.speaker.serve.log.NoteLine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package dev.starling.speaker.announce.bgp.observe;
 import dev.starling.frr.model.Router;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.log.NoteLog;
+import dev.starling.speaker.serve.log.NoteLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

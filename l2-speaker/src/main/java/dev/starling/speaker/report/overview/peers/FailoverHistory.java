@@ -3,7 +3,7 @@ package dev.starling.speaker.report.overview.peers;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.log.FlightStory;
+import dev.starling.speaker.serve.log.FlightStory;
 import dev.starling.speaker.status.cluster.Failover;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeStatus;

@@ -7,7 +7,7 @@ import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.core.bgp.plan.Rejection;
-import dev.starling.speaker.log.NoteLine;
+import dev.starling.speaker.serve.log.NoteLine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

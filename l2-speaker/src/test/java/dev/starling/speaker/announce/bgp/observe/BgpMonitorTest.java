@@ -8,7 +8,7 @@ import dev.starling.frr.state.FrrState;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.core.bgp.plan.Rejection;
-import dev.starling.speaker.log.NoteLog;
+import dev.starling.speaker.serve.log.NoteLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

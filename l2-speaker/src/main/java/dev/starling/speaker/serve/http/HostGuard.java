@@ -1,0 +1,61 @@
+package dev.starling.speaker.serve.http;
+
+import com.sun.net.httpserver.Headers;
+import dev.starling.speaker.config.SpeakerSettings;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Refuses DNS rebinding: a web page that points its own name at the speaker, to read it through the
+ * visitor's browser. Such a request carries the page's name as {@code Host}. Scrapers and scripts
+ * may use any name, so only browsers are refused.
+ *
+ * @param node this node's name
+ * @param hosts the setting {@code http.hosts}, in lower case and without a final dot
+ */
+public record HostGuard(String node, List<String> hosts) {
+  public static final HostGuard DEFAULT = new HostGuard("localhost", List.of());
+
+  static final String REFUSAL =
+      "This speaker does not answer browsers under this host name, to prevent DNS rebinding.\n"
+          + "Open it by its IP address or as localhost, or add the name to the setting"
+          + " http.hosts.\n";
+
+  private static final Pattern PORT = Pattern.compile("\\.?(:[0-9]*)?$");
+  private static final Pattern LITERAL =
+      Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[[0-9a-f:.]+]");
+
+  /** Returns the guard that these settings ask for. */
+  public static HostGuard of(SpeakerSettings config) {
+    return new HostGuard(config.node(), config.http().hosts());
+  }
+
+  /** Whether to answer a request that arrived on the address {@code local}. */
+  boolean allows(InetAddress local, Headers request) {
+    String host = request.getFirst("Host");
+    boolean guarded = local.isLoopbackAddress() || !hosts.isEmpty();
+    return !guarded || host == null || !isPlainHttpBrowser(request) || isKnown(host);
+  }
+
+  private boolean isKnown(String host) {
+    String name = PORT.matcher(host.strip().toLowerCase(Locale.ROOT)).replaceFirst("");
+    return LITERAL.matcher(name).matches()
+        || name.equals("localhost")
+        || name.endsWith(".localhost")
+        || name.equalsIgnoreCase(node)
+        || hosts.contains(name);
+  }
+
+  private static boolean isPlainHttpBrowser(Headers request) {
+    // Browsers send this header only to HTTPS and localhost, and a script cannot add it.
+    if (request.containsKey("Sec-Fetch-Mode")) {
+      return false;
+    }
+    String agent = String.valueOf(request.getFirst("User-Agent"));
+    return request.containsKey("Accept-Language")
+        || agent.contains("AppleWebKit/")
+        || agent.contains("Gecko/");
+  }
+}

@@ -1,0 +1,318 @@
+package dev.starling.speaker.serve.http;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.starling.membership.Problem;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The speaker's HTTP server. It accepts only GET and HEAD, reads no request body, and serves a few
+ * requests at a time. No client can occupy a thread for longer than {@link #REQUEST_SECONDS} while
+ * sending or receiving. Failover does not need this server, so a busy port does not end the
+ * speaker: the server retries until it can bind.
+ */
+public final class HttpEndpoint implements AutoCloseable {
+  /** How long a client may take to send its request, and again to read the response. */
+  static final int REQUEST_SECONDS = 5;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
+  private static final int RETRY_SECONDS = 2;
+  private static final int THREADS = 4;
+  private static final int WAITING = 32;
+  private static final int CHUNKED = 0;
+  private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
+  private static final String NO_PAGE = "no such page; / lists them\n";
+  private static final String WAITING_FOR_KEY = "waiting for a key";
+  private static final String INDEX =
+      """
+      starling
+      /healthz  the speaker makes progress
+      /readyz   it has settled
+      /status   the whole state, as JSON
+      /metrics  for Prometheus
+      """;
+
+  private final InetSocketAddress wanted;
+  private final Function<URI, Reply> pages;
+  private final ThreadPoolExecutor threads = threads("http-");
+
+  /** The routes under /api may wait for peers, and must not delay a probe or a scrape. */
+  private final ThreadPoolExecutor apiThreads = threads("api-");
+
+  private final Supplier<HostGuard> guard;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private @Nullable HttpServer server;
+
+  private HttpEndpoint(
+      InetSocketAddress wanted, Supplier<HostGuard> guard, Function<URI, Reply> pages) {
+    this.guard = guard;
+    this.wanted = wanted;
+    this.pages = pages;
+  }
+
+  /**
+   * Starts to serve at {@code address}. If that cannot be bound, the server retries every two
+   * seconds, and logs the first failure and the success.
+   *
+   * @param address with port 0, the kernel chooses a free port
+   */
+  public static HttpEndpoint start(InetSocketAddress address, HttpSources sources) {
+    return start(address, NodePages.of(sources), Map.of(), () -> HostGuard.DEFAULT);
+  }
+
+  /** Also serves {@code routes}, by path, and asks {@code guard} which names a browser may use. */
+  public static HttpEndpoint start(
+      InetSocketAddress address,
+      NodePages sources,
+      Map<String, Route> routes,
+      Supplier<HostGuard> guard) {
+    return serve(
+        address,
+        guard,
+        uri -> {
+          Route route = routes.get(uri.getPath());
+          return route == null ? answerTo(uri.getPath(), sources) : answerBy(route, uri);
+        });
+  }
+
+  /** Serves the pages of a speaker that cannot start yet: healthy, not ready, and the cause. */
+  public static HttpEndpoint startWaiting(InetSocketAddress address, Supplier<Problem> cause) {
+    return startWaiting(address, cause, HostGuard.DEFAULT);
+  }
+
+  /** Like {@link #startWaiting(InetSocketAddress, Supplier)}, with the settings' host names. */
+  public static HttpEndpoint startWaiting(
+      InetSocketAddress address, Supplier<Problem> cause, HostGuard guard) {
+    return serve(address, () -> guard, uri -> answerWhileWaiting(uri.getPath(), cause.get()));
+  }
+
+  private static HttpEndpoint serve(
+      InetSocketAddress address, Supplier<HostGuard> guard, Function<URI, Reply> pages) {
+    setLimits();
+    HttpEndpoint endpoint = new HttpEndpoint(address, guard, pages);
+    try {
+      endpoint.bind();
+    } catch (IOException e) {
+      LOG.error(
+          "no status, health and metrics at {}: {}; retrying every {} s",
+          text(address),
+          e.toString(),
+          RETRY_SECONDS);
+      Thread.ofPlatform().daemon().name("http-bind").start(endpoint::retryBind);
+    }
+    return endpoint;
+  }
+
+  /** Returns the bound address, or the configured one while the server is not bound. */
+  public synchronized InetSocketAddress address() {
+    return server == null ? wanted : server.getAddress();
+  }
+
+  /** Stops the server or its attempts to bind. Requests in progress are cut off. */
+  @Override
+  public synchronized void close() {
+    closed.countDown();
+    if (server != null) {
+      server.stop(0);
+    }
+    threads.shutdownNow();
+    apiThreads.shutdownNow();
+  }
+
+  private void retryBind() {
+    try {
+      while (!closed.await(RETRY_SECONDS, TimeUnit.SECONDS)) {
+        try {
+          bind();
+          LOG.info("now serving status, health and metrics at {}", text(wanted));
+          return;
+        } catch (IOException e) {
+          LOG.debug("still cannot listen on {}: {}", text(wanted), e.toString());
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized void bind() throws IOException {
+    if (closed.getCount() == 0) {
+      return;
+    }
+    HttpServer bound = HttpServer.create(wanted, WAITING);
+    bound.setExecutor(threads);
+    bound.createContext("/", this::accept);
+    bound.start();
+    server = bound;
+  }
+
+  private static ThreadPoolExecutor threads(String prefix) {
+    AtomicInteger count = new AtomicInteger();
+    ThreadPoolExecutor threads =
+        new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            10,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING),
+            task -> {
+              Thread thread = new Thread(task, prefix + count.incrementAndGet());
+              thread.setDaemon(true);
+              return thread;
+            });
+    threads.allowCoreThreadTimeOut(true);
+    return threads;
+  }
+
+  private static String text(InetSocketAddress address) {
+    return address.getAddress().getHostAddress() + ":" + address.getPort();
+  }
+
+  /**
+   * The JDK's server reads its limits once, from system properties. Values from the command line
+   * take precedence.
+   */
+  private static void setLimits() {
+    String prefix = "sun.net.httpserver.";
+    setDefault(prefix + "maxReqTime", REQUEST_SECONDS);
+    setDefault(prefix + "maxRspTime", REQUEST_SECONDS);
+    setDefault(prefix + "idleInterval", REQUEST_SECONDS);
+    setDefault(prefix + "maxIdleConnections", 8);
+    setDefault(prefix + "maxReqHeaders", 64);
+    setDefault(prefix + "maxReqHeaderSize", 16 * 1024);
+    setDefault("jdk.httpserver.maxConnections", 64);
+  }
+
+  private static void setDefault(String property, int value) {
+    if (System.getProperty(property) == null) {
+      System.setProperty(property, Integer.toString(value));
+    }
+  }
+
+  private void accept(HttpExchange exchange) throws IOException {
+    if (!exchange.getRequestURI().getPath().startsWith("/api/")) {
+      answer(exchange);
+      return;
+    }
+    try {
+      apiThreads.execute(() -> answerApi(exchange));
+    } catch (RejectedExecutionException _) {
+      try (exchange) {
+        exchange.getResponseHeaders().set("Retry-After", "1");
+        send(exchange, Reply.unavailable("too many requests are waiting; try again"));
+      }
+    }
+  }
+
+  private void answerApi(HttpExchange exchange) {
+    try {
+      answer(exchange);
+    } catch (IOException | RuntimeException e) {
+      // The exchange is closed, and answer has logged what was not the client's fault.
+      LOG.debug("cannot answer {}: {}", exchange.getRequestURI(), e.toString());
+    }
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      send(exchange, replyTo(exchange));
+    } catch (RuntimeException e) {
+      LOG.atError().setCause(e).addKeyValue("path", exchange.getRequestURI()).log("no answer");
+      throw e;
+    }
+  }
+
+  private Reply replyTo(HttpExchange exchange) throws IOException {
+    String method = exchange.getRequestMethod();
+    if (!method.equals("GET") && !method.equals("HEAD")) {
+      exchange.getResponseHeaders().set("Allow", "GET, HEAD");
+      return Reply.text(405, "only GET and HEAD\n");
+    }
+    String path = exchange.getRequestURI().getPath();
+    Headers request = exchange.getRequestHeaders();
+    boolean probe = path.equals("/healthz") || path.equals("/readyz");
+    if (!probe && !guard.get().allows(exchange.getLocalAddress().getAddress(), request)) {
+      return Reply.text(403, HostGuard.REFUSAL);
+    }
+    Reply file = PageFiles.find(path, request);
+    return file == null ? pages.apply(exchange.getRequestURI()) : file;
+  }
+
+  private static Reply answerBy(Route route, URI uri) {
+    try {
+      return route.answer(Query.of(uri.getRawQuery()));
+    } catch (BadRequest e) {
+      return Reply.refusal(e);
+    }
+  }
+
+  private static Reply answerTo(String path, NodePages sources) {
+    return switch (path) {
+      case "/" -> Reply.text(200, INDEX);
+      case "/healthz" -> health(sources.health().get());
+      case "/readyz" -> health(sources.readiness().get());
+      case "/metrics" -> Reply.of(200, METRICS, sources.metrics().get());
+      // Streamed, because a few readers of 20,000 IPs would otherwise fill the heap.
+      case "/status" -> new Reply(200, Reply.JSON, CHUNKED, sources.status().get());
+      default -> Reply.text(404, NO_PAGE);
+    };
+  }
+
+  private static Reply answerWhileWaiting(String path, Problem cause) {
+    return switch (path) {
+      case "/" -> Reply.text(200, INDEX);
+      case "/healthz" -> health(Health.good());
+      case "/readyz",
+          "/status",
+          "/api/cluster",
+          "/api/ips",
+          "/api/simulate",
+          "/api/why",
+          "/api/drain-check" ->
+          Reply.text(
+              503, WAITING_FOR_KEY + ": " + cause.message() + " Remedy: " + cause.remedy() + "\n");
+      case "/metrics" ->
+          Reply.of(
+              200,
+              METRICS,
+              "# TYPE starling_problems gauge\nstarling_problems{cause=\""
+                  + cause.cause()
+                  + "\",peer=\"\"} 1.0\n");
+      default -> Reply.text(404, NO_PAGE);
+    };
+  }
+
+  private static Reply health(Health health) {
+    return health.ok()
+        ? Reply.text(200, "ok\n")
+        : Reply.text(503, String.join("\n", health.reasons()) + "\n");
+  }
+
+  private static void send(HttpExchange exchange, Reply answer) throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", answer.type());
+    exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    exchange.getResponseHeaders().set("Content-Security-Policy", PageFiles.POLICY);
+    exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(answer.code(), -1);
+      return;
+    }
+    exchange.sendResponseHeaders(answer.code(), answer.length());
+    answer.body().writeTo(exchange.getResponseBody());
+  }
+}

@@ -1,0 +1,148 @@
+package dev.starling.speaker.serve.log;
+
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+import org.slf4j.event.Level;
+
+/**
+ * Replaces the lines of repeated short lapses, of the lease or of a peer, by a summary each minute.
+ * A lapse that lasts, or during which anything else happens, is logged in full. For one thread.
+ */
+public final class LapseSummary {
+  private static final int LOGGED_MAX = 3;
+  private static final long PERIOD_NANOS = 60_000_000_000L;
+  private static final long SHORT_MILLIS = 1_000;
+
+  private record Held(Note note, long nanos) {}
+
+  private final ObjLongConsumer<NoteLine> log;
+  private final List<Held> held = new ArrayList<>();
+
+  /** What has begun and not ended. Lapses that overlap count as one. */
+  private final Set<String> open = new HashSet<>();
+
+  private final Map<String, LongSummaryStatistics> omittedStalls = new TreeMap<>();
+  private LongSummaryStatistics omittedLapses = new LongSummaryStatistics();
+  private long beganNanos;
+  private long endNanos = Instants.NEVER;
+  private int lapses;
+
+  public LapseSummary(ObjLongConsumer<NoteLine> log) {
+    this.log = log;
+  }
+
+  public void write(Note note, long nanos) {
+    settle(nanos);
+    beganNanos = open.isEmpty() ? nanos : beganNanos;
+    held.add(new Held(note, nanos));
+    if (!follow(note)) {
+      abandon();
+      return;
+    }
+    if (lapses < LOGGED_MAX) {
+      release();
+    }
+    if (open.isEmpty()) {
+      lapses++;
+      endNanos = Instants.earlier(endNanos, nanos + PERIOD_NANOS);
+      held.forEach(it -> count(it.note));
+      held.clear();
+    }
+  }
+
+  /** Returns whether the note begins a lapse, or ends a harmless one. */
+  private boolean follow(Note note) {
+    return switch (note) {
+      case Note.PermitChanged it -> it.held() ? open.remove("lease") : open.add("lease");
+      case Note.StateChanged it when it.from() == SpeakerState.ACTIVE ->
+          it.to() == SpeakerState.LOCAL_STALL && open.add("state");
+      case Note.StateChanged it -> it.to() == SpeakerState.ACTIVE && open.remove("state");
+      case Note.StallBegan it -> open.add("peer " + it.node());
+      case Note.StallEnded it ->
+          it.outcome().equals("resumed")
+              && it.millis() < SHORT_MILLIS
+              && open.remove("peer " + it.node());
+      default -> false;
+    };
+  }
+
+  private void count(Note note) {
+    if (note instanceof Note.PermitChanged it && it.held()) {
+      omittedLapses.accept(it.lastedMillis());
+    } else if (note instanceof Note.StallEnded it) {
+      omittedStalls
+          .computeIfAbsent(it.node(), _ -> new LongSummaryStatistics())
+          .accept(it.millis());
+    }
+  }
+
+  /** Writes what has waited long enough. */
+  public void settle(long nanos) {
+    if (!open.isEmpty() && Instants.millisBetween(beganNanos, nanos) >= SHORT_MILLIS) {
+      abandon();
+    }
+    if (Instants.hasCome(endNanos, nanos)) {
+      // While the lapses go on, the next minute has only its summary.
+      boolean goOn = omittedLapses.getCount() > 0 || !omittedStalls.isEmpty();
+      endNanos = goOn ? nanos + PERIOD_NANOS : Instants.NEVER;
+      lapses = goOn ? LOGGED_MAX : 0;
+      summarise(nanos);
+    }
+  }
+
+  /** Writes all that waits. */
+  public void flush(long nanos) {
+    abandon();
+    summarise(nanos);
+  }
+
+  private void summarise(long nanos) {
+    if (omittedLapses.getCount() > 0) {
+      log.accept(summary("permit-lapses", "permit lost and back", Map.of(), omittedLapses), nanos);
+    }
+    omittedStalls.forEach(
+        (node, millis) -> {
+          String what = "the speaker of " + node + " stalled";
+          log.accept(summary("stalls-repeated", what, Map.of("node", node), millis), nanos);
+        });
+    omittedLapses = new LongSummaryStatistics();
+    omittedStalls.clear();
+  }
+
+  private static NoteLine summary(
+      String event, String what, Map<String, Object> subject, LongSummaryStatistics millis) {
+    var fields = new TreeMap<>(subject);
+    fields.put("count", (int) millis.getCount());
+    fields.put("longestMillis", millis.getMax());
+    return new NoteLine(
+        event,
+        Level.WARN,
+        what
+            + " "
+            + millis.getCount()
+            + (millis.getCount() == 1 ? " more time" : " more times")
+            + " in a minute, for up to "
+            + millis.getMax()
+            + " ms; the speakers may lack CPU time, or detection.timeout may be too short",
+        fields);
+  }
+
+  private void abandon() {
+    open.clear();
+    release();
+  }
+
+  private void release() {
+    held.forEach(it -> log.accept(NoteLine.of(it.note), it.nanos));
+    held.clear();
+  }
+}

@@ -1,0 +1,407 @@
+package dev.starling.speaker.serve.log;
+
+import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.balance.BalanceStatus;
+import dev.starling.speaker.core.restart.Grace;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.slf4j.event.Level;
+
+/**
+ * A note as a line of a log.
+ *
+ * @param event its name for machines, such as {@code state-changed}
+ * @param level whether a person ought to look
+ * @param message for people, complete without the fields
+ * @param fields for machines, in order
+ */
+public record NoteLine(String event, Level level, String message, Map<String, Object> fields) {
+  /** Copies the fields and keeps their order. */
+  public NoteLine {
+    fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
+  }
+
+  /** The line for a note. */
+  public static NoteLine of(Note note) {
+    return switch (note) {
+      case Note.StateChanged changed -> stateChanged(changed);
+      case Note.ViewInstalled view -> viewInstalled(view);
+      case Note.Suspected(String node, long silentMillis) ->
+          new Draft("suspected", Level.WARN)
+              .with("node", node)
+              .with("silentMillis", silentMillis)
+              .says(
+                  node
+                      + " suspected"
+                      + (silentMillis < 0 ? "" : after(silentMillis) + " of silence"));
+      case Note.UnknownMember(String member) ->
+          new Draft("unknown-member", Level.WARN)
+              .with("member", member)
+              .says("member " + member + " is not an expected speaker; it will own nothing");
+      case Note.Claimed(String ip, String service, FlightRecord.Cause cause, String previous) ->
+          new Draft("claimed", Level.INFO)
+              .with("ip", ip)
+              .with("service", service)
+              .with("cause", cause)
+              .with("previousOwner", previous)
+              .says("claimed " + of(ip, service) + from(previous) + ": " + words(cause));
+      case Note.Released(String ip, String service, String reason, String newOwner) ->
+          new Draft("released", Level.INFO)
+              .with("ip", ip)
+              .with("service", service)
+              .with("reason", reason)
+              .with("newOwner", newOwner)
+              .says("released " + of(ip, service) + to(newOwner) + ": " + reason);
+      case Note.Failover(FlightRecord flight) -> failover(flight);
+      case Note.PermitChanged(boolean held, long lastedMillis) -> permitChanged(held, lastedMillis);
+      case Note.LinkChanged changed -> linkChanged(changed);
+      case Note.ConflictHeard conflict -> conflictHeard(conflict);
+      case Note.AnsweredElsewhere answered -> answeredElsewhere(answered);
+      case Note.ConfigurationApplied applied -> configurationApplied(applied);
+      case Note.BadMessage(String from, String fault) ->
+          new Draft("bad-message", Level.WARN)
+              .with("from", from)
+              .with("fault", fault)
+              .says("a message of " + from + " cannot be read: " + fault);
+      case Note.DrainFinished finished -> drainFinished(finished);
+      case Note.StallBegan began -> stallBegan(began);
+      case Note.StallEnded ended -> stallEnded(ended);
+      case Note.ConnectionDrainBegan began -> connectionDrainBegan(began);
+      case Note.ConnectionDrainEnded ended -> connectionDrainEnded(ended);
+      case Note.SharesChanged changed -> sharesChanged(changed);
+      case Note.DampingBegan began -> dampingBegan(began);
+      case Note.DampingEnded(String service) -> dampingEnded(service);
+      case Note.GraceBegan began -> graceBegan(began);
+      case Note.GraceEnded ended -> graceEnded(ended);
+      case Note.GraceUnsupported(List<String> nodes) -> graceUnsupported(nodes);
+    };
+  }
+
+  private static NoteLine stateChanged(Note.StateChanged changed) {
+    SpeakerState to = changed.to();
+    boolean good =
+        to == SpeakerState.ACTIVE || to == SpeakerState.SETTLING || to == SpeakerState.DRAINING;
+    return new Draft("state-changed", good ? Level.INFO : Level.WARN)
+        .with("from", changed.from())
+        .with("to", to)
+        .with("why", changed.why())
+        .with("lastedMillis", changed.lastedMillis())
+        .says(
+            words(to)
+                + after(changed.lastedMillis())
+                + " of "
+                + words(changed.from())
+                + ": "
+                + changed.why());
+  }
+
+  private static NoteLine viewInstalled(Note.ViewInstalled view) {
+    String change =
+        (view.joined().isEmpty() ? "" : ", joined " + String.join(" ", view.joined()))
+            + (view.left().isEmpty() ? "" : ", left " + String.join(" ", view.left()))
+            + (view.merge() ? ", merged" : "");
+    return new Draft("view-installed", Level.INFO)
+        .with("epoch", view.epoch())
+        .with("members", view.members())
+        .with("joined", view.joined())
+        .with("left", view.left())
+        .with("merge", view.merge())
+        .says("view " + view.epoch() + " of " + view.members().size() + change);
+  }
+
+  private static NoteLine failover(FlightRecord flight) {
+    FlightStory story = FlightStory.of(flight);
+    Draft draft =
+        new Draft("failover", Level.INFO)
+            .with("cause", flight.cause())
+            .with("from", flight.from())
+            .with("to", flight.to())
+            .with("epoch", flight.epoch())
+            .with("ips", flight.ips())
+            .with("ipCount", flight.ipCount())
+            .with("startNanos", story.startNanos());
+    for (FlightStory.Phase phase : story.phases()) {
+      draft.with(phase.key() + "Millis", phase.millis());
+    }
+    String ips = flight.ipCount() == 1 ? " IP" : " IPs";
+    String took =
+        story.totalMillis().isEmpty()
+            ? ""
+            : String.format(Locale.ROOT, " in %.1f ms", story.totalMillis().getAsDouble());
+    String phases = story.phases().isEmpty() ? "" : " (" + story.text() + ")";
+    String change =
+        flight.from().isEmpty()
+            ? "first announcement by " + flight.to()
+            : "failover from " + flight.from() + " to " + flight.to();
+    return draft.says(
+        change + ", " + words(flight.cause()) + ": " + flight.ipCount() + ips + took + phases);
+  }
+
+  private static NoteLine permitChanged(boolean held, long lastedMillis) {
+    return new Draft("permit-changed", held ? Level.INFO : Level.WARN)
+        .with("held", held)
+        .with("lastedMillis", lastedMillis)
+        .says(
+            held
+                ? "permit is back" + after(lastedMillis)
+                : "permit lost (it was held for "
+                    + lastedMillis
+                    + " ms); this node stops answering");
+  }
+
+  private static NoteLine configurationApplied(Note.ConfigurationApplied applied) {
+    List<String> expected = List.copyOf(applied.expected());
+    return new Draft("configuration-applied", Level.INFO)
+        .with("services", applied.services())
+        .with("ips", applied.ips())
+        .with("expected", expected)
+        .says(
+            "configuration applied: "
+                + applied.services()
+                + " services, "
+                + applied.ips()
+                + " IPs, "
+                + expected.size()
+                + " expected speakers");
+  }
+
+  private static NoteLine linkChanged(Note.LinkChanged changed) {
+    String usable = changed.usable() ? "usable" : "not usable";
+    return new Draft("link-changed", changed.usable() ? Level.INFO : Level.WARN)
+        .with("link", changed.link())
+        .with("change", changed.change())
+        .with("usable", changed.usable())
+        .says("link " + changed.link() + ": " + changed.change() + ", " + usable);
+  }
+
+  private static NoteLine conflictHeard(Note.ConflictHeard conflict) {
+    String member = conflict.member();
+    String who = member.isEmpty() ? conflict.mac() : member + " (" + conflict.mac() + ")";
+    String why = member.isEmpty() ? "" : " because its settings differ";
+    return new Draft("conflict-heard", Level.WARN)
+        .with("ip", conflict.ip())
+        .with("link", conflict.link())
+        .with("mac", conflict.mac())
+        .with("member", member)
+        .says(who + " on " + conflict.link() + " claims our " + conflict.ip() + why + "; defended");
+  }
+
+  private static NoteLine answeredElsewhere(Note.AnsweredElsewhere answered) {
+    return new Draft("answered-elsewhere", answered.begun() ? Level.WARN : Level.INFO)
+        .with("begun", answered.begun())
+        .with("ip", answered.ip())
+        .with("mac", answered.mac())
+        .says(
+            answered.begun()
+                ? answered.mac()
+                    + " answers for "
+                    + answered.ip()
+                    + " and is not in the group: the speakers share the segment but cannot reach"
+                    + " each other; the IP is not claimed while another host answers"
+                : "no host outside the group answers for this node's IPs any more");
+  }
+
+  private static NoteLine drainFinished(Note.DrainFinished finished) {
+    List<String> rest = new ArrayList<>();
+    if (finished.unowned() > 0) {
+      rest.add("nobody owns " + finished.unowned() + " of the IPs");
+    }
+    if (finished.unconfirmed() > 0) {
+      rest.add("not confirmed by " + finished.unconfirmed() + " of the other speakers");
+    }
+    return new Draft("drain-finished", rest.isEmpty() ? Level.INFO : Level.WARN)
+        .with("unconfirmed", finished.unconfirmed())
+        .with("unowned", finished.unowned())
+        .with("tookMillis", finished.tookMillis())
+        .says(
+            "drained"
+                + after(finished.tookMillis())
+                + ": "
+                + (rest.isEmpty() ? "every IP has its owner" : String.join("; ", rest)));
+  }
+
+  private static NoteLine stallBegan(Note.StallBegan began) {
+    return new Draft("stall-began", Level.INFO)
+        .with("node", began.node())
+        .with("graceMillis", began.graceMillis())
+        .says(
+            "the speaker of "
+                + began.node()
+                + " is silent, but its host answers; the node keeps its IPs for up to "
+                + began.graceMillis()
+                + " ms");
+  }
+
+  private static NoteLine connectionDrainBegan(Note.ConnectionDrainBegan began) {
+    return new Draft("connection-drain-began", Level.INFO)
+        .with("ip", began.ip())
+        .with("ips", began.ips())
+        .says("draining the open connections of " + firstOf(began.ip(), began.ips()));
+  }
+
+  private static NoteLine connectionDrainEnded(Note.ConnectionDrainEnded ended) {
+    return new Draft("connection-drain-ended", Level.INFO)
+        .with("ip", ended.ip())
+        .with("ips", ended.ips())
+        .with("connections", ended.connections())
+        .with("reason", ended.reason())
+        .says(
+            "the connection drain of "
+                + firstOf(ended.ip(), ended.ips())
+                + " has ended with "
+                + ended.connections()
+                + " open: "
+                + ended.reason());
+  }
+
+  private static NoteLine sharesChanged(Note.SharesChanged changed) {
+    BalanceStatus status = changed.status();
+    List<String> groups = new ArrayList<>();
+    for (BalanceStatus.Shares group : status.groups()) {
+      groups.add(
+          group.weights().keySet().stream()
+              .map(node -> node + " " + Math.round(100 * group.of(node)) + "%")
+              .collect(Collectors.joining(", ")));
+    }
+    String shares = String.join("; ", groups);
+    String alone = status.alone() == null ? "" : status.alone().name();
+    return new Draft("shares-changed", Level.INFO)
+        .with("ip", changed.ip())
+        .with("ips", changed.ips())
+        .with("shares", shares)
+        .with("alone", alone)
+        .says(
+            "new flows to "
+                + firstOf(changed.ip(), changed.ips())
+                + " go to "
+                + (shares.isEmpty() ? "no node" : shares)
+                + (alone.isEmpty() ? "" : ": " + alone.toLowerCase(Locale.ROOT).replace('_', ' ')));
+  }
+
+  private static String firstOf(String ip, int ips) {
+    return ips == 1 ? ip : ip + " and " + (ips - 1) + " more";
+  }
+
+  private static NoteLine stallEnded(Note.StallEnded ended) {
+    return new Draft("stall-ended", Level.WARN)
+        .with("node", ended.node())
+        .with("outcome", ended.outcome())
+        .with("millis", ended.millis())
+        .says(
+            "the stall of "
+                + ended.node()
+                + " has ended"
+                + after(ended.millis())
+                + ": "
+                + ended.outcome());
+  }
+
+  private static NoteLine dampingBegan(Note.DampingBegan began) {
+    return new Draft("damping-began", Level.WARN)
+        .with("service", began.service())
+        .with("failures", began.failures())
+        .with("delayMillis", began.delayMillis())
+        .says(
+            (began.service().isEmpty() ? "this node" : began.service() + " on this node")
+                + " has failed "
+                + began.failures()
+                + " times; it takes IPs back once it has been fit for "
+                + began.delayMillis()
+                + " ms");
+  }
+
+  private static NoteLine dampingEnded(String service) {
+    return new Draft("damping-ended", Level.INFO)
+        .with("service", service)
+        .says(
+            "the failback delay of " + (service.isEmpty() ? "this node" : service) + " has ended");
+  }
+
+  private static NoteLine graceBegan(Note.GraceBegan began) {
+    return new Draft("grace-began", began.planned() ? Level.INFO : Level.WARN)
+        .with("node", began.node())
+        .with("planned", began.planned())
+        .with("graceMillis", began.graceMillis())
+        .says(
+            "the speaker of "
+                + began.node()
+                + (began.planned() ? " restarts" : " has crashed")
+                + "; the node keeps its IPs for up to "
+                + began.graceMillis()
+                + " ms");
+  }
+
+  private static NoteLine graceEnded(Note.GraceEnded ended) {
+    String why =
+        switch (ended.reason()) {
+          case RETURNED -> "its speaker is back";
+          case DRAINED -> "its new speaker is draining";
+          case EXPIRED -> "its speaker did not return in time";
+          case HOST_SILENT -> "its host has stopped answering";
+          case SPEAKER_ALIVE -> "its speaker still runs, and a firewall rejects the heartbeats";
+          case MERGED -> "two groups have merged";
+          case NOT_SERVING -> "its host answers, but its Pods or proxy rules have gone";
+        };
+    return new Draft("grace-ended", ended.reason() == Grace.End.RETURNED ? Level.INFO : Level.WARN)
+        .with("node", ended.node())
+        .with("reason", ended.reason())
+        .with("ips", ended.ips())
+        .says("the restart grace of " + ended.node() + " has ended: " + why);
+  }
+
+  private static NoteLine graceUnsupported(List<String> nodes) {
+    return new Draft("grace-unsupported", Level.WARN)
+        .with("nodes", nodes)
+        .says(
+            "handing the IPs over, because restartGrace needs a newer speaker on "
+                + String.join(", ", nodes));
+  }
+
+  private static String after(long millis) {
+    return " after " + millis + " ms";
+  }
+
+  private static String of(String ip, String service) {
+    return service.isEmpty() ? ip : ip + " (" + service + ")";
+  }
+
+  private static String from(String owner) {
+    return owner.isEmpty() ? "" : " from " + owner;
+  }
+
+  private static String to(String owner) {
+    return owner.isEmpty() ? "" : " to " + owner;
+  }
+
+  private static String words(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  /** A line that is being filled. */
+  private static final class Draft {
+    private final String event;
+    private final Level level;
+    private final Map<String, Object> fields = new LinkedHashMap<>();
+
+    private Draft(String event, Level level) {
+      this.event = event;
+      this.level = level;
+    }
+
+    private Draft with(String key, Object value) {
+      fields.put(key, value instanceof Enum<?> word ? word.name() : value);
+      return this;
+    }
+
+    private NoteLine says(String message) {
+      return new NoteLine(event, level, message, fields);
+    }
+  }
+}

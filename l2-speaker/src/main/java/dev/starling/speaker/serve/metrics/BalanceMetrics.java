@@ -1,0 +1,63 @@
+package dev.starling.speaker.serve.metrics;
+
+import dev.starling.speaker.core.balance.BalanceStatus;
+import dev.starling.speaker.status.node.BalancedIp;
+import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.speaker.status.node.RoutingStatus;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** The metrics of the setting {@code balance}. Without it they have no series. */
+final class BalanceMetrics {
+  static final MetricTable TABLE = new MetricTable();
+  private static final Metric SHARE =
+      TABLE.gauge(
+          "starling_balance_share",
+          "This node's part of the new flows of a balanced IP, from 0 to 1, in its own view;"
+              + " 4096 series at most.",
+          "service",
+          "ip");
+  private static final Metric NODES =
+      TABLE.gauge(
+          "starling_balance_nodes",
+          "Nodes among which this node divides the new flows of an IP that it owns or routes;"
+              + " 4096 series at most.",
+          "service",
+          "ip");
+  private static final Metric ALONE =
+      TABLE.gauge(
+          "starling_balance_alone_ips",
+          "Balanced IPs that this node owns or routes, and serves alone.",
+          "reason");
+
+  private BalanceMetrics() {}
+
+  /** {@code owned} are the IPs that this node owns. */
+  static void sample(NodeStatus status, Set<String> owned, Sample sample) {
+    if (status.balance().isEmpty()) {
+      return;
+    }
+    Set<String> received = new HashSet<>(owned);
+    status.routes().stream()
+        .filter(RoutingStatus.Route::delivered)
+        .forEach(route -> received.add(route.ip()));
+    Map<String, Integer> alone = new HashMap<>();
+    for (BalancedIp ip : status.balance()) {
+      boolean divides = received.contains(ip.ip());
+      for (BalancedIp.Group group : ip.groups()) {
+        sample.set(SHARE, group.shareOf(status.node()), group.service(), ip.ip());
+        if (divides) {
+          sample.set(NODES, Math.max(1, group.shares().size()), group.service(), ip.ip());
+        }
+      }
+      if (divides && ip.alone() != null) {
+        alone.merge(ip.alone().code(), 1, Integer::sum);
+      }
+    }
+    for (BalanceStatus.Alone reason : BalanceStatus.Alone.values()) {
+      sample.set(ALONE, alone.getOrDefault(reason.name(), 0), SpeakerMetrics.word(reason));
+    }
+  }
+}

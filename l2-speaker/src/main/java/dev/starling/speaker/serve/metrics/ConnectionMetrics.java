@@ -1,0 +1,79 @@
+package dev.starling.speaker.serve.metrics;
+
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.paths.PathStatus;
+import dev.starling.speaker.status.node.ConnectionsStatus;
+import java.util.List;
+
+/** The metrics of the setting {@code connections}. Without it they have no series. */
+final class ConnectionMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
+  private static final Metric OPEN =
+      TABLE.gauge(
+          "starling_draining_connections",
+          "Open connections to an IP that this node drains.",
+          "service",
+          "ip");
+  private static final Metric ENDED =
+      TABLE.counter(
+          "starling_connection_drains_total",
+          "Ended connection drains, one for each IP.",
+          "reason");
+  private static final Metric PATH =
+      TABLE.gauge(
+          "starling_connection_path_up",
+          "1 if the forwarding path has passed its test, 0 if it has failed; absent if"
+              + " untested.",
+          "peer",
+          "link",
+          "family");
+  private static final Metric LISTED =
+      TABLE.gauge(
+          "starling_connections_listed", "Connections that this node lists for its successors.");
+  private static final Metric REPLICATED =
+      TABLE.gauge("starling_connections_replicated", "Connections in the lists from peers.");
+  private static final Metric OVERFLOW =
+      TABLE.gauge("starling_connections_overflow", "Connections that did not fit into a list.");
+  private static final Metric WOKEN =
+      TABLE.counter(
+          "starling_connections_woken_total", "Connections whose clients this node has prompted.");
+  private static final Metric UNANSWERED =
+      TABLE.counter(
+          "starling_connections_unanswered_total",
+          "Connections to a dead node whose clients did not answer the prompt.");
+
+  private ConnectionMetrics() {}
+
+  /** Prometheus sees no increase in a series that is new. */
+  static void began(EventCounters counters) {
+    List.of("closed", "expired", "returned", "unhealthy", "unreachable", "disabled")
+        .forEach(reason -> counters.add(ENDED, 0, reason));
+  }
+
+  static void count(Note.ConnectionDrainEnded ended, EventCounters counters) {
+    counters.add(ENDED, ended.ips(), ended.reason());
+  }
+
+  static void sample(ConnectionsStatus status, Sample sample) {
+    ConnectionsStatus.Reset reset = status.reset();
+    if (reset != null) {
+      sample.set(LISTED, reset.listed());
+      sample.set(REPLICATED, reset.replicated());
+      sample.set(OVERFLOW, reset.overflow());
+      sample.set(WOKEN, reset.woken());
+      sample.set(UNANSWERED, reset.unanswered());
+    }
+    for (PathStatus.Path path : status.paths()) {
+      if (!path.result().equals(PathStatus.UNTESTED)) {
+        sample.set(PATH, path.hasPassed() ? 1 : 0, path.peer(), path.link(), path.family());
+      }
+    }
+    for (ConnectionsStatus.Drain drain : status.drains()) {
+      ConnectionsStatus.Progress own = drain.progress();
+      if (own != null && own.open() != null) {
+        sample.set(OPEN, own.open(), own.service(), drain.ip());
+      }
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package dev.starling.speaker.serve.metrics;
+
+import dev.starling.speaker.kube.deadnode.rules.Guard;
+import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
+import dev.starling.speaker.kube.deadnode.rules.WriteResult;
+import java.util.EnumSet;
+import org.jspecify.annotations.Nullable;
+
+/** The metrics of {@code kubernetes.deadNodes}. A speaker that ignores dead nodes has none. */
+final class DeadNodeMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
+  private static final Metric WRITES =
+      TABLE.counter(
+          "starling_dead_node_writes_total",
+          "Attempts to mark a dead node's Pod: marked, logged, gone, refused or failed.",
+          "result");
+  private static final Metric SKIPS =
+      TABLE.counter(
+          "starling_dead_node_skips_total",
+          "Absences of a speaker in which a guard held marks back. Only the leader counts them.",
+          "reason");
+  private static final Metric TAKEN_BACK =
+      TABLE.counter(
+          "starling_dead_node_marks_taken_back_total", "Marked Pods that became ready again.");
+  private static final Metric MARKS =
+      TABLE.gauge(
+          "starling_dead_node_marks",
+          "Marked Pods of that node that are still not ready. One speaker has it.",
+          "peer");
+  private static final Metric AFTER_RETURN =
+      TABLE.gauge(
+          "starling_dead_node_marks_after_return",
+          "The same while that node's speaker is a member again, and 0 before.",
+          "peer");
+
+  private DeadNodeMetrics() {}
+
+  static void sample(@Nullable MarkerStatus status, Sample sample) {
+    if (status == null) {
+      return;
+    }
+    for (WriteResult result : WriteResult.values()) {
+      sample.set(WRITES, status.writes().getOrDefault(result, 0L), result.word());
+    }
+    for (Guard guard : EnumSet.complementOf(EnumSet.of(Guard.NOT_OPTED_IN))) {
+      sample.set(SKIPS, status.skips().getOrDefault(guard, 0L), guard.word());
+    }
+    sample.set(TAKEN_BACK, status.takenBack());
+    status
+        .marks()
+        .forEach(
+            (node, count) -> {
+              sample.set(MARKS, count, node);
+              sample.set(AFTER_RETURN, status.returned().contains(node) ? count : 0, node);
+            });
+  }
+}

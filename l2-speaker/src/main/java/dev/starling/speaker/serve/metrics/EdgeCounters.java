@@ -1,0 +1,89 @@
+package dev.starling.speaker.serve.metrics;
+
+import dev.starling.arpndp.responder.AnswerKind;
+import dev.starling.arpndp.responder.Counters;
+import dev.starling.arpndp.responder.DropReason;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.announce.link.Port;
+import dev.starling.speaker.announce.link.PortTable;
+import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
+import dev.starling.speaker.loop.EventQueue;
+import dev.starling.speaker.loop.Loop;
+import dev.starling.speaker.loop.NotificationDispatcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the metrics need beyond the status. {@link MetricSources} explains the counts.
+ *
+ * @param subnets those in which the node has an address, by link
+ * @param deadNodes null for a speaker that ignores dead nodes
+ */
+public record EdgeCounters(
+    List<MetricSources.Count> answered,
+    List<MetricSources.Count> dropped,
+    long announcements,
+    Map<String, Long> lost,
+    long queueDepth,
+    long loopLagNanos,
+    long addressErrors,
+    Map<String, List<Subnet>> subnets,
+    @Nullable MarkerStatus deadNodes) {
+
+  /** Reads the counters of a running speaker. */
+  public static EdgeCounters of(
+      PortTable ports,
+      EventQueue queue,
+      Loop loop,
+      NotificationDispatcher notifications,
+      long addressErrors,
+      @Nullable MarkerStatus deadNodes) {
+    Map<String, Long> lost = new TreeMap<>(queue.lost());
+    lost.put("Note", notifications.lost());
+    Map<String, List<Subnet>> subnets = new TreeMap<>();
+    ports.all().forEach(port -> subnets.put(port.name(), port.state().subnets()));
+    return new EdgeCounters(
+        answered(ports),
+        dropped(ports),
+        ports.all().stream().mapToLong(Port::announced).sum(),
+        lost,
+        queue.depth(),
+        loop.lagNanos(),
+        addressErrors,
+        subnets,
+        deadNodes);
+  }
+
+  private static List<MetricSources.Count> answered(PortTable ports) {
+    List<MetricSources.Count> counts = new ArrayList<>();
+    for (Port port : ports.all()) {
+      Counters counters = port.responder().counters();
+      ToLongFunction<AnswerKind> of = counters::answered;
+      long arp = of.applyAsLong(AnswerKind.ARP_REQUEST) + of.applyAsLong(AnswerKind.ARP_PROBE);
+      long ndp =
+          of.applyAsLong(AnswerKind.SOLICITATION)
+              + of.applyAsLong(AnswerKind.DUPLICATE_ADDRESS_PROBE);
+      counts.add(new MetricSources.Count(port.name(), "arp", arp));
+      counts.add(new MetricSources.Count(port.name(), "ndp", ndp));
+    }
+    return counts;
+  }
+
+  private static List<MetricSources.Count> dropped(PortTable ports) {
+    List<MetricSources.Count> counts = new ArrayList<>();
+    for (Port port : ports.all()) {
+      Counters counters = port.responder().counters();
+      for (DropReason reason : DropReason.values()) {
+        String label = reason.name().toLowerCase(Locale.ROOT);
+        counts.add(new MetricSources.Count(port.name(), label, counters.dropped(reason)));
+      }
+      counts.add(new MetricSources.Count(port.name(), "capture_full", port.kernelDrops()));
+    }
+    return counts;
+  }
+}

@@ -1,0 +1,90 @@
+package dev.starling.speaker.serve.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.starling.speaker.config.Settings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A speaker process with the default heap, and as many IPs as it may have. */
+class LargeStatusIT {
+  private static final int READERS = 4;
+
+  @TempDir private Path folder;
+
+  @Test
+  void readersOfTheStatusDoNotFillTheHeap() throws IOException, InterruptedException {
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    Process speaker = start(port);
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      var status =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/status")).build();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(() -> client.send(status, BodyHandlers.ofString()).body().contains("ACTIVE"));
+
+      var pages =
+          Stream.generate(() -> client.sendAsync(status, BodyHandlers.ofString()))
+              .limit(READERS)
+              .toList();
+
+      for (var page : pages) {
+        assertThat(page.join().body().split("\"ip\":", -1).length - 1).isEqualTo(Settings.MAX_IPS);
+      }
+      for (String route :
+          List.of("cluster", "ips?q=10.1.&limit=500", "simulate?down=a&limit=5000")) {
+        var request =
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/" + route))
+                .build();
+        var answers =
+            Stream.generate(() -> client.sendAsync(request, BodyHandlers.ofString()))
+                .limit(10)
+                .toList();
+        assertThat(answers)
+            .allSatisfy(each -> assertThat(each.join().body()).contains(":" + Settings.MAX_IPS));
+      }
+    } finally {
+      speaker.destroyForcibly().waitFor();
+    }
+  }
+
+  private Process start(int port) throws IOException {
+    var ips =
+        IntStream.range(0, Settings.MAX_IPS).mapToObj(i -> "10.1." + i / 250 + "." + (1 + i % 250));
+    String settings =
+        """
+        node: a
+        bind: 127.0.0.1
+        port: %1$s
+        http: {port: %1$s}
+        oneNodeCluster: true
+        keyFile: key
+        services: [{name: many, interfaces: [lo], ips: %2$s}]
+        """
+            .formatted(port, ips.toList());
+    Files.writeString(folder.resolve("key"), "TqC3l5wJ9sYvVd0mX2kHfQ8uGb7nZrPa-EoLtIy4_c6\n");
+    Path file = Files.writeString(folder.resolve("starling.yaml"), settings);
+    return new ProcessBuilder("../bin/starling", "speaker", "--config", file.toString())
+        .redirectErrorStream(true)
+        .redirectOutput(folder.resolve("log").toFile())
+        .start();
+  }
+}

@@ -1,0 +1,94 @@
+package dev.starling.speaker.serve.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.SpeakerState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class LapseSummaryTest {
+  private static final long SECOND = 1_000_000_000L;
+
+  private final List<NoteLine> lines = new ArrayList<>();
+  private final LapseSummary summary = new LapseSummary((line, _) -> lines.add(line));
+
+  private void lose(long nanos) {
+    summary.write(new Note.PermitChanged(false, 900), nanos);
+    summary.write(
+        new Note.StateChanged(SpeakerState.ACTIVE, SpeakerState.LOCAL_STALL, "", 900), nanos);
+  }
+
+  @BeforeEach
+  void lapseTwentyTimes() {
+    for (int i = 0; i < 20; i++) {
+      lose(i * SECOND);
+      summary.write(new Note.PermitChanged(true, i), i * SECOND);
+      summary.write(
+          new Note.StateChanged(SpeakerState.LOCAL_STALL, SpeakerState.ACTIVE, "", i), i * SECOND);
+    }
+    assertThat(lines).hasSize(12);
+    lines.clear();
+  }
+
+  @Test
+  void repeatsTakeOneLineUntilAMinuteHasNone() {
+    summary.settle(60 * SECOND);
+    summary.settle(120 * SECOND);
+    lose(121 * SECOND);
+
+    assertThat(lines)
+        .extracting(NoteLine::event)
+        .containsExactly("permit-lapses", "permit-changed", "state-changed");
+    assertThat(lines.getFirst().fields()).isEqualTo(Map.of("count", 17, "longestMillis", 19L));
+  }
+
+  @Test
+  void aPeersShortStallsAreCountedAlsoDuringALapseAndAtAStop() {
+    summary.write(new Note.PermitChanged(false, 900), 30 * SECOND);
+    stall("resumed", 300);
+    summary.write(new Note.PermitChanged(true, 5), 30 * SECOND);
+    stall("resumed", 250);
+    summary.flush(31 * SECOND);
+
+    assertThat(lines)
+        .extracting(NoteLine::event)
+        .containsExactly("permit-lapses", "stalls-repeated");
+    assertThat(lines.getLast().fields())
+        .isEqualTo(Map.of("node", "n2", "count", 2, "longestMillis", 300L));
+  }
+
+  @Test
+  void aStallThatLastsOrEndsBadlyIsLogged() {
+    stall("resumed", 1_000);
+    stall("host-silent", 300);
+
+    assertThat(lines).hasSize(4);
+  }
+
+  private void stall(String outcome, long millis) {
+    summary.write(new Note.StallBegan("n2", 3_000), 30 * SECOND);
+    summary.write(new Note.StallEnded("n2", outcome, millis), 30 * SECOND);
+  }
+
+  @Test
+  void aLastingLapseIsLogged() {
+    lose(30 * SECOND);
+    summary.settle(31 * SECOND);
+
+    assertThat(lines).hasSize(2);
+  }
+
+  @Test
+  void aLapseWithAnotherEventIsLoggedInOrder() {
+    lose(30 * SECOND);
+    summary.write(new Note.Suspected("n2", 200), 30 * SECOND);
+
+    assertThat(lines)
+        .extracting(NoteLine::event)
+        .containsExactly("permit-changed", "state-changed", "suspected");
+  }
+}

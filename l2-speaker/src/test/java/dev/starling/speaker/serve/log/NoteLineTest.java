@@ -1,0 +1,135 @@
+package dev.starling.speaker.serve.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.Samples;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.balance.BalanceStatus;
+import dev.starling.speaker.report.node.BalanceSamples;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.event.Level;
+
+class NoteLineTest {
+  private static final String LINES =
+      """
+      INFO state-changed: active after 1003 ms of settling: all expected are heard
+      INFO view-installed: view n1-7 of 2, left n2
+      INFO view-installed: view n1-8 of 3, joined n2, merged
+      WARN suspected: n2 suspected after 203 ms of silence
+      WARN suspected: n2 suspected
+      WARN unknown-member: member n9 is not an expected speaker; it will own nothing
+      INFO claimed: claimed 10.0.0.80 (web) from n2: death
+      INFO released: released 10.0.0.81 (mail) to n3: RETURN
+      INFO failover: failover from n2 to n1, death: 2 IPs in 212.4 ms (last heard, suspected 203.1, \
+      view 207.9, claimed 208.0, first frame 212.4)
+      WARN permit-changed: permit lost (it was held for 60000 ms); this node stops answering
+      INFO permit-changed: permit is back after 350 ms
+      WARN link-changed: link eth0: carrier lost, not usable
+      WARN conflict-heard: 02:00:00:00:00:09 on eth0 claims our 10.0.0.80; defended
+      WARN conflict-heard: n2 (02:00:00:00:00:02) on eth0 claims our 10.0.0.80 because its \
+      settings differ; defended
+      WARN answered-elsewhere: 02:00:00:00:00:09 answers for 10.0.0.80 and is not in the group: \
+      the speakers share the segment but cannot reach each other; the IP is not claimed while \
+      another host answers
+      INFO answered-elsewhere: no host outside the group answers for this node's IPs any more
+      INFO configuration-applied: configuration applied: 2 services, 3 IPs, 2 expected speakers
+      WARN bad-message: a message of n2 cannot be read: TOO_SHORT
+      WARN grace-began: the speaker of n2 has crashed; the node keeps its IPs for up to 30000 ms
+      WARN grace-ended: the restart grace of n2 has ended: its host has stopped answering
+      WARN grace-unsupported: handing the IPs over, because restartGrace needs a newer speaker on n3
+      INFO connection-drain-began: draining the open connections of 10.0.0.80 and 1 more
+      INFO connection-drain-ended: the connection drain of 10.0.0.80 has ended with 4 open: expired
+      INFO shares-changed: new flows to 10.0.0.80 and 1 more go to n1 25%, n2 75%
+      INFO stall-began: the speaker of n2 is silent, but its host answers; the node keeps its IPs for up to 3000 ms
+      WARN stall-ended: the stall of n2 has ended after 640 ms: resumed
+      WARN damping-began: this node has failed 2 times; it takes IPs back once it has been fit for 5000 ms
+      WARN damping-began: web on this node has failed 3 times; it takes IPs back once it has been fit for 10000 ms
+      INFO damping-ended: the failback delay of web has ended
+      INFO drain-finished: drained after 180 ms: every IP has its owner
+      WARN drain-finished: drained after 1000 ms: nobody owns 3 of the IPs; not confirmed by 2 of the other speakers
+      """;
+
+  @Test
+  void anIpWithoutAServiceHasNoEmptyParentheses() {
+    assertThat(NoteLine.of(new Note.Released("10.0.0.80", "", "not-configured", "")).message())
+        .isEqualTo("released 10.0.0.80: not-configured");
+  }
+
+  @Test
+  void everyNoteHasALine() {
+    String lines =
+        Samples.NOTES.stream()
+            .map(NoteLine::of)
+            .map(line -> line.level() + " " + line.event() + ": " + line.message() + "\n")
+            .collect(Collectors.joining());
+    assertThat(lines).isEqualTo(LINES);
+  }
+
+  @Test
+  void everyKindOfNoteIsASample() {
+    assertThat(
+            new TreeSet<>(
+                Samples.NOTES.stream().map(note -> note.getClass().getSimpleName()).toList()))
+        .containsExactlyInAnyOrderElementsOf(
+            Arrays.stream(Note.class.getPermittedSubclasses())
+                .map(Class::getSimpleName)
+                .collect(Collectors.toList()));
+  }
+
+  @Test
+  void fieldsAreThoseOfTheNote() {
+    for (Note note : Samples.NOTES) {
+      if (note instanceof Note.Failover || note instanceof Note.SharesChanged) {
+        continue;
+      }
+      List<String> components =
+          Arrays.stream(note.getClass().getRecordComponents()).map(c -> c.getName()).toList();
+      assertThat(NoteLine.of(note).fields().keySet()).containsExactlyElementsOf(components);
+      // They would replace the line's own.
+      assertThat(components).doesNotContain("time", "level", "logger", "event", "message", "nanos");
+    }
+  }
+
+  @Test
+  void changedSharesHaveTheirTextAndTheCodeOfAlone() {
+    var alone =
+        BalanceSamples.of("web", Map.of("n1", 1), Map.of(), BalanceStatus.Alone.OLDER_SPEAKER);
+
+    assertThat(NoteLine.of(new Note.SharesChanged("10.0.0.80", 1, alone)).fields())
+        .isEqualTo(
+            Map.of("ip", "10.0.0.80", "ips", 1, "shares", "n1 100%", "alone", "OLDER_SPEAKER"));
+  }
+
+  @Test
+  void aFailoverHasEveryPhase() {
+    assertThat(NoteLine.of(new Note.Failover(Samples.FLIGHT)).fields())
+        .containsEntry("lastHeardMillis", 0.0)
+        .containsEntry("suspectedMillis", 203.1)
+        .containsEntry("viewMillis", 207.9)
+        .containsEntry("claimedMillis", 208.0)
+        .containsEntry("firstFrameMillis", 212.4)
+        .containsEntry("startNanos", 1_000_000_000L)
+        .containsEntry("ipCount", 2)
+        .containsEntry("cause", "DEATH");
+  }
+
+  @ParameterizedTest
+  @EnumSource(SpeakerState.class)
+  void aStateThatAnswersForNothingAgainstItsWillWarns(SpeakerState state) {
+    NoteLine line = NoteLine.of(new Note.StateChanged(SpeakerState.ACTIVE, state, "why", 1));
+    boolean fine =
+        switch (state) {
+          case ACTIVE, SETTLING, DRAINING -> true;
+          case YIELDING, ISOLATED, LOCAL_STALL -> false;
+        };
+    assertThat(line.level()).isEqualTo(fine ? Level.INFO : Level.WARN);
+  }
+}

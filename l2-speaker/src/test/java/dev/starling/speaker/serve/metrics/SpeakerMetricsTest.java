@@ -1,0 +1,347 @@
+package dev.starling.speaker.serve.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.ipam.Role;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.PageTable;
+import dev.starling.speaker.Samples;
+import dev.starling.speaker.announce.bgp.observe.BgpFields;
+import dev.starling.speaker.announce.bgp.observe.BgpSamples;
+import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.report.assignment.AllocatorSamples;
+import dev.starling.speaker.report.node.BalanceSamples;
+import dev.starling.speaker.report.node.NodeSamples;
+import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.speaker.serve.metrics.MetricSources.Count;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class SpeakerMetricsTest {
+  private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
+  private static final Pattern SAMPLE = Pattern.compile("(\\w+?)(?:\\{(.*)})? [^ ]+");
+
+  private @Nullable KubernetesNumbers cluster = cluster(2);
+  private final AtomicLong sent = new AtomicLong(12);
+  private final SortedMap<String, Silence> withheld = new TreeMap<>();
+  private SortedMap<String, Long> keys = new TreeMap<>(Map.of("k1", 3L));
+  private boolean refused;
+  private final StatusAssembler status = new StatusAssembler(Samples.status());
+  private final SpeakerMetrics ofStatus =
+      new SpeakerMetrics(status::build, () -> NodeSamples.counters(null));
+
+  private final SpeakerMetrics metrics =
+      new SpeakerMetrics(
+          new MetricSources(
+              () -> Samples.status().without(withheld),
+              () -> List.of(new Count("eth0", "arp", 5), new Count("eth0", "ndp", 7)),
+              () -> List.of(new Count("eth0", "NOT_OURS", 100)),
+              sent::get,
+              () -> true,
+              () -> new TreeMap<>(Map.of("BAD_TAG", 2L)),
+              () -> keys,
+              () -> refused,
+              () -> new TreeMap<>(Map.of("Note", 3L)),
+              () -> 4,
+              () -> 1_500_000,
+              () -> cluster));
+
+  @Test
+  void bgpHasItsSeriesUntilItsPeersAreRemoved() {
+    status.bgp(BgpFields.of(BgpSamples.full()));
+    assertThat(ofStatus.scrape()).contains("starling_bgp", "starling_bfd", "starling_frr");
+
+    status.bgp(null);
+    assertThat(ofStatus.scrape()).doesNotContain("starling_bgp", "starling_bfd", "starling_frr");
+  }
+
+  @Test
+  void plainSourcesHaveNoSeriesOfOptionalFeatures() {
+    assertThat(metrics.scrape())
+        .doesNotContainPattern("starling_(bgp|host_probe|allocator|dead_node)");
+  }
+
+  @Test
+  void onlyTheActiveLeaderHasTheSeriesOfPoolsAndServices() {
+    status.assignment(NodeSamples.assignment(AllocatorSamples.troubled()));
+    assertThat(ofStatus.scrape()).contains("starling_pool", "starling_allocator_pending");
+
+    status.assignment(NodeSamples.assignment(AllocatorSamples.idle(Role.LEADER, "no connection")));
+    assertThat(ofStatus.scrape())
+        .contains("starling_allocator_active 0.0", "starling_allocator_role{role=\"leader\"} 1.0")
+        .doesNotContain("starling_pool", "starling_allocator_pending");
+  }
+
+  @Test
+  void theTableAndTheRegistryAgree() {
+    String scraped =
+        NodeSamples.hostMetrics()
+            + BalanceSamples.metrics(BalanceSamples.node())
+            + NodeSamples.podMetrics();
+
+    SortedMap<String, String> types = new TreeMap<>();
+    scraped
+        .lines()
+        .map(TYPE::matcher)
+        .filter(Matcher::matches)
+        .forEach(type -> types.put(type.group(1), type.group(2)));
+    SortedMap<String, String> table = new TreeMap<>();
+    Metrics.ALL.forEach(
+        metric -> table.put(metric.title(), metric.type().name().toLowerCase(Locale.ROOT)));
+    assertThat(types).isEqualTo(table);
+    for (Metric metric : Metrics.ALL) {
+      assertThat(labelsOf(metric, scraped))
+          .as(metric.title())
+          .isEqualTo(new TreeSet<>(metric.labels()));
+      if (!metric.title().endsWith("_max")) {
+        assertThat(scraped).contains("# HELP " + metric.title() + " " + metric.doc());
+      }
+    }
+  }
+
+  @Test
+  void numbersAreThoseOfTheirSources() {
+    Samples.NOTES.forEach(metrics::note);
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_state{state=\"active\"} 1.0",
+            "starling_state{state=\"isolated\"} 0.0",
+            "starling_state_changes_total{state=\"active\"} 1.0",
+            "starling_permit_held 1.0",
+            "starling_permit_lost_total 1.0",
+            "starling_view_members 2.0",
+            "starling_expected_speakers 4.0",
+            "starling_views_total{kind=\"change\"} 1.0",
+            "starling_views_total{kind=\"merge\"} 1.0",
+            "starling_suspicions_total 2.0",
+            "starling_owned_ips 1.0",
+            "starling_service_ips 2.0",
+            "starling_unowned_ips{reason=\"no_candidate\"} 1.0",
+            "starling_claims_total{cause=\"death\"} 1.0",
+            "starling_releases_total 1.0",
+            "starling_failover_duration_seconds_count{cause=\"death\"} 1",
+            "starling_failover_duration_seconds_sum{cause=\"death\"} 0.2124",
+            "starling_failover_duration_seconds_bucket{cause=\"death\",le=\"0.2\"} 0",
+            "starling_failover_duration_seconds_bucket{cause=\"death\",le=\"0.25\"} 1",
+            "starling_failover_phase_seconds_sum{phase=\"suspected\"} 0.2031",
+            "starling_link_usable{link=\"eth0\"} 1.0",
+            "starling_link_usable{link=\"eth1\"} 0.0",
+            "starling_link_changes_total{link=\"eth0\"} 1.0",
+            "starling_frames_answered_total{family=\"ndp\",link=\"eth0\"} 7.0",
+            "starling_frames_dropped_total{link=\"eth0\",reason=\"NOT_OURS\"} 100.0",
+            "starling_announcements_total 12.0",
+            "starling_conflicts_total{link=\"eth0\"} 2.0",
+            "starling_datagrams_dropped_total{reason=\"BAD_TAG\"} 2.0",
+            "starling_bad_messages_total 1.0",
+            "starling_key_holders{key_id=\"k1\"} 3.0",
+            "starling_config_reload_total{result=\"applied\"} 1.0",
+            "starling_config_reload_total{result=\"refused\"} 0.0",
+            "starling_queue_depth 4.0",
+            "starling_strained 1.0",
+            "starling_loop_lag_seconds 0.0015");
+  }
+
+  @Test
+  void onlyTheOwnerHasTheSeriesOfAnIp() {
+    assertThat(metrics.scrape().lines().filter(line -> line.startsWith("starling_ip_owned")))
+        .containsExactly("starling_ip_owned{ip=\"10.0.0.80\",service=\"web\"} 1.0");
+  }
+
+  /** Or the sum of all speakers' owned IPs would tell of two owners. */
+  @Test
+  void anIpWhoseOwnerIsSilentIsNotCountedAsOneWithoutOwner() {
+    withheld.put("10.0.0.80", Silence.IP_OF_GATEWAY);
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_owned_ips 1.0",
+            "starling_unowned_ips{reason=\"ip_of_gateway\"} 0.0",
+            "starling_unowned_ips{reason=\"no_candidate\"} 1.0");
+  }
+
+  @Test
+  void whatHasNotHappenedYetOnALinkIsCountedAsNone() {
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_conflicts_total{link=\"eth0\"} 0.0",
+            "starling_conflicts_total{link=\"eth1\"} 0.0",
+            "starling_link_changes_total{link=\"eth0\"} 0.0");
+    Samples.NOTES.forEach(metrics::note);
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_conflicts_total{link=\"eth0\"} 2.0",
+            "starling_conflicts_total{link=\"eth1\"} 0.0");
+  }
+
+  @Test
+  void whatIsAnnouncedMeanwhileIsNotCountedAnyMore() {
+    assertThat(metrics.scrape())
+        .contains("starling_kubernetes_watching{kind=\"services\"} 1.0")
+        .contains("starling_kubernetes_left_out{kind=\"endpointslices\"} 9.0")
+        .contains("starling_kubernetes_writes_total{kind=\"event\",result=\"written\"} 4.0")
+        .contains("starling_kubernetes_not_announced{reason=\"ipNotAllowed\"} 2.0");
+    cluster = cluster(0);
+    assertThat(metrics.scrape()).doesNotContain("starling_kubernetes_not_announced");
+    cluster = cluster(1);
+    assertThat(metrics.scrape())
+        .contains("starling_kubernetes_not_announced{reason=\"ipNotAllowed\"} 1.0");
+  }
+
+  @Test
+  void aSpeakerWithoutAClusterHasNoNumbersOfOne() {
+    cluster = null;
+    assertThat(metrics.scrape()).doesNotContain("starling_kubernetes");
+  }
+
+  private static KubernetesNumbers cluster(long notAnnounced) {
+    return new KubernetesNumbers(
+        new TreeMap<>(Map.of("services", true, "pods", false)),
+        new TreeMap<>(Map.of("services", 500L)),
+        new TreeMap<>(Map.of("endpointslices", 9L)),
+        new TreeMap<>(Map.of("watch", 7L)),
+        3,
+        new TreeMap<>(Map.of("event/written", 4L)),
+        notAnnounced == 0 ? new TreeMap<>() : new TreeMap<>(Map.of("ipNotAllowed", notAnnounced)));
+  }
+
+  @Test
+  void laterScrapesSeeLaterNumbers() {
+    metrics.scrape();
+    sent.set(99);
+    metrics.configRefused();
+    metrics.note(new Note.Suspected("n2", 1));
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_announcements_total 99.0",
+            "starling_config_reload_total{result=\"refused\"} 1.0",
+            "starling_suspicions_total 1.0");
+  }
+
+  @Test
+  void aRefusedConfigurationIsToldForAsLongAsItIsInTheFiles() {
+    assertThat(metrics.scrape().lines()).contains("starling_config_refused 0.0");
+    refused = true;
+    assertThat(metrics.scrape().lines()).contains("starling_config_refused 1.0");
+    refused = false;
+    assertThat(metrics.scrape().lines()).contains("starling_config_refused 0.0");
+  }
+
+  @Test
+  void aProblemThatHasEndedLosesItsSeries() {
+    status.problems(List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it.")));
+    assertThat(ofStatus.scrape().lines())
+        .contains("starling_problems{cause=\"peer_silent\",peer=\"n2\"} 1.0");
+    status.problems(
+        List.of(new Problem("link_dead", "", "No neighbour answers.", "Check the port.")));
+    assertThat(ofStatus.scrape().lines().filter(line -> line.startsWith("starling_problems")))
+        .containsExactly("starling_problems{cause=\"link_dead\",peer=\"\"} 1.0");
+    status.problems(List.of());
+    assertThat(ofStatus.scrape()).doesNotContain("starling_problems");
+  }
+
+  @Test
+  void aDroppedKeyLosesItsSeries() {
+    metrics.scrape();
+    keys = new TreeMap<>(Map.of("k2", 3L));
+    assertThat(metrics.scrape().lines().filter(line -> line.startsWith("starling_key_holders")))
+        .containsExactly("starling_key_holders{key_id=\"k2\"} 3.0");
+  }
+
+  @Test
+  void oneMetricWithTooManySeriesDisplacesNoOther() {
+    keys = new TreeMap<>();
+    for (int i = 0; i < Sample.MAX_SERIES + 10; i++) {
+      keys.put("k" + i, 1L);
+    }
+    String scraped = metrics.scrape();
+    assertThat(scraped.lines().filter(line -> line.startsWith("starling_key_holders")))
+        .hasSize(Sample.MAX_SERIES);
+    assertThat(scraped).contains("starling_queue_depth 4.0");
+  }
+
+  @Test
+  void whatAQueueMayDropIsCountedFromZero() {
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_lost_total{kind=\"ForeignClaim\"} 0.0",
+            "starling_lost_total{kind=\"Note\"} 3.0");
+  }
+
+  @Test
+  void aFirstAnnouncementIsNoFailover() {
+    var first =
+        new FlightRecord(
+            FlightRecord.Cause.RETURN, "", "n1", "1", List.of(), 1, 0, 0, 0, 5, 900_000);
+    metrics.note(new Note.Failover(first));
+    assertThat(metrics.scrape()).doesNotContain("starling_failover_");
+  }
+
+  @Test
+  void failoversWaitForAScrapeButNotForEver() {
+    for (int i = 0; i < 2 * FlightQueue.MAX_FLIGHTS; i++) {
+      metrics.note(new Note.Failover(Samples.FLIGHT));
+    }
+    assertThat(metrics.scrape())
+        .contains("starling_failover_duration_seconds_count{cause=\"death\"} 1000\n");
+  }
+
+  @Test
+  void thePageHasTheTable() throws IOException {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("Metric", "Labels", "Meaning"));
+    for (Metric metric : Metrics.ALL) {
+      String kind = metric.type().name().toLowerCase(Locale.ROOT);
+      assertThat(kind.equals("counter"))
+          .as("the page says that only counters end in _total: %s", metric.title())
+          .isEqualTo(metric.title().endsWith("_total"));
+      rows.add(
+          List.of(
+              "`" + metric.title() + "`" + (kind.equals("histogram") ? " (histogram)" : ""),
+              String.join(", ", metric.labels()),
+              metric.doc()));
+    }
+    PageTable.check("metrics", rows);
+  }
+
+  private static SortedSet<String> labelsOf(Metric metric, String scraped) {
+    SortedSet<String> labels = new TreeSet<>();
+    scraped
+        .lines()
+        .filter(line -> line.matches("\\Q" + metric.title() + "\\E(_bucket|_count|_sum)?[{ ].*"))
+        .map(SAMPLE::matcher)
+        .filter(Matcher::matches)
+        .filter(sample -> sample.group(2) != null)
+        .forEach(
+            sample -> {
+              for (String pair : sample.group(2).split(",", -1)) {
+                labels.add(pair.substring(0, pair.indexOf('=')));
+              }
+            });
+    labels.remove("le");
+    return labels;
+  }
+
+  @Test
+  void stallsAreCountedWithTheirLength() {
+    metrics.note(new Note.StallEnded("n2", "resumed", 500));
+    metrics.note(new Note.StallEnded("n3", "resumed", 1_250));
+
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_stalls_total{outcome=\"resumed\"} 2.0",
+            "starling_stall_seconds_total{outcome=\"resumed\"} 1.75");
+  }
+}
