@@ -39,8 +39,6 @@ final class ModuleRulesTest {
   private static final String[] TOOLS = {
     "dev.starling.speaker.cli..", "dev.starling.speaker.doctor..", "dev.starling.speaker.migrate"
   };
-  private static final String SETTINGS_VIEWS =
-      ".*\\.config\\.(SpeakerConfig|KubernetesConfig|ConfigResult)(\\$.*)?";
   private static final String[] PURE = {
     ELECTION,
     IPAM,
@@ -72,26 +70,10 @@ final class ModuleRulesTest {
     "dev.starling.speaker.kube.writes.."
   };
 
-  /**
-   * The root package is no slice: its types are released, and all packages of the core use them.
-   */
+  /** The root package is no slice: all packages of the core use its events and effects. */
   @ArchTest
   static final ArchRule THE_PACKAGES_OF_THE_CORE_FORM_NO_CYCLE =
       slices().matching("dev.starling.speaker.core.(**)").should().beFreeOfCycles();
-
-  @ArchTest
-  static final ArchRule THE_ROOT_OF_THE_CORE_HAS_ONLY_RELEASED_TYPES =
-      classes()
-          .that()
-          .resideInAPackage("dev.starling.speaker.core")
-          .and()
-          .areTopLevelClasses()
-          .and()
-          .doNotHaveSimpleName("package-info")
-          .should()
-          .haveNameMatching(
-              ".*\\.(Description|Effect|Event|FlightRecord|LinkState|Note|Owners|PeerMessage|Plan"
-                  + "|ServicePlan|Silence|Speaker|SpeakerState|SpeakerStatus)");
 
   @ArchTest
   static final ArchRule ELECTION_KNOWS_ONLY_ITSELF =
@@ -395,16 +377,12 @@ final class ModuleRulesTest {
           .resideInAPackage("picocli..");
 
   /**
-   * A released type keeps its package, so a facade such as {@code core.Speaker} shares one with the
-   * types that its subpackages use. Such a family counts as one package here.
+   * A facade such as {@code core.Speaker} shares a package with the types that its subpackages use.
+   * Such a family counts as one package here.
    */
   @ArchTest
   static final ArchRule PACKAGES_FORM_NO_CYCLES =
       slices().assignedFrom(new PackageFamilies()).should().beFreeOfCycles();
-
-  @ArchTest
-  static final ArchRule THE_PARTS_OF_THE_CORE_FORM_NO_CYCLES =
-      slices().matching("dev.starling.speaker.core.(**)").should().beFreeOfCycles();
 
   @ArchTest
   static final ArchRule OWNERSHIP_DOES_NOT_KNOW_HOW_AN_IP_IS_ANNOUNCED =
@@ -446,17 +424,6 @@ final class ModuleRulesTest {
           .should()
           .dependOnClassesThat()
           .haveNameMatching(".*\\.link\\.(LinkWorker|Ports?|PortTable)");
-
-  @ArchTest
-  static final ArchRule ONLY_RELEASED_ENTRY_POINTS_USE_THE_RELEASED_VIEWS_OF_THE_SETTINGS =
-      noClasses()
-          .that()
-          .haveNameNotMatching(SETTINGS_VIEWS)
-          .and()
-          .haveNameNotMatching(".*\\.(ConfigFile|ConfigText|FileSource|ReleasedViews)(\\$.*)?")
-          .should()
-          .dependOnClassesThat()
-          .haveNameMatching(SETTINGS_VIEWS);
 
   private ModuleRulesTest() {}
 

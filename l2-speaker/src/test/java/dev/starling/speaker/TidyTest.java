@@ -114,7 +114,7 @@ class TidyTest {
     assertThat(faults).isEmpty();
   }
 
-  /** A released type keeps its package in another module, so one module describes the package. */
+  /** If two modules share a package, one of them describes it. */
   @Test
   void everyPackageSaysWhatItIsFor() throws IOException {
     Map<String, List<Path>> packages =

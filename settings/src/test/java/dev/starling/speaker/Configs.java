@@ -49,6 +49,6 @@ public final class Configs {
   public static SpeakerSettings extended(String text) {
     var reading =
         ConfigFile.read(text.getBytes(StandardCharsets.UTF_8), Surroundings.named("host"));
-    return Objects.requireNonNull(reading.config(), () -> reading.result().toString());
+    return Objects.requireNonNull(reading.config(), () -> reading.faults().toString());
   }
 }

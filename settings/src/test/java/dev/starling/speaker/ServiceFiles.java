@@ -21,7 +21,7 @@ public final class ServiceFiles {
   public static SpeakerSettings config(String... services) {
     byte[] bytes = text(services).getBytes(StandardCharsets.UTF_8);
     ConfigFile.Reading reading = ConfigFile.read(bytes, Surroundings.named("n1"));
-    return Objects.requireNonNull(reading.config(), reading.result().toString());
+    return Objects.requireNonNull(reading.config(), reading.faults().toString());
   }
 
   /** Returns the service web, with the IP 10.0.0.80 and {@code settings}. */

@@ -9,7 +9,6 @@ import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Outcome;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.Surroundings;
@@ -126,8 +125,8 @@ final class ChartIT {
             """);
 
     String text = PackageFiles.settings(objects);
-    assertThat(ConfigFile.parse(text, new Surroundings("n1", "192.0.2.11", NAMESPACE)))
-        .isInstanceOf(ConfigResult.Good.class);
+    assertThat(ConfigFile.read(text, new Surroundings("n1", "192.0.2.11", NAMESPACE)).faults())
+        .isEmpty();
     assertThat(text)
         .contains("localAs: 4200000001", "port: 7947", "port: 7474", "address: '::'")
         .contains("secret: metallb-memberlist", "loadBalancerClass: example.com/lan")

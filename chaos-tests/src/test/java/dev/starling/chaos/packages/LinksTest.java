@@ -18,8 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the links of every page, and the paths of pages that other files name. */
 final class LinksTest {
@@ -64,31 +62,7 @@ final class LinksTest {
     unlisted.remove(index);
     links(index).forEach(link -> unlisted.remove(link.target()));
 
-    for (Path page : unlisted) {
-      assertThat(Files.readAllLines(page).size()).as("lines of the unlisted %s", page).isOne();
-    }
-  }
-
-  /** Released alerts, messages, manual pages, units and settings files name these pages. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "bgp",
-        "dead-nodes",
-        "frr",
-        "gateways",
-        "hosts",
-        "kubectl",
-        "kubernetes",
-        "kubernetes-reference",
-        "metallb",
-        "restarts",
-        "settings",
-        "troubleshooting",
-        "upgrading"
-      })
-  void aReleasedPathForwardsToItsPage(String name) throws IOException {
-    assertThat(links(DOCS.resolve(name + ".md"))).isNotEmpty();
+    assertThat(unlisted).isEmpty();
   }
 
   @Test

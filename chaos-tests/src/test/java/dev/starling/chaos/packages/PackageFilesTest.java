@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.Surroundings;
@@ -142,9 +141,7 @@ final class PackageFilesTest {
         assertThat(configuration.at("/kubernetes/drainAnnotation").asText())
             .as("%s", file)
             .isEqualTo("starling.dev/drain");
-        assertThat(ConfigFile.parse(Files.readString(file), NODE))
-            .as("%s", file)
-            .isInstanceOf(ConfigResult.Good.class);
+        assertThat(ConfigFile.read(Files.readString(file), NODE).faults()).as("%s", file).isEmpty();
       }
     }
   }

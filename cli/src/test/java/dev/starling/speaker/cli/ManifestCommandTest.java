@@ -261,7 +261,7 @@ class ManifestCommandTest {
   private SpeakerSettings settingsOf(String node) {
     ConfigFile.Reading reading =
         ConfigFile.read(out.toString().getBytes(UTF_8), Surroundings.named(node));
-    return Objects.requireNonNull(reading.config(), reading.result().toString());
+    return Objects.requireNonNull(reading.config(), reading.faults().toString());
   }
 
   private int run(String line) {

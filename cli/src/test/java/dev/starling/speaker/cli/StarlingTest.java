@@ -177,7 +177,7 @@ class StarlingTest {
 
   @Test
   void theDefaultFileIsThatOfTheSystemdUnit() {
-    assertThat(Path.of("../manifests/starling.service"))
+    assertThat(Path.of("../packaging/starling.service"))
         .content()
         .contains("speaker --config " + DefaultFile.STANDARD.path() + "\n");
   }

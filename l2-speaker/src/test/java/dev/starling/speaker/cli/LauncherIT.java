@@ -178,7 +178,6 @@ class LauncherIT {
         "bench/starling.sh",
         "bin/lib/image-command",
         "chaos-tests/src/main/java/dev/starling/chaos/nodes/Speaker.java",
-        "manifests/starling.service",
         "packaging/starling.service"
       })
   void nothingElseTunesTheJvmOfASpeaker(String file) throws IOException {

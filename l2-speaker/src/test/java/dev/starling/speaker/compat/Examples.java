@@ -6,8 +6,8 @@ import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.report.node.BalanceSamples;
-import dev.starling.speaker.serve.http.ConfigStatus;
-import dev.starling.speaker.serve.http.StatusReport;
+import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -90,16 +90,11 @@ final class Examples {
         List.of(FAILOVER));
   }
 
-  static StatusReport report() {
-    return new StatusReport(
-        "1",
-        1,
-        Instant.EPOCH,
-        status(),
-        new TreeMap<>(),
-        new TreeMap<>(),
-        new ConfigStatus("starling.yaml", Instant.EPOCH, List.of("fault")),
-        "normal");
+  static NodeStatus report() {
+    return new StatusAssembler(status())
+        .process("1", 1, Instant.EPOCH, "normal")
+        .config(new NodeStatus.Config("starling.yaml", Instant.EPOCH.toString(), List.of("fault")))
+        .build();
   }
 
   static SortedSet<String> set(String... items) {

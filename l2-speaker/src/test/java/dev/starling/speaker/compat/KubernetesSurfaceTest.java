@@ -55,8 +55,6 @@ class KubernetesSurfaceTest {
               flatten(id + " ", fields, lines);
             }
           }
-        } else {
-          text.lines().forEach(line -> lines.add(name + " " + line));
         }
       }
     }

@@ -3,7 +3,6 @@ package dev.starling.speaker.compat;
 import dev.starling.speaker.serve.http.Health;
 import dev.starling.speaker.serve.http.HostGuard;
 import dev.starling.speaker.serve.http.HttpEndpoint;
-import dev.starling.speaker.serve.http.HttpSources;
 import dev.starling.speaker.serve.http.NodePages;
 import dev.starling.speaker.serve.http.Route;
 import java.io.IOException;
@@ -34,8 +33,11 @@ final class LoopbackPages implements AutoCloseable {
     endpoint =
         HttpEndpoint.start(
             new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-            NodePages.of(
-                new HttpSources(() -> health, () -> health, Examples::report, () -> "up 1\n")),
+            new NodePages(
+                () -> health,
+                () -> health,
+                () -> NodePages.body(Examples.report()),
+                () -> "up 1\n"),
             routes,
             () -> HostGuard.DEFAULT);
   }

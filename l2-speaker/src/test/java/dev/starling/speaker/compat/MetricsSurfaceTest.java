@@ -3,13 +3,17 @@ package dev.starling.speaker.compat;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
+import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
-import dev.starling.speaker.serve.metrics.KubernetesNumbers;
-import dev.starling.speaker.serve.metrics.MetricSources;
+import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.speaker.serve.metrics.EdgeCounters;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.GroupStatus;
+import dev.starling.speaker.status.node.KubernetesStatus;
 import java.io.IOException;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
@@ -20,40 +24,45 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class MetricsSurfaceTest {
   /** The label value {@code x} stands for those that the sources choose. */
   @Test
   void metricsKeepTheirNamesTypesLabelsAndBuckets() {
-    SortedMap<String, Long> one = new TreeMap<>(Map.of("x", 1L));
-    List<MetricSources.Count> frames = List.of(new MetricSources.Count("eth0", "x", 1));
+    Map<String, Long> one = Map.of("x", 1L);
+    var frames = List.of(new EdgeCounters.Count("eth0", "x", 1));
+    GroupStatus empty = Json.empty(GroupStatus.class);
+    var key = new MembershipStatus.Key("x", true, true, 1, List.of());
+    var group =
+        new GroupStatus(
+            List.of(),
+            "",
+            empty.counts(),
+            one,
+            empty.hostProbe(),
+            List.of(key),
+            List.of(),
+            "",
+            null,
+            "",
+            List.of(),
+            false);
     var kubernetes =
-        new KubernetesNumbers(
-            new TreeMap<>(Map.of("x", true)),
-            one,
-            one,
+        new KubernetesStatus(
+            true,
+            List.of(new KubernetesStatus.Kind("x", "watching", "", 1, 1, 1, 1, 1, "")),
+            List.of(new KubernetesStatus.NotAnnounced("", "x", "")),
+            1,
+            "",
             one,
             1,
-            new TreeMap<>(Map.of("x/x", 1L)),
-            one);
+            true,
+            new KubernetesStatus.Writes(Map.of("x/x", 1L), Map.of(), 0, false, "", ""));
     var metrics =
         new SpeakerMetrics(
-            new MetricSources(
-                Examples::status,
-                () -> frames,
-                () -> frames,
-                () -> 1,
-                () -> false,
-                () -> one,
-                () -> one,
-                () -> false,
-                () -> one,
-                () -> 1,
-                () -> 1,
-                () -> kubernetes));
+            new StatusAssembler(Examples.status()).membership(group).kubernetes(kubernetes)::build,
+            () -> new EdgeCounters(frames, frames, 1, one, 1, 1, 0, Map.of(), null));
     Examples.notes().forEach(metrics::note);
     String scraped =
         metrics.scrape()

@@ -1,7 +1,8 @@
 package dev.starling.speaker.compat;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.Surroundings;
@@ -94,9 +95,8 @@ class SettingsSurfaceTest {
   }
 
   private static List<String> read(String name, String yaml) {
-    return switch (ConfigFile.parse(yaml, HOST)) {
-      case ConfigResult.Good good -> Lines.values(name, good.config());
-      case ConfigResult.Bad bad -> throw new AssertionError(name + " is refused: " + bad.faults());
-    };
+    ConfigFile.Reading reading = ConfigFile.read(yaml, HOST);
+    assertThat(reading.faults()).as(name).isEmpty();
+    return Lines.values(name, reading.config());
   }
 }

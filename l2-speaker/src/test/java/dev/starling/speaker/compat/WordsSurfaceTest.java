@@ -1,7 +1,6 @@
 package dev.starling.speaker.compat;
 
 import dev.starling.election.Exclusion;
-import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
@@ -36,7 +35,6 @@ class WordsSurfaceTest {
     names("left-out", BalanceStatus.LeftOut.values());
     names("alone", BalanceStatus.Alone.values());
     names("cause", FlightRecord.Cause.values());
-    names("policy", SpeakerConfig.Policy.values());
     names("excluded", Exclusion.values());
     names("excluded-by-kubernetes", NodeExclusion.values());
     names("frame-dropped", dev.starling.arpndp.responder.DropReason.values());

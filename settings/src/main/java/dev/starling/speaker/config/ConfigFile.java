@@ -26,14 +26,7 @@ public final class ConfigFile {
       List<Fault> faults,
       @Nullable String keyFile,
       boolean kubernetes,
-      @Nullable SpeakerSettings config) {
-    /** Returns the released view. */
-    public ConfigResult result() {
-      return config == null
-          ? new ConfigResult.Bad(faults)
-          : new ConfigResult.Good(ReleasedViews.of(config));
-    }
-  }
+      @Nullable SpeakerSettings config) {}
 
   /**
    * The settings of a file, or all of its faults.
@@ -42,23 +35,13 @@ public final class ConfigFile {
    *     Settings#MAX_FILE_BYTES}
    * @param host what holds where the file says nothing
    */
-  public static ConfigResult parse(byte[] content, Surroundings host) {
-    return read(content, host).result();
-  }
-
-  /** As {@link #parse(byte[], Surroundings)}, of decoded text. */
-  public static ConfigResult parse(String content, Surroundings host) {
-    return read(content, host).result();
+  public static Reading read(byte[] content, Surroundings host) {
+    return read(content, host, null);
   }
 
   /** As {@link #read(byte[], Surroundings)}, of decoded text. */
   public static Reading read(String content, Surroundings host) {
     return read(content, false, host, null, Variables.NONE);
-  }
-
-  /** As {@link #parse(byte[], Surroundings)}, with all settings. */
-  public static Reading read(byte[] content, Surroundings host) {
-    return read(content, host, null);
   }
 
   /** As {@link #read(byte[], Surroundings)}, with the value of {@code STARLING_FRR_SOCKETS}. */

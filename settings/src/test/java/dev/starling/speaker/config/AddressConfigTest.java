@@ -116,10 +116,10 @@ class AddressConfigTest {
   }
 
   private static List<String> faults(String services) {
-    ConfigResult result =
-        ConfigFile.read((HEAD + services).getBytes(UTF_8), Surroundings.named("n1")).result();
-    return result instanceof ConfigResult.Bad(List<Fault> faults)
-        ? faults.stream().map(fault -> fault.text("file")).toList()
-        : List.of();
+    return ConfigFile.read((HEAD + services).getBytes(UTF_8), Surroundings.named("n1"))
+        .faults()
+        .stream()
+        .map(fault -> fault.text("file"))
+        .toList();
   }
 }

@@ -252,9 +252,7 @@ class AssignConfigTest {
   }
 
   static List<String> faults(String yaml, Map<String, String> environment) {
-    return read(yaml, environment).result() instanceof ConfigResult.Bad(List<Fault> faults)
-        ? faults.stream().map(fault -> fault.text("f")).toList()
-        : List.of();
+    return read(yaml, environment).faults().stream().map(fault -> fault.text("f")).toList();
   }
 
   private static ConfigFile.Reading read(String yaml, Map<String, String> environment) {
@@ -264,7 +262,7 @@ class AssignConfigTest {
 
   static SpeakerSettings good(String yaml, Map<String, String> environment) {
     ConfigFile.Reading reading = read(yaml, environment);
-    assertThat(reading.result()).isInstanceOf(ConfigResult.Good.class);
+    assertThat(reading.faults()).isEmpty();
     return requireNonNull(reading.config());
   }
 

@@ -52,12 +52,12 @@ class BackendConfigTest {
           """)
   void whatCannotWorkIsRefusedWithItsCause(String bgp, String cause) {
     assertThat(read(CLUSTER, bgp).config()).isNull();
-    assertThat(read(CLUSTER, bgp).result().toString()).contains(cause);
+    assertThat(read(CLUSTER, bgp).faults().toString()).contains(cause);
   }
 
   @Test
   void aHostHasNoFrrK8s() {
-    assertThat(read("oneNodeCluster: true", "backend: frr-k8s").result().toString())
+    assertThat(read("oneNodeCluster: true", "backend: frr-k8s").faults().toString())
         .contains("needs the section kubernetes");
   }
 }

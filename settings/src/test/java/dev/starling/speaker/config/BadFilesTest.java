@@ -47,11 +47,10 @@ class BadFilesTest {
             .replace("%bind\n", "bind: 10.0.0.1\n")
             .replace("%keyFile\n", "keyFile: key\n")
             .replace("%peers\n", "peers: [{name: n2, address: 10.0.0.2}]\n");
-    return switch (ConfigFile.parse(yaml, Surroundings.named("n1"))) {
-      case ConfigResult.Good good -> "good";
-      case ConfigResult.Bad(List<Fault> faults) ->
-          faults.stream().map(fault -> fault.text("f")).collect(Collectors.joining("\n"));
-    };
+    List<Fault> faults = ConfigFile.read(yaml, Surroundings.named("n1")).faults();
+    return faults.isEmpty()
+        ? "good"
+        : faults.stream().map(fault -> fault.text("f")).collect(Collectors.joining("\n"));
   }
 
   @ParameterizedTest

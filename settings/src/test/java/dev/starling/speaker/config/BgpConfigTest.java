@@ -81,7 +81,7 @@ class BgpConfigTest {
   private static SpeakerSettings read(String yaml, String node, @Nullable String sockets) {
     var reading =
         ConfigFile.read(yaml.getBytes(UTF_8), new Surroundings(node, null, "own"), sockets);
-    return Objects.requireNonNull(reading.config(), reading.result().toString());
+    return Objects.requireNonNull(reading.config(), reading.faults().toString());
   }
 
   @Test

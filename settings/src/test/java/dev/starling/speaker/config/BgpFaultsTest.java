@@ -191,8 +191,8 @@ class BgpFaultsTest {
   private static List<String> faults(String yaml, String node) {
     String whole =
         HEAD + yaml.replace("AT2", "address: 192.0.2.2").replace("AT", "address: 192.0.2.1");
-    return ConfigFile.parse(whole, Surroundings.named(node)) instanceof ConfigResult.Bad bad
-        ? bad.faults().stream().map(fault -> fault.text("f")).toList()
-        : List.of();
+    return ConfigFile.read(whole, Surroundings.named(node)).faults().stream()
+        .map(fault -> fault.text("f"))
+        .toList();
   }
 }

@@ -267,9 +267,7 @@ class ChecksConfigTest {
   }
 
   private static List<String> faults(String services) {
-    return read(services).result() instanceof ConfigResult.Bad(List<Fault> faults)
-        ? faults.stream().map(fault -> fault.text("f")).toList()
-        : List.of();
+    return read(services).faults().stream().map(fault -> fault.text("f")).toList();
   }
 
   private static ServiceSettings good(String settings) {

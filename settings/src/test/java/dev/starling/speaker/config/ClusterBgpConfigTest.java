@@ -52,7 +52,7 @@ class ClusterBgpConfigTest {
   }
 
   private static SpeakerSettings config(String yaml) {
-    return Objects.requireNonNull(read(yaml).config(), read(yaml).result().toString());
+    return Objects.requireNonNull(read(yaml).config(), read(yaml).faults().toString());
   }
 
   @Test
@@ -115,15 +115,15 @@ class ClusterBgpConfigTest {
       announce: [bgp]      | interfaces: [eth0]     | announce has only l2
       """)
   void aMistakeIsNamed(String good, String bad, String expected) {
-    assertThat(read(FULL.replace(good, bad)).result().toString()).contains(expected);
+    assertThat(read(FULL.replace(good, bad)).faults().toString()).contains(expected);
   }
 
   @Test
   void settingsThatCannotWorkAreRefused() {
-    assertThat(read(FULL.substring(0, FULL.indexOf("\nbgp:"))).result().toString())
+    assertThat(read(FULL.substring(0, FULL.indexOf("\nbgp:"))).faults().toString())
         .contains("needs BGP, which is off");
     String onHosts = "keyFile: key\noneNodeCluster: true" + FULL.substring(FULL.indexOf("\nbgp:"));
-    assertThat(read(onHosts).result().toString())
+    assertThat(read(onHosts).faults().toString())
         .contains(
             "bgp.autodiscovery", "bgp.peers[0].nodeSelector", "without the section kubernetes");
   }

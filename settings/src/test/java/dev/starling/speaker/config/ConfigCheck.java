@@ -3,8 +3,7 @@ package dev.starling.speaker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.SpeakerConfig.Peer;
-import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.SpeakerSettings.Peer;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.plan.FilePlan;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** What must hold of a configuration file, whatever its bytes. */
 public final class ConfigCheck {
@@ -30,24 +28,25 @@ public final class ConfigCheck {
    * bad one has faults that point into it, few and short and fit for a terminal.
    */
   public static void check(byte[] bytes) {
-    switch (ConfigFile.parse(bytes, Surroundings.named("host"))) {
-      case ConfigResult.Good(SpeakerConfig config) -> {
-        String yaml = ConfigWriter.yaml(config);
-        assertThat(ConfigFile.parse(yaml, Surroundings.named("other")))
-            .isEqualTo(new ConfigResult.Good(config));
-        limits(config);
-        hasAPlan(ConfigFile.read(bytes, Surroundings.named("host")).config());
-      }
-      case ConfigResult.Bad(List<Fault> faults) -> {
-        assertThat(faults).isNotEmpty().hasSizeLessThanOrEqualTo(Faults.MAX_TOLD + 1);
-        faults.forEach(fault -> isToldWell(fault, bytes.length));
-      }
+    ConfigFile.Reading reading = ConfigFile.read(bytes, Surroundings.named("host"));
+    SpeakerSettings config = reading.config();
+    if (config == null) {
+      assertThat(reading.faults()).isNotEmpty().hasSizeLessThanOrEqualTo(Faults.MAX_TOLD + 1);
+      reading.faults().forEach(fault -> isToldWell(fault, bytes.length));
+      return;
     }
+    assertThat(reading.faults()).isEmpty();
+    String yaml = ConfigWriter.yaml(config);
+    ConfigFile.Reading again = ConfigFile.read(yaml, Surroundings.named("other"));
+    assertThat(again.faults()).isEmpty();
+    assertThat(ConfigWriter.yaml(Objects.requireNonNull(again.config()))).isEqualTo(yaml);
+    limits(config);
+    hasAPlan(config);
   }
 
   /** The model of FRR takes whatever the reader accepts, and the merge drops no peer of it. */
-  private static void hasAPlan(@Nullable SpeakerSettings config) {
-    BgpPlan plan = FilePlan.of(Objects.requireNonNull(config)).bgp();
+  private static void hasAPlan(SpeakerSettings config) {
+    BgpPlan plan = FilePlan.of(config).bgp();
     assertThat(plan.peering().rejected()).isEmpty();
   }
 
@@ -59,7 +58,7 @@ public final class ConfigCheck {
     assertThat(text.codePoints()).noneMatch(ConfigCheck::isUnseen);
   }
 
-  private static void limits(SpeakerConfig config) {
+  private static void limits(SpeakerSettings config) {
     isName(config.node(), 253);
     isName(config.cluster(), 64);
     assertThat(config.node() + " " + config.cluster()).doesNotContain("{{", "${");
@@ -68,7 +67,7 @@ public final class ConfigCheck {
             peer -> peer.address().equals(new InetSocketAddress(config.bind(), config.port())));
     isUnicast(config.bind());
     assertThat(config.port()).isBetween(1, 65_535);
-    assertThat(config.http().getPort()).isBetween(1, 65_535);
+    assertThat(config.http().address().getPort()).isBetween(1, 65_535);
     assertThat(config.keyFile().codePoints()).isNotEmpty().noneMatch(Character::isISOControl);
     assertThat(config.settle().toMillis()).isBetween(100L, 60_000L);
     long intervalMillis = config.detection().interval().toMillis();
@@ -76,7 +75,7 @@ public final class ConfigCheck {
     assertThat(intervalMillis).isBetween(5L, 5_000L);
     assertThat(timeoutMillis).isBetween(20L, 60_000L).isGreaterThan(3 * intervalMillis);
     assertThat(config.detection().observers()).isBetween(1, 16);
-    KubernetesConfig kubernetes = config.kubernetes();
+    KubernetesSection kubernetes = config.kubernetes();
     if (kubernetes == null) {
       assertThat(config.peers().isEmpty()).isEqualTo(config.oneNodeCluster());
     } else {
@@ -91,7 +90,7 @@ public final class ConfigCheck {
       assertThat(peers.add(peer.name()) && peers.add(peer.address())).isTrue();
     }
     Set<Object> given = new HashSet<>();
-    for (Service service : config.services()) {
+    for (ServiceSettings service : config.services()) {
       assertThat(service.name().getBytes(StandardCharsets.UTF_8)).hasSizeBetween(1, 253);
       assertThat(service.name().replaceAll("[\\u200c\\u200d]", "").codePoints())
           .noneMatch(ConfigCheck::isUnseen);
@@ -108,14 +107,14 @@ public final class ConfigCheck {
     }
   }
 
-  private static void limits(KubernetesConfig config) {
+  private static void limits(KubernetesSection config) {
     assertThat(config.namespace().length()).isBetween(1, 63);
     assertThat(config.metallbNamespace().length()).isBetween(1, 63);
     assertThat(config.podSelector().length()).isBetween(1, 1_000);
     assertThat(config.secret()).hasSizeLessThanOrEqualTo(253);
     config.excludeInterfaces().forEach(Pattern::compile);
     Set<String> names = new HashSet<>();
-    for (KubernetesConfig.Pool pool : config.pools()) {
+    for (KubernetesSection.Pool pool : config.pools()) {
       assertThat(names.add(pool.name())).isTrue();
       assertThat(pool.addresses()).isNotEmpty();
       pool.interfaces().forEach(link -> isName(link, 15));

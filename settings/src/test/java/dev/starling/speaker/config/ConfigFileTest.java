@@ -3,19 +3,18 @@ package dev.starling.speaker.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.SpeakerConfig.Detection;
-import dev.starling.speaker.config.SpeakerConfig.Peer;
-import dev.starling.speaker.config.SpeakerConfig.Policy;
-import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.SpeakerSettings.Peer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,67 +63,83 @@ class ConfigFileTest {
 
   @Test
   void everySettingIsRead() {
-    Service web =
-        new Service(
-            "web",
-            List.of(ServiceIp.of("10.0.0.80"), ServiceIp.of("2001:db8::80")),
-            new TreeSet<>(List.of("eth0", "eth1")),
-            new TreeSet<>(List.of("n1", "n3")),
-            Policy.UNIQUE);
-    Service mail =
-        new Service(
-            "mail",
-            List.of(ServiceIp.of("fe80::25")),
-            new TreeSet<>(List.of("eth0", "eth1")),
-            null,
-            Policy.AVAILABLE);
-    assertThat(good(FULL))
-        .isEqualTo(
-            new SpeakerConfig(
-                "n1",
-                InetAddress.ofLiteral("10.0.0.1"),
-                7947,
-                "herd",
-                List.of(
-                    new Peer("n2", socket("10.0.0.2", 7947)),
-                    new Peer("n3", socket("10.0.0.3", 7949))),
-                false,
-                "keys/secretkey",
-                null,
-                List.of(web, mail),
-                List.of(InetAddress.ofLiteral("10.0.0.254"), InetAddress.ofLiteral("2001:db8::1")),
-                true,
-                new Detection(Duration.ofMillis(25), Duration.ofSeconds(1), 6),
-                Duration.ofMinutes(1),
-                true,
-                socket("::", 80)));
+    SpeakerSettings config = good(FULL);
+    assertThat(basics(config))
+        .containsExactly(
+            "n1",
+            InetAddress.ofLiteral("10.0.0.1"),
+            7947,
+            "herd",
+            List.of(
+                new Peer("n2", socket("10.0.0.2", 7947)), new Peer("n3", socket("10.0.0.3", 7949))),
+            false,
+            "keys/secretkey",
+            List.of(InetAddress.ofLiteral("10.0.0.254"), InetAddress.ofLiteral("2001:db8::1")),
+            true,
+            Duration.ofMillis(25),
+            Duration.ofSeconds(1),
+            6,
+            Duration.ofMinutes(1),
+            true,
+            socket("::", 80));
+    assertThat(config.services())
+        .extracting("name", "ips", "interfaces", "nodes", "unique")
+        .containsExactly(
+            tuple(
+                "web",
+                List.of(ServiceIp.of("10.0.0.80"), ServiceIp.of("2001:db8::80")),
+                Set.of("eth0", "eth1"),
+                Set.of("n1", "n3"),
+                true),
+            tuple("mail", List.of(ServiceIp.of("fe80::25")), Set.of("eth0", "eth1"), null, false));
   }
 
   @Test
   void everyDefaultIsRecorded() {
-    assertThat(good(LEAST))
-        .isEqualTo(
-            new SpeakerConfig(
-                "host",
-                InetAddress.ofLiteral("10.0.0.1"),
-                7946,
-                "starling",
-                List.of(new Peer("n2", socket("10.0.0.2", 7946))),
-                false,
-                "key",
-                null,
-                List.of(),
-                List.of(),
-                false,
-                new Detection(Duration.ofMillis(50), Duration.ofMillis(200), 4),
-                Duration.ofSeconds(1),
-                false,
-                socket("127.0.0.1", 7473)));
+    SpeakerSettings config = good(LEAST);
+    assertThat(basics(config))
+        .containsExactly(
+            "host",
+            InetAddress.ofLiteral("10.0.0.1"),
+            7946,
+            "starling",
+            List.of(new Peer("n2", socket("10.0.0.2", 7946))),
+            false,
+            "key",
+            List.of(),
+            false,
+            Duration.ofMillis(50),
+            Duration.ofMillis(200),
+            4,
+            Duration.ofSeconds(1),
+            false,
+            socket("127.0.0.1", 7473));
+    assertThat(config.kubernetes()).isNull();
+    assertThat(config.services()).isEmpty();
+  }
+
+  private static List<Object> basics(SpeakerSettings it) {
+    return List.of(
+        it.node(),
+        it.bind(),
+        it.port(),
+        it.cluster(),
+        it.peers(),
+        it.oneNodeCluster(),
+        it.keyFile(),
+        it.witness(),
+        it.drain(),
+        it.detection().interval(),
+        it.detection().timeout(),
+        it.detection().observers(),
+        it.settle(),
+        it.realtime(),
+        it.http().address());
   }
 
   @Test
   void aOneNodeClusterHasNoPeers() {
-    SpeakerConfig config = good("bind: 10.0.0.1\nkeyFile: key\noneNodeCluster: true\n");
+    SpeakerSettings config = good("bind: 10.0.0.1\nkeyFile: key\noneNodeCluster: true\n");
     assertThat(config.oneNodeCluster()).isTrue();
     assertThat(config.peers()).isEmpty();
     assertThat(good("bind: 10.0.0.1\nkeyFile: key\noneNodeCluster: true\npeers: []\n"))
@@ -146,7 +161,7 @@ class ConfigFileTest {
 
   @Test
   void aHostNameThatIsNoNodeNameIsTold() {
-    assertThat(faults(ConfigFile.parse(LEAST, Surroundings.named("my host"))))
+    assertThat(ConfigFile.read(LEAST, Surroundings.named("my host")).faults())
         .singleElement()
         .satisfies(
             fault ->
@@ -159,21 +174,20 @@ class ConfigFileTest {
   @Test
   void bytesThatAreNotUtf8AreTold() {
     byte[] latin = ("node: knoten-ä\n" + LEAST).getBytes(ISO_8859_1);
-    assertThat(faults(ConfigFile.parse(latin, Surroundings.named("host"))))
+    assertThat(ConfigFile.read(latin, Surroundings.named("host")).faults())
         .containsExactly(
             new Fault(1, 7, "", "\"knoten-\ufffd\" is not UTF-8", "save the file as UTF-8"));
-    assertThat(ConfigFile.parse(FULL.getBytes(UTF_8), Surroundings.named("host")))
-        .isInstanceOf(ConfigResult.Good.class);
+    assertThat(ConfigFile.read(FULL.getBytes(UTF_8), Surroundings.named("host")).faults())
+        .isEmpty();
   }
 
   @Test
   void aFileThatIsTooLargeIsTold() {
     byte[] large = new byte[Settings.MAX_FILE_BYTES + 1];
-    assertThat(faults(ConfigFile.parse(large, Surroundings.named("host")))).hasSize(1);
+    assertThat(ConfigFile.read(large, Surroundings.named("host")).faults()).hasSize(1);
     assertThat(
-            faults(
-                ConfigFile.parse(
-                    "#" + "a".repeat(Settings.MAX_FILE_BYTES), Surroundings.named("host"))))
+            ConfigFile.read("#" + "a".repeat(Settings.MAX_FILE_BYTES), Surroundings.named("host"))
+                .faults())
         .hasSize(1);
   }
 
@@ -195,14 +209,15 @@ class ConfigFileTest {
 
   @Test
   void whatIsWrittenOutIsReadAgain() {
-    assertThat(good(ConfigWriter.yaml(good(FULL)))).isEqualTo(good(FULL));
+    assertThat(basics(good(ConfigWriter.yaml(good(FULL))))).isEqualTo(basics(good(FULL)));
+    ConfigCheck.check(FULL.getBytes(UTF_8));
     assertThat(good(ConfigWriter.yaml(good(LEAST)))).isEqualTo(good(LEAST));
   }
 
   @Test
   void aNameWithWhatNobodySeesIsTold() {
     for (String name : List.of("n\u200b2", "\ufeffn2", "n\u202e2")) {
-      assertThat(faults(ConfigFile.parse(LEAST.replace("n2", name), Surroundings.named("host"))))
+      assertThat(ConfigFile.read(LEAST.replace("n2", name), Surroundings.named("host")).faults())
           .hasSize(1);
     }
   }
@@ -219,10 +234,9 @@ class ConfigFileTest {
       }
     }
     assertThat(
-            faults(
-                ConfigFile.parse(
-                    yaml.toString().replace("11.0.0.0\n", "11.9.0.0\n"),
-                    Surroundings.named("host"))))
+            ConfigFile.read(
+                    yaml.toString().replace("11.0.0.0\n", "11.9.0.0\n"), Surroundings.named("host"))
+                .faults())
         .containsExactly(
             new Fault(5, 1, "services", "20001 IPs", "at most 20000 in all services together"));
   }
@@ -231,9 +245,9 @@ class ConfigFileTest {
   void aFloodOfFaultsIsCounted() {
     String bad = String.join(", ", Collections.nCopies(5_000, "x"));
     List<Fault> faults =
-        faults(
-            ConfigFile.parse(
-                LEAST + "services: [{name: a, ips: [" + bad + "]}]\n", Surroundings.named("host")));
+        ConfigFile.read(
+                LEAST + "services: [{name: a, ips: [" + bad + "]}]\n", Surroundings.named("host"))
+            .faults();
     assertThat(faults).hasSize(101);
     assertThat(faults.getLast().problem()).isEqualTo("and 4900 more faults");
   }
@@ -246,7 +260,7 @@ class ConfigFileTest {
     for (String part :
         List.of("a", "[", "{a: ", "&a ", "? ", "- ", "x: 1\n", "\"", "a: |\n x", "#")) {
       String file = part.repeat(Settings.MAX_FILE_BYTES / part.length());
-      assertThat(faults(ConfigFile.parse(file, Surroundings.named("host")))).as(part).isNotEmpty();
+      assertThat(ConfigFile.read(file, Surroundings.named("host")).faults()).as(part).isNotEmpty();
     }
   }
 
@@ -258,7 +272,7 @@ class ConfigFileTest {
     for (String part : List.of("1", "1,", "a ", "1s", "$")) {
       String value = "'" + part.repeat(Settings.MAX_FILE_BYTES / 4) + "'";
       String file = LEAST + "witness: &v " + value + "\nsettle: *v\nport: *v\ncluster: *v\n";
-      assertThat(faults(ConfigFile.parse(file, Surroundings.named("host")))).as(part).isNotEmpty();
+      assertThat(ConfigFile.read(file, Surroundings.named("host")).faults()).as(part).isNotEmpty();
     }
   }
 
@@ -270,7 +284,7 @@ class ConfigFileTest {
     String ips = "10.0.0.9,".repeat(100_000);
     String services = "- {name: s, ips: *v}\n".repeat(10_000);
     String file = LEAST + "x-v: &v " + ips + "\nservices:\n" + services;
-    assertThat(faults(ConfigFile.parse(file, Surroundings.named("host"))))
+    assertThat(ConfigFile.read(file, Surroundings.named("host")).faults())
         .extracting(Fault::problem)
         .containsExactly("too many values");
   }
@@ -282,19 +296,13 @@ class ConfigFileTest {
       yaml.append("- {name: p").append(i).append(", address: 10.1.").append(i >> 8);
       yaml.append('.').append(i & 255).append("}\n");
     }
-    assertThat(faults(ConfigFile.parse(yaml.toString(), Surroundings.named("host"))))
+    assertThat(ConfigFile.read(yaml.toString(), Surroundings.named("host")).faults())
         .containsExactly(new Fault(4, 1, "peers", "1025 elements", "at most 1024"));
   }
 
-  static SpeakerConfig good(String yaml) {
-    return switch (ConfigFile.parse(yaml, Surroundings.named("host"))) {
-      case ConfigResult.Good(SpeakerConfig config) -> config;
-      case ConfigResult.Bad(List<Fault> faults) -> throw new AssertionError(faults);
-    };
-  }
-
-  private static List<Fault> faults(ConfigResult result) {
-    return result instanceof ConfigResult.Bad(List<Fault> faults) ? faults : List.of();
+  static SpeakerSettings good(String yaml) {
+    ConfigFile.Reading reading = ConfigFile.read(yaml, Surroundings.named("host"));
+    return Objects.requireNonNull(reading.config(), reading.faults()::toString);
   }
 
   private static InetSocketAddress socket(String address, int port) {

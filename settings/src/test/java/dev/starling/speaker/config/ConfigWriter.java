@@ -1,8 +1,7 @@
 package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.SpeakerConfig.Peer;
-import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.SpeakerSettings.Peer;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,18 +9,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Writes a configuration as YAML that says all of it, with every text in quotes. */
+/** Writes the basic settings as YAML, with every text in quotes. */
 final class ConfigWriter {
   private ConfigWriter() {}
 
-  static String yaml(SpeakerConfig config) {
+  static String yaml(SpeakerSettings config) {
     StringBuilder yaml = new StringBuilder();
     line(yaml, "node", quoted(config.node()));
     line(yaml, "bind", address(config.bind()));
     line(yaml, "port", config.port());
     line(yaml, "cluster", quoted(config.cluster()));
     line(yaml, "keyFile", quoted(config.keyFile()));
-    KubernetesConfig kubernetes = config.kubernetes();
+    KubernetesSection kubernetes = config.kubernetes();
     if (kubernetes == null) {
       line(yaml, "peers", list(config.peers().stream().map(ConfigWriter::peer).toList()));
       line(yaml, "oneNodeCluster", config.oneNodeCluster());
@@ -45,8 +44,8 @@ final class ConfigWriter {
             + "}");
     line(yaml, "settle", Durations.text(config.settle().toMillis()));
     line(yaml, "realtime", String.valueOf(config.realtime()));
-    String http = address(config.http().getAddress());
-    line(yaml, "http", "{address: " + http + ", port: " + config.http().getPort() + "}");
+    String http = address(config.http().address().getAddress());
+    line(yaml, "http", "{address: " + http + ", port: " + config.http().address().getPort() + "}");
     return yaml.toString();
   }
 
@@ -60,14 +59,14 @@ final class ConfigWriter {
         + "}";
   }
 
-  private static String service(Service service) {
+  private static String service(ServiceSettings service) {
     String yaml =
         "{name: "
             + quoted(service.name())
             + ", ips: "
             + list(service.ips().stream().map(ip -> quoted(ip.text())).toList())
             + ", policy: "
-            + service.policy().name().toLowerCase(Locale.ROOT);
+            + (service.unique() ? "unique" : "available");
     if (!service.interfaces().isEmpty()) {
       yaml += ", interfaces: " + names(service.interfaces());
     }
@@ -77,8 +76,8 @@ final class ConfigWriter {
     return yaml + "}";
   }
 
-  private static String kubernetes(KubernetesConfig config) {
-    KubernetesConfig.NodeStates states = config.nodeStates();
+  private static String kubernetes(KubernetesSection config) {
+    KubernetesSection.NodeStates states = config.nodeStates();
     List<String> entries =
         new ArrayList<>(
             List.of(
@@ -93,8 +92,8 @@ final class ConfigWriter {
                 "excludeInterfaces: " + names(config.excludeInterfaces()),
                 "status: " + config.status(),
                 "events: " + config.events()));
-    if (!config.loadBalancerClass().isEmpty()) {
-      entries.add("loadBalancerClass: " + quoted(config.loadBalancerClass()));
+    if (!config.loadBalancerClasses().getFirst().isEmpty()) {
+      entries.add("loadBalancerClass: " + quoted(config.loadBalancerClasses().getFirst()));
     }
     if (config.kubeconfig() != null) {
       entries.add("kubeconfig: " + quoted(config.kubeconfig()));
@@ -114,7 +113,7 @@ final class ConfigWriter {
     return "{" + String.join(", ", entries) + "}";
   }
 
-  private static String pool(KubernetesConfig.Pool pool) {
+  private static String pool(KubernetesSection.Pool pool) {
     String interfaces =
         pool.interfaces().isEmpty() ? "" : ", interfaces: " + names(pool.interfaces());
     return "{name: "
@@ -123,7 +122,7 @@ final class ConfigWriter {
         + names(pool.addresses())
         + interfaces
         + ", policy: "
-        + pool.policy().name().toLowerCase(Locale.ROOT)
+        + (pool.unique() ? "unique" : "available")
         + "}";
   }
 

@@ -1,13 +1,13 @@
 package dev.starling.speaker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
-import dev.starling.speaker.config.KubernetesConfig.NodeStates;
-import dev.starling.speaker.config.KubernetesConfig.Pool;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,33 +45,54 @@ class KubernetesConfigTest {
         autoRotate: 24h
       """;
 
+  private static final String[] FIELDS = {
+    "namespace",
+    "kubeconfig",
+    "metallbNamespace",
+    "podSelector",
+    "secret",
+    "loadBalancerClasses",
+    "nodeStates.ignoreExcludeLabel",
+    "nodeStates.notReady",
+    "nodeStates.outOfService",
+    "nodeStates.cordoned",
+    "drainAnnotation",
+    "excludeInterfaces",
+    "status",
+    "events",
+    "cacheFile",
+    "autoRotate"
+  };
   private static final Surroundings POD =
       new Surroundings("node-a", "192.0.2.11", "starling-system");
 
   @Test
   void oneFileServesEveryNode() {
-    SpeakerConfig config = good(LEAST, POD);
+    SpeakerSettings config = good(LEAST, POD);
     assertThat(config.node()).isEqualTo("node-a");
     assertThat(config.bind()).isEqualTo(InetAddress.ofLiteral("192.0.2.11"));
     assertThat(config.peers()).isEmpty();
+    assertThat(config.pools()).isEmpty();
     assertThat(config.oneNodeCluster()).isFalse();
     assertThat(config.kubernetes())
-        .isEqualTo(
-            new KubernetesConfig(
-                "starling-system",
-                null,
-                "starling-system",
-                "app.kubernetes.io/name=starling,app.kubernetes.io/component=speaker",
-                "memberlist",
-                "",
-                new NodeStates(false, false, false, false),
-                null,
-                KubernetesSettings.NOT_GENERAL,
-                List.of(),
-                true,
-                true,
-                null,
-                null));
+        .extracting(FIELDS)
+        .containsExactly(
+            "starling-system",
+            null,
+            "starling-system",
+            "app.kubernetes.io/name=starling,app.kubernetes.io/component=speaker",
+            "memberlist",
+            List.of(""),
+            false,
+            false,
+            false,
+            false,
+            null,
+            KubernetesSettings.NOT_GENERAL,
+            true,
+            true,
+            null,
+            null);
   }
 
   @Test
@@ -91,32 +112,29 @@ class KubernetesConfigTest {
   @Test
   void everySettingIsRead() {
     assertThat(good(FULL, Surroundings.named("host")).kubernetes())
-        .isEqualTo(
-            new KubernetesConfig(
-                "edge",
-                "/etc/kubeconfig",
-                "metallb-system",
-                "app=starling",
-                "",
-                "example.com/l2",
-                new NodeStates(true, true, true, true),
-                "starling.dev/drain",
-                List.of("^tap"),
-                List.of(
-                    new Pool(
-                        "edge",
-                        List.of("192.0.2.0/25", "192.0.2.200-192.0.2.210"),
-                        List.of(),
-                        SpeakerConfig.Policy.UNIQUE),
-                    new Pool(
-                        "six",
-                        List.of("2001:db8::/64"),
-                        List.of("eth1"),
-                        SpeakerConfig.Policy.AVAILABLE)),
-                false,
-                false,
-                "/var/lib/starling/cache",
-                Duration.ofHours(24)));
+        .extracting(FIELDS)
+        .containsExactly(
+            "edge",
+            "/etc/kubeconfig",
+            "metallb-system",
+            "app=starling",
+            "",
+            List.of("example.com/l2"),
+            true,
+            true,
+            true,
+            true,
+            "starling.dev/drain",
+            List.of("^tap"),
+            false,
+            false,
+            "/var/lib/starling/cache",
+            Duration.ofHours(24));
+    assertThat(good(FULL, Surroundings.named("host")).pools())
+        .extracting("name", "addresses", "interfaces", "unique")
+        .containsExactly(
+            tuple("edge", List.of("192.0.2.0/25", "192.0.2.200-192.0.2.210"), List.of(), true),
+            tuple("six", List.of("2001:db8::/64"), List.of("eth1"), false));
     ConfigCheck.check(FULL.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -165,24 +183,19 @@ class KubernetesConfigTest {
 
   @Test
   void aChangeOfWhereToLookNeedsARestart() {
-    SpeakerConfig before = good(LEAST, POD);
-    SpeakerConfig other = good(LEAST.replace("{}", "{secret: other, notReady: true}"), POD);
-    assertThat(before.restartNeeded(other)).containsExactly("kubernetes.secret");
-    SpeakerConfig byFile = good("keyFile: /key\noneNodeCluster: true\n", POD);
-    assertThat(before.restartNeeded(byFile)).contains("kubernetes");
+    SpeakerSettings before = good(LEAST, POD);
+    SpeakerSettings other = good(LEAST.replace("{}", "{secret: other, notReady: true}"), POD);
+    assertThat(RestartKeys.between(before, other, null)).containsExactly("kubernetes.secret");
+    SpeakerSettings byFile = good("keyFile: /key\noneNodeCluster: true\n", POD);
+    assertThat(RestartKeys.between(before, byFile, null)).contains("kubernetes");
   }
 
-  private static SpeakerConfig good(String yaml, Surroundings host) {
-    return switch (ConfigFile.parse(yaml, host)) {
-      case ConfigResult.Good(SpeakerConfig config) -> config;
-      case ConfigResult.Bad(List<Fault> faults) -> throw new AssertionError(faults.toString());
-    };
+  private static SpeakerSettings good(String yaml, Surroundings host) {
+    ConfigFile.Reading reading = ConfigFile.read(yaml, host);
+    return Objects.requireNonNull(reading.config(), reading.faults()::toString);
   }
 
   private static List<String> faults(String yaml, Surroundings host) {
-    return switch (ConfigFile.parse(yaml, host)) {
-      case ConfigResult.Good(SpeakerConfig config) -> throw new AssertionError(config.toString());
-      case ConfigResult.Bad(List<Fault> faults) -> faults.stream().map(f -> f.text("f")).toList();
-    };
+    return ConfigFile.read(yaml, host).faults().stream().map(f -> f.text("f")).toList();
   }
 }

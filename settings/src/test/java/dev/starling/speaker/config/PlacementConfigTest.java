@@ -115,7 +115,7 @@ class PlacementConfigTest {
           together: maybe           | "maybe" is not a boolean
           """)
   void aMistakeIsNamed(String written, String fault) {
-    assertThat(((ConfigResult.Bad) read(written).result()).faults())
+    assertThat(read(written).faults())
         .singleElement()
         .satisfies(found -> assertThat(found.text("f")).contains(fault));
   }

@@ -123,14 +123,15 @@ class SettingsTest {
           drain: true       | drain: false                 | ''
           """)
   void whatIsNotLiveNeedsARestart(String was, String is, String key) {
-    SpeakerConfig before = ConfigFileTest.good(ConfigFileTest.FULL);
-    SpeakerConfig after =
+    SpeakerSettings before = ConfigFileTest.good(ConfigFileTest.FULL);
+    SpeakerSettings after =
         ConfigFileTest.good(
             ConfigFileTest.FULL
                 .replace(was, is)
                 .replace("nodes: [n1", "nodes: [n3")
                 .replace("n3, n3", "n3"));
-    assertThat(before.restartNeeded(after)).isEqualTo(key.isEmpty() ? List.of() : List.of(key));
+    assertThat(RestartKeys.between(before, after, null))
+        .isEqualTo(key.isEmpty() ? List.of() : List.of(key));
     assertThat(Settings.ALL.stream().filter(setting -> setting.key().equals(key)))
         .allSatisfy(setting -> assertThat(setting.live()).isFalse());
   }

@@ -181,15 +181,15 @@ class SpellingsTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
   void eachEncodingIsReadWithAndWithoutAByteOrderMark(String encoding) {
     for (String text : List.of(PLAIN, "\ufeff" + PLAIN.replace("\n", "\r\n"))) {
-      assertThat(ConfigFile.parse(text.getBytes(Charset.forName(encoding)), HOST))
-          .isEqualTo(new ConfigResult.Good(good(PLAIN)));
+      assertThat(ConfigFile.read(text.getBytes(Charset.forName(encoding)), HOST).config())
+          .isEqualTo(good(PLAIN));
     }
   }
 
   @Test
   void aCommentMayBeInAnotherEncoding() {
-    assertThat(ConfigFile.parse(("# Büro\n" + PLAIN).getBytes(ISO_8859_1), HOST))
-        .isEqualTo(new ConfigResult.Good(good(PLAIN)));
+    assertThat(ConfigFile.read(("# Büro\n" + PLAIN).getBytes(ISO_8859_1), HOST).config())
+        .isEqualTo(good(PLAIN));
   }
 
   @Test
@@ -199,7 +199,7 @@ class SpellingsTest {
 
   @Test
   void aServiceNameIsForPeople() {
-    SpeakerConfig config = good(PLAIN.replace("dns", "Ann’s “shop” 👩\u200d🍳"));
+    SpeakerSettings config = good(PLAIN.replace("dns", "Ann’s “shop” 👩\u200d🍳"));
     assertThat(config.services().getFirst().name()).isEqualTo("Ann’s “shop” 👩\u200d🍳");
   }
 
@@ -211,11 +211,10 @@ class SpellingsTest {
         peers: [{name: a, address: 10.1.0.1}, {name: b, address: 10.1.0.2}]
         services: [{name: dns, ips: [10.1.0.53]}]
         """;
-    assertThat(ConfigFile.parse(shared, Surroundings.named("a")))
-        .isEqualTo(new ConfigResult.Good(good(PLAIN)));
-    SpeakerConfig other = good("node: b\n" + shared);
+    assertThat(ConfigFile.read(shared, Surroundings.named("a")).config()).isEqualTo(good(PLAIN));
+    SpeakerSettings other = good("node: b\n" + shared);
     assertThat(other.bind().getHostAddress()).isEqualTo("10.1.0.2");
-    assertThat(other.peers()).extracting(SpeakerConfig.Peer::name).containsExactly("a");
+    assertThat(other.peers()).extracting(SpeakerSettings.Peer::name).containsExactly("a");
   }
 
   @Test

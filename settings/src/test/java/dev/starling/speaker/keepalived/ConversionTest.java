@@ -3,7 +3,6 @@ package dev.starling.speaker.keepalived;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.Surroundings;
@@ -302,7 +301,7 @@ class ConversionTest {
     String file = instance("interface {{ i }}; virtual_ipaddress { <the IP> }; notify_master ./m");
     String settings =
         Objects.requireNonNull(ImportCheck.files(MemoryFiles.of("f", file), "f").settings());
-    ConfigResult.Bad bad = (ConfigResult.Bad) ConfigFile.parse(settings, Surroundings.named("n"));
+    var bad = ConfigFile.read(settings, Surroundings.named("n"));
     assertThat(bad.faults())
         .filteredOn(fault -> fault.problem().endsWith("a placeholder of 'starling import'"))
         .extracting(Fault::path)

@@ -3,7 +3,6 @@ package dev.starling.speaker.keepalived;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.keepalived.KeepalivedImport.Input;
@@ -76,7 +75,7 @@ final class ImportCheck {
         ConfigFile.read(
             (text + "node: " + node.group(1) + "\n").getBytes(StandardCharsets.UTF_8),
             Surroundings.named("other"));
-    assertThat(reading.result()).as(text).isInstanceOf(ConfigResult.Good.class);
+    assertThat(reading.faults()).as(text).isEmpty();
     return Objects.requireNonNull(reading.config());
   }
 

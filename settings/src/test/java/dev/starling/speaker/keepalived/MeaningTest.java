@@ -6,7 +6,6 @@ import static dev.starling.speaker.keepalived.ConversionTest.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.health.Check;
@@ -201,9 +200,7 @@ class MeaningTest {
     Result result = ImportCheck.hosts(file, file);
     assertThat(options(result).ipInterfaces().values()).hasSize(2).doesNotHaveDuplicates();
     assertThat(options(result).checks()).extracting(Check::test).hasSize(3).doesNotHaveDuplicates();
-    var unfilled =
-        (ConfigResult.Bad)
-            ConfigFile.parse(String.valueOf(result.settings()), Surroundings.named("a"));
+    var unfilled = ConfigFile.read(String.valueOf(result.settings()), Surroundings.named("a"));
     assertThat(unfilled.faults()).extracting(Fault::path).contains("services[0].checks[0].exec[3]");
   }
 

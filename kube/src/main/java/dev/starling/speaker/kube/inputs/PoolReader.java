@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads MetalLB's IPAddressPools (metallb.io/v1beta1). */
 public final class PoolReader implements ObjectReader<AddressPool> {
   /**
-   * The key of the UID and the whole spec, as JSON, among the annotations. A released record takes
-   * no new component, and no object of the API can have a key with a space.
+   * The key of the UID and the whole spec, as JSON, among the annotations. Cache files store it
+   * there. No object of the API can have a key with a space.
    */
   public static final String SPEC = "pool spec";
 

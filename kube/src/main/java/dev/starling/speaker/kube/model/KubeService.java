@@ -30,8 +30,8 @@ public record KubeService(
   private static final String LOCAL = "Local";
 
   /**
-   * The key of {@code spec.healthCheckNodePort} among the annotations, because a released record
-   * takes no new component. No object of the API can have a key with a space.
+   * The key of {@code spec.healthCheckNodePort} among the annotations, where cache files store it.
+   * No object of the API can have a key with a space.
    */
   public static final String HEALTH_CHECK_PORT = "health check port";
 

@@ -70,12 +70,9 @@ public final class HttpEndpoint implements AutoCloseable {
    * seconds, and logs the first failure and the success.
    *
    * @param address with port 0, the kernel chooses a free port
+   * @param routes further pages, by path
+   * @param guard decides which host names a browser may use
    */
-  public static HttpEndpoint start(InetSocketAddress address, HttpSources sources) {
-    return start(address, NodePages.of(sources), Map.of(), () -> HostGuard.DEFAULT);
-  }
-
-  /** Also serves {@code routes}, by path, and asks {@code guard} which names a browser may use. */
   public static HttpEndpoint start(
       InetSocketAddress address,
       NodePages sources,

@@ -4,21 +4,19 @@ import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.util.function.Supplier;
 
-/** The sources of one speaker's own pages, under the rules of {@link HttpSources}. */
+/**
+ * The sources of one speaker's own pages. Several server threads call them at once, and they must
+ * not block.
+ *
+ * @param health whether the loop and the captures make progress
+ * @param readiness whether the speaker has settled
+ * @param metrics in Prometheus' text format 0.0.4
+ */
 public record NodePages(
     Supplier<Health> health,
     Supplier<Health> readiness,
     Supplier<Reply.Body> status,
     Supplier<String> metrics) {
-
-  public static NodePages of(HttpSources sources) {
-    Supplier<Reply.Body> status =
-        () -> {
-          StatusReport report = sources.status().get();
-          return out -> StatusJson.write(report, out);
-        };
-    return new NodePages(sources.health(), sources.readiness(), status, sources.metrics());
-  }
 
   /** Returns the body of {@code /status}. */
   public static Reply.Body body(NodeStatus status) {

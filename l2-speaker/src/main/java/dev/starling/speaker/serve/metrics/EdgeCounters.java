@@ -19,14 +19,20 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the metrics need beyond the status. {@link MetricSources} explains the counts.
+ * What the metrics need beyond the status.
  *
+ * @param answered frames answered, by link and address family
+ * @param dropped frames not answered, by link and reason
+ * @param announcements gratuitous frames sent
+ * @param lost what full queues dropped, by kind
+ * @param queueDepth events that wait for the loop
+ * @param loopLagNanos how long the last event waited
  * @param subnets those in which the node has an address, by link
  * @param deadNodes null for a speaker that ignores dead nodes
  */
 public record EdgeCounters(
-    List<MetricSources.Count> answered,
-    List<MetricSources.Count> dropped,
+    List<Count> answered,
+    List<Count> dropped,
     long announcements,
     Map<String, Long> lost,
     long queueDepth,
@@ -34,6 +40,13 @@ public record EdgeCounters(
     long addressErrors,
     Map<String, List<Subnet>> subnets,
     @Nullable MarkerStatus deadNodes) {
+
+  /**
+   * A count of frames since the start.
+   *
+   * @param label {@code arp} or {@code ndp}, or the reason for a drop
+   */
+  public record Count(String link, String label, long value) {}
 
   /** Reads the counters of a running speaker. */
   public static EdgeCounters of(
@@ -59,8 +72,8 @@ public record EdgeCounters(
         deadNodes);
   }
 
-  private static List<MetricSources.Count> answered(PortTable ports) {
-    List<MetricSources.Count> counts = new ArrayList<>();
+  private static List<Count> answered(PortTable ports) {
+    List<Count> counts = new ArrayList<>();
     for (Port port : ports.all()) {
       Counters counters = port.responder().counters();
       ToLongFunction<AnswerKind> of = counters::answered;
@@ -68,21 +81,21 @@ public record EdgeCounters(
       long ndp =
           of.applyAsLong(AnswerKind.SOLICITATION)
               + of.applyAsLong(AnswerKind.DUPLICATE_ADDRESS_PROBE);
-      counts.add(new MetricSources.Count(port.name(), "arp", arp));
-      counts.add(new MetricSources.Count(port.name(), "ndp", ndp));
+      counts.add(new Count(port.name(), "arp", arp));
+      counts.add(new Count(port.name(), "ndp", ndp));
     }
     return counts;
   }
 
-  private static List<MetricSources.Count> dropped(PortTable ports) {
-    List<MetricSources.Count> counts = new ArrayList<>();
+  private static List<Count> dropped(PortTable ports) {
+    List<Count> counts = new ArrayList<>();
     for (Port port : ports.all()) {
       Counters counters = port.responder().counters();
       for (DropReason reason : DropReason.values()) {
         String label = reason.name().toLowerCase(Locale.ROOT);
-        counts.add(new MetricSources.Count(port.name(), label, counters.dropped(reason)));
+        counts.add(new Count(port.name(), label, counters.dropped(reason)));
       }
-      counts.add(new MetricSources.Count(port.name(), "capture_full", port.kernelDrops()));
+      counts.add(new Count(port.name(), "capture_full", port.kernelDrops()));
     }
     return counts;
   }

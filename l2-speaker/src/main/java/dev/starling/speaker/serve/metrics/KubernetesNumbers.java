@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @param writes to the API server, by kind and result as {@code status/written}
  * @param notAnnounced what is not announced as the cluster asks, by reason
  */
-public record KubernetesNumbers(
+record KubernetesNumbers(
     SortedMap<String, Boolean> connected,
     SortedMap<String, Long> objects,
     SortedMap<String, Long> leftOut,

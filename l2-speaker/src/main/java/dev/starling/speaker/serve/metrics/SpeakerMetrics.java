@@ -24,25 +24,18 @@ public final class SpeakerMetrics {
   private static final List<String> DROPPABLE =
       List.of("ForeignClaim", "OutsiderHeard", "Question", "WitnessHeard");
 
-  private final Supplier<Scrape> source;
+  private final Supplier<NodeStatus> statusSource;
+  private final Supplier<EdgeCounters> edgeSource;
   private final EventCounters counters = new EventCounters();
   private final LinkHistory links = new LinkHistory();
   private final FlightQueue flights = new FlightQueue();
   private final long startMillis = System.currentTimeMillis();
   private @Nullable Exposition exposition;
 
-  /** Reads from {@code sources} at each scrape. */
-  public SpeakerMetrics(MetricSources sources) {
-    this(() -> Scrape.of(sources));
-  }
-
   /** Reads the status and the counters at each scrape. */
   public SpeakerMetrics(Supplier<NodeStatus> status, Supplier<EdgeCounters> edges) {
-    this(() -> Scrape.of(status.get(), edges.get()));
-  }
-
-  private SpeakerMetrics(Supplier<Scrape> source) {
-    this.source = source;
+    statusSource = status;
+    edgeSource = edges;
     for (SpeakerState state : SpeakerState.values()) {
       counters.add(Metrics.STATE_CHANGES, 0, word(state));
     }
@@ -102,17 +95,17 @@ public final class SpeakerMetrics {
   public synchronized String scrape() {
     // Read before the status, so that a link that appears in between is not taken for gone.
     Set<String> gone = links.names();
-    Scrape scrape = source.get();
-    NodeStatus status = scrape.status();
+    NodeStatus status = statusSource.get();
+    EdgeCounters edges = edgeSource.get();
     status.links().forEach(link -> gone.remove(link.name()));
     links.forget(gone);
     Sample sample = new Sample();
     counters.copyTo(sample);
     speaker(sample, status);
-    NeededLinks needed = new NeededLinks(status.links(), scrape.edges().subnets());
+    NeededLinks needed = new NeededLinks(status.links(), edges.subnets());
     BalanceMetrics.sample(status, ips(sample, status, needed), sample);
     links(sample, status, needed);
-    edges(sample, scrape.edges());
+    edges(sample, edges);
     RestartMetrics.sample(status.restarts(), sample);
     DampingMetrics.sample(status, sample);
     ConnectionMetrics.sample(status.connections(), sample);
@@ -124,13 +117,12 @@ public final class SpeakerMetrics {
         .downByAnnouncedService()
         .forEach((service, down) -> sample.set(Metrics.SERVICE_DOWN, down ? 1 : 0, service));
     status.problems().forEach(each -> sample.set(Metrics.PROBLEMS, 1, each.cause(), each.peer()));
-    sample.setAll(Metrics.DATAGRAMS_DROPPED, scrape.drops());
-    sample.setAll(Metrics.KEY_HOLDERS, scrape.keyHolders());
-    sample.set(Metrics.STRAINED, scrape.strained() ? 1 : 0);
-    sample.set(Metrics.CONFIG_REFUSED, scrape.refused() ? 1 : 0);
-    KubernetesNumbers cluster = scrape.kubernetes();
-    if (cluster != null) {
-      kubernetes(sample, cluster);
+    sample.setAll(Metrics.DATAGRAMS_DROPPED, status.membership().drops());
+    sample.setAll(Metrics.KEY_HOLDERS, status.membership().keyHolders());
+    sample.set(Metrics.STRAINED, status.membership().strained() ? 1 : 0);
+    sample.set(Metrics.CONFIG_REFUSED, status.config().good() ? 0 : 1);
+    if (status.kubernetes() != null) {
+      kubernetes(sample, KubernetesNumbers.of(status.kubernetes()));
     }
     if (exposition == null) {
       exposition = new Exposition();
@@ -223,10 +215,10 @@ public final class SpeakerMetrics {
   }
 
   private void edges(Sample sample, EdgeCounters edges) {
-    for (MetricSources.Count count : edges.answered()) {
+    for (EdgeCounters.Count count : edges.answered()) {
       sample.set(Metrics.FRAMES_ANSWERED, count.value(), count.link(), count.label());
     }
-    for (MetricSources.Count count : edges.dropped()) {
+    for (EdgeCounters.Count count : edges.dropped()) {
       sample.set(Metrics.FRAMES_DROPPED, count.value(), count.link(), count.label());
     }
     sample.set(Metrics.ANNOUNCEMENTS, edges.announcements());

@@ -4,11 +4,9 @@ import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Encodings;
-import dev.starling.speaker.config.ReleasedViews;
 import dev.starling.speaker.config.RestartKeys;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.Settings;
-import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.bgp.FrrSettings;
@@ -61,7 +59,7 @@ public final class FileSource {
     record Unchanged() implements Outcome {}
 
     /** These are in force from now on. */
-    record Applied(SpeakerConfig config, List<KeyText> keys) implements Outcome {
+    record Applied(SpeakerSettings config, List<KeyText> keys) implements Outcome {
       /** Copies the list. */
       public Applied {
         keys = List.copyOf(keys);
@@ -286,7 +284,7 @@ public final class FileSource {
       frrInUse = whole.frr();
     }
     keys = latestKeys.keys();
-    return new Outcome.Applied(ReleasedViews.of(whole), keys);
+    return new Outcome.Applied(whole, keys);
   }
 
   private List<String> settingsFaults() {

@@ -34,7 +34,6 @@ import dev.starling.speaker.kube.writes.WriterStatus;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.assignment.AssignmentReport;
 import dev.starling.speaker.serve.metrics.EdgeCounters;
-import dev.starling.speaker.serve.metrics.MetricSources;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.status.node.AssignmentStatus;
@@ -184,8 +183,8 @@ public final class NodeSamples {
 
   public static EdgeCounters counters(@Nullable MarkerStatus deadNodes) {
     return new EdgeCounters(
-        List.of(new MetricSources.Count("eth0", "arp", 5)),
-        List.of(new MetricSources.Count("eth0", "not_ours", 100)),
+        List.of(new EdgeCounters.Count("eth0", "arp", 5)),
+        List.of(new EdgeCounters.Count("eth0", "not_ours", 100)),
         12,
         Map.of("Note", 3L),
         4,

@@ -41,12 +41,11 @@ final class HttpCheck {
     address =
         HttpEndpoint.start(
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-                NodePages.of(
-                    new HttpSources(
-                        Health::good,
-                        () -> new Health(false, List.of("SETTLING for 300 ms")),
-                        () -> StatusJsonTest.report(Samples.status()),
-                        () -> "starling_up 1\n")),
+                new NodePages(
+                    Health::good,
+                    () -> new Health(false, List.of("SETTLING for 300 ms")),
+                    () -> StatusJsonTest.body(Samples.status()),
+                    () -> "starling_up 1\n"),
                 Map.of("/api/ips", HttpCheck::echo),
                 () -> HostGuard.DEFAULT)
             .address();

@@ -21,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,11 +44,13 @@ class HttpEndpointIT {
   private HttpEndpoint at(InetSocketAddress address) {
     return HttpEndpoint.start(
         address,
-        new HttpSources(
+        new NodePages(
             () -> health,
             () -> new Health(false, List.of("SETTLING for 300 ms", "no view")),
-            () -> StatusJsonTest.report(Samples.status()),
-            () -> "starling_up 1\n"));
+            () -> StatusJsonTest.body(Samples.status()),
+            () -> "starling_up 1\n"),
+        Map.of(),
+        () -> HostGuard.DEFAULT);
   }
 
   @AfterEach

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class StatusJsonTest {
@@ -50,7 +50,6 @@ class StatusJsonTest {
       "phases":[{"name":"lastHeard","millis":0.0},{"name":"suspected","millis":203.1},
       {"name":"view","millis":207.9},{"name":"claimed","millis":208.0},
       {"name":"firstFrame","millis":212.4}]}],
-      "membership":{"keys":{"k1":2},"port":7946},
       "config":{"file":"starling.yaml","loadedAt":"2026-11-30T03:15:25Z","good":false,
       "faults":["starling.yaml:1:1: bad"]},
       "scheduling":"normal"}
@@ -59,7 +58,7 @@ class StatusJsonTest {
 
   @Test
   void theNamesAreStable() throws IOException {
-    assertThat(json(report(Samples.status()))).isEqualTo(GOLDEN + "\n");
+    assertThat(json(Samples.status())).isEqualTo(GOLDEN + "\n");
   }
 
   @Test
@@ -79,46 +78,25 @@ class StatusJsonTest {
             List.of(),
             List.of(),
             List.of());
-    assertThat(json(report(young)))
+    assertThat(json(young))
         .contains(
             "\"permit\":{\"held\":false,\"remainingMillis\":null},\"view\":null,\"links\":[]");
   }
 
-  @Test
-  void whatIsKnownOfAClusterIsShown() throws IOException {
-    StatusReport plain = report(Samples.status());
-    var cluster = new TreeMap<String, Object>(Map.of("synced", true, "kinds", List.of()));
-    var report =
-        new StatusReport(
-            plain.version(),
-            plain.uptimeMillis(),
-            plain.time(),
-            plain.speaker(),
-            plain.membership(),
-            cluster,
-            plain.config(),
-            plain.scheduling());
-    assertThat(json(report)).contains(",\"kubernetes\":{\"kinds\":[],\"synced\":true},\"config\"");
+  static Reply.Body body(SpeakerStatus core) {
+    return NodePages.body(
+        new StatusAssembler(core)
+            .process("0.1.0", 2_100, Instant.parse("2026-11-30T03:15:27.041Z"), "normal")
+            .config(
+                new NodeStatus.Config(
+                    "starling.yaml", "2026-11-30T03:15:25Z", List.of("starling.yaml:1:1: bad")))
+            .build());
   }
 
-  static StatusReport report(SpeakerStatus status) {
-    return new StatusReport(
-        "0.1.0",
-        2_100,
-        Instant.parse("2026-11-30T03:15:27.041Z"),
-        status,
-        new TreeMap<>(Map.of("port", 7946, "keys", new TreeMap<>(Map.of("k1", 2)))),
-        new TreeMap<>(),
-        new ConfigStatus(
-            "starling.yaml",
-            Instant.parse("2026-11-30T03:15:25Z"),
-            List.of("starling.yaml:1:1: bad")),
-        "normal");
-  }
-
-  private static String json(StatusReport report) throws IOException {
+  /** The golden files of the whole status pin the membership. */
+  private static String json(SpeakerStatus core) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StatusJson.write(report, out);
-    return out.toString(UTF_8);
+    body(core).writeTo(out);
+    return out.toString(UTF_8).replaceFirst("\"membership\":.*(?=\"config\":)", "");
   }
 }

@@ -30,12 +30,11 @@ class StatusPageIT {
   private final HttpEndpoint endpoint =
       HttpEndpoint.start(
           ANY_PORT,
-          NodePages.of(
-              new HttpSources(
-                  Health::good,
-                  Health::good,
-                  () -> StatusJsonTest.report(Samples.status()),
-                  () -> "up 1\n")),
+          new NodePages(
+              Health::good,
+              Health::good,
+              () -> StatusJsonTest.body(Samples.status()),
+              () -> "up 1\n"),
           Map.of("/api/slow", _ -> peers.join()),
           () -> HostGuard.DEFAULT);
 

@@ -27,7 +27,7 @@ class LinkMetricsTest {
           () -> new StatusAssembler(status()).build(),
           () ->
               new EdgeCounters(
-                  links.stream().map(it -> new MetricSources.Count(it.name(), "arp", 1)).toList(),
+                  links.stream().map(it -> new EdgeCounters.Count(it.name(), "arp", 1)).toList(),
                   List.of(),
                   0,
                   Map.of(),

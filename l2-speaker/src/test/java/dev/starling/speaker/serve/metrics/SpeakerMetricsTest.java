@@ -3,6 +3,7 @@ package dev.starling.speaker.serve.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.ipam.Role;
+import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
@@ -15,9 +16,14 @@ import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
-import dev.starling.speaker.serve.metrics.MetricSources.Count;
+import dev.starling.speaker.serve.metrics.EdgeCounters.Count;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.GroupStatus;
+import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,49 +34,63 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SpeakerMetricsTest {
   private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
   private static final Pattern SAMPLE = Pattern.compile("(\\w+?)(?:\\{(.*)})? [^ ]+");
 
-  private @Nullable KubernetesNumbers cluster = cluster(2);
   private final AtomicLong sent = new AtomicLong(12);
-  private final SortedMap<String, Silence> withheld = new TreeMap<>();
-  private SortedMap<String, Long> keys = new TreeMap<>(Map.of("k1", 3L));
-  private boolean refused;
-  private final StatusAssembler status = new StatusAssembler(Samples.status());
-  private final SpeakerMetrics ofStatus =
-      new SpeakerMetrics(status::build, () -> NodeSamples.counters(null));
+  private final StatusAssembler status =
+      new StatusAssembler(Samples.status()).membership(group(List.of("k1")));
+  private final SpeakerMetrics metrics = new SpeakerMetrics(status::build, this::counters);
 
-  private final SpeakerMetrics metrics =
-      new SpeakerMetrics(
-          new MetricSources(
-              () -> Samples.status().without(withheld),
-              () -> List.of(new Count("eth0", "arp", 5), new Count("eth0", "ndp", 7)),
-              () -> List.of(new Count("eth0", "NOT_OURS", 100)),
-              sent::get,
-              () -> true,
-              () -> new TreeMap<>(Map.of("BAD_TAG", 2L)),
-              () -> keys,
-              () -> refused,
-              () -> new TreeMap<>(Map.of("Note", 3L)),
-              () -> 4,
-              () -> 1_500_000,
-              () -> cluster));
+  private EdgeCounters counters() {
+    return new EdgeCounters(
+        List.of(new Count("eth0", "arp", 5), new Count("eth0", "ndp", 7)),
+        List.of(new Count("eth0", "NOT_OURS", 100)),
+        sent.get(),
+        Map.of("Note", 3L),
+        4,
+        1_500_000,
+        0,
+        Map.of(),
+        null);
+  }
+
+  /** Returns a strained member whose two peers have the first of its keys. */
+  private static GroupStatus group(List<String> keyIds) {
+    GroupStatus empty = Json.empty(GroupStatus.class);
+    return new GroupStatus(
+        List.of(),
+        "lab",
+        empty.counts(),
+        Map.of("BAD_TAG", 2L),
+        empty.hostProbe(),
+        keyIds.stream().map(id -> new MembershipStatus.Key(id, true, true, 1, List.of())).toList(),
+        Stream.of("n2", "n3")
+            .map(node -> new GroupStatus.Peer(node, true, true, keyIds.getFirst(), 9))
+            .toList(),
+        "",
+        null,
+        "",
+        List.of(),
+        true);
+  }
 
   @Test
   void bgpHasItsSeriesUntilItsPeersAreRemoved() {
     status.bgp(BgpFields.of(BgpSamples.full()));
-    assertThat(ofStatus.scrape()).contains("starling_bgp", "starling_bfd", "starling_frr");
+    assertThat(metrics.scrape()).contains("starling_bgp", "starling_bfd", "starling_frr");
 
     status.bgp(null);
-    assertThat(ofStatus.scrape()).doesNotContain("starling_bgp", "starling_bfd", "starling_frr");
+    assertThat(metrics.scrape()).doesNotContain("starling_bgp", "starling_bfd", "starling_frr");
   }
 
   @Test
-  void plainSourcesHaveNoSeriesOfOptionalFeatures() {
+  void aPlainStatusHasNoSeriesOfOptionalFeatures() {
     assertThat(metrics.scrape())
         .doesNotContainPattern("starling_(bgp|host_probe|allocator|dead_node)");
   }
@@ -78,10 +98,10 @@ class SpeakerMetricsTest {
   @Test
   void onlyTheActiveLeaderHasTheSeriesOfPoolsAndServices() {
     status.assignment(NodeSamples.assignment(AllocatorSamples.troubled()));
-    assertThat(ofStatus.scrape()).contains("starling_pool", "starling_allocator_pending");
+    assertThat(metrics.scrape()).contains("starling_pool", "starling_allocator_pending");
 
     status.assignment(NodeSamples.assignment(AllocatorSamples.idle(Role.LEADER, "no connection")));
-    assertThat(ofStatus.scrape())
+    assertThat(metrics.scrape())
         .contains("starling_allocator_active 0.0", "starling_allocator_role{role=\"leader\"} 1.0")
         .doesNotContain("starling_pool", "starling_allocator_pending");
   }
@@ -164,8 +184,10 @@ class SpeakerMetricsTest {
   /** Or the sum of all speakers' owned IPs would tell of two owners. */
   @Test
   void anIpWhoseOwnerIsSilentIsNotCountedAsOneWithoutOwner() {
-    withheld.put("10.0.0.80", Silence.IP_OF_GATEWAY);
-    assertThat(metrics.scrape().lines())
+    var silent =
+        new StatusAssembler(
+            Samples.status().without(new TreeMap<>(Map.of("10.0.0.80", Silence.IP_OF_GATEWAY))));
+    assertThat(new SpeakerMetrics(silent::build, this::counters).scrape().lines())
         .contains(
             "starling_owned_ips 1.0",
             "starling_unowned_ips{reason=\"ip_of_gateway\"} 0.0",
@@ -188,33 +210,38 @@ class SpeakerMetricsTest {
 
   @Test
   void whatIsAnnouncedMeanwhileIsNotCountedAnyMore() {
+    status.kubernetes(cluster(2));
     assertThat(metrics.scrape())
         .contains("starling_kubernetes_watching{kind=\"services\"} 1.0")
         .contains("starling_kubernetes_left_out{kind=\"endpointslices\"} 9.0")
         .contains("starling_kubernetes_writes_total{kind=\"event\",result=\"written\"} 4.0")
         .contains("starling_kubernetes_not_announced{reason=\"ipNotAllowed\"} 2.0");
-    cluster = cluster(0);
+    status.kubernetes(cluster(0));
     assertThat(metrics.scrape()).doesNotContain("starling_kubernetes_not_announced");
-    cluster = cluster(1);
+    status.kubernetes(cluster(1));
     assertThat(metrics.scrape())
         .contains("starling_kubernetes_not_announced{reason=\"ipNotAllowed\"} 1.0");
   }
 
   @Test
   void aSpeakerWithoutAClusterHasNoNumbersOfOne() {
-    cluster = null;
     assertThat(metrics.scrape()).doesNotContain("starling_kubernetes");
   }
 
-  private static KubernetesNumbers cluster(long notAnnounced) {
-    return new KubernetesNumbers(
-        new TreeMap<>(Map.of("services", true, "pods", false)),
-        new TreeMap<>(Map.of("services", 500L)),
-        new TreeMap<>(Map.of("endpointslices", 9L)),
-        new TreeMap<>(Map.of("watch", 7L)),
+  private static KubernetesStatus cluster(int notAnnounced) {
+    return new KubernetesStatus(
+        true,
+        List.of(
+            new KubernetesStatus.Kind("services", "watching", "", 500, 0, 0, 1, 1, ""),
+            new KubernetesStatus.Kind("endpointslices", "lost", "", 4, 11, 9, 1, 1, "")),
+        Collections.nCopies(
+            notAnnounced, new KubernetesStatus.NotAnnounced("app/a", "ipNotAllowed", "")),
+        notAnnounced,
+        "",
+        Map.of("watch", 7L),
         3,
-        new TreeMap<>(Map.of("event/written", 4L)),
-        notAnnounced == 0 ? new TreeMap<>() : new TreeMap<>(Map.of("ipNotAllowed", notAnnounced)));
+        true,
+        new KubernetesStatus.Writes(Map.of("event/written", 4L), Map.of(), 0, false, "", ""));
   }
 
   @Test
@@ -233,39 +260,37 @@ class SpeakerMetricsTest {
   @Test
   void aRefusedConfigurationIsToldForAsLongAsItIsInTheFiles() {
     assertThat(metrics.scrape().lines()).contains("starling_config_refused 0.0");
-    refused = true;
+    status.config(new NodeStatus.Config("f", "", List.of("f:1:1: bad")));
     assertThat(metrics.scrape().lines()).contains("starling_config_refused 1.0");
-    refused = false;
+    status.config(new NodeStatus.Config("f", "", List.of()));
     assertThat(metrics.scrape().lines()).contains("starling_config_refused 0.0");
   }
 
   @Test
   void aProblemThatHasEndedLosesItsSeries() {
     status.problems(List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it.")));
-    assertThat(ofStatus.scrape().lines())
+    assertThat(metrics.scrape().lines())
         .contains("starling_problems{cause=\"peer_silent\",peer=\"n2\"} 1.0");
     status.problems(
         List.of(new Problem("link_dead", "", "No neighbour answers.", "Check the port.")));
-    assertThat(ofStatus.scrape().lines().filter(line -> line.startsWith("starling_problems")))
+    assertThat(metrics.scrape().lines().filter(line -> line.startsWith("starling_problems")))
         .containsExactly("starling_problems{cause=\"link_dead\",peer=\"\"} 1.0");
     status.problems(List.of());
-    assertThat(ofStatus.scrape()).doesNotContain("starling_problems");
+    assertThat(metrics.scrape()).doesNotContain("starling_problems");
   }
 
   @Test
   void aDroppedKeyLosesItsSeries() {
     metrics.scrape();
-    keys = new TreeMap<>(Map.of("k2", 3L));
+    status.membership(group(List.of("k2")));
     assertThat(metrics.scrape().lines().filter(line -> line.startsWith("starling_key_holders")))
         .containsExactly("starling_key_holders{key_id=\"k2\"} 3.0");
   }
 
   @Test
   void oneMetricWithTooManySeriesDisplacesNoOther() {
-    keys = new TreeMap<>();
-    for (int i = 0; i < Sample.MAX_SERIES + 10; i++) {
-      keys.put("k" + i, 1L);
-    }
+    status.membership(
+        group(IntStream.range(0, Sample.MAX_SERIES + 10).mapToObj(i -> "k" + i).toList()));
     String scraped = metrics.scrape();
     assertThat(scraped.lines().filter(line -> line.startsWith("starling_key_holders")))
         .hasSize(Sample.MAX_SERIES);

@@ -47,7 +47,7 @@ class AssignFeedTest {
   private static SpeakerSettings config() {
     ConfigFile.Reading reading =
         ConfigFile.read(SETTINGS.getBytes(UTF_8), new Surroundings("n1", "192.0.2.1", null));
-    return Objects.requireNonNull(reading.config(), reading.result().toString());
+    return Objects.requireNonNull(reading.config(), reading.faults().toString());
   }
 
   private void install(boolean leader, String... oldestFirst) {

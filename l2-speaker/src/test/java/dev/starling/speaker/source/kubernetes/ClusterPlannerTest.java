@@ -547,6 +547,6 @@ class ClusterPlannerTest {
   private static SpeakerSettings config(String yaml) {
     ConfigFile.Reading reading =
         ConfigFile.read(yaml.getBytes(UTF_8), new Surroundings("n1", "192.0.2.1", null));
-    return Objects.requireNonNull(reading.config(), reading.result().toString());
+    return Objects.requireNonNull(reading.config(), reading.faults().toString());
   }
 }
