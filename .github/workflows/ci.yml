@@ -40,7 +40,7 @@ jobs:
       STARLING_KUBE_ASSETS: ${{ github.workspace }}/.kube
       SYSTEM_TESTS: ${{ !contains(fromJSON('["lint", "unit", "simulations", "mixed", "fuzz", "adapters"]'), matrix.part) }}
     steps:
-      # The upgrade tests build the baselines from the history, and .ci/lint compares with the first.
+      # The upgrade tests build the last release from the history, which .ci/lint reads too.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
@@ -60,7 +60,7 @@ jobs:
         with:
           path: .kube
           key: kube-${{ runner.arch }}-${{ hashFiles('chaos-tests/kube/**') }}
-      # The baselines, FRR, Helm, guest kernels and servers. Each part fetches other ones.
+      # The last release, FRR, Helm, guest kernels and servers. Each part fetches other ones.
       - uses: actions/cache@v4
         if: env.SYSTEM_TESTS == 'true'
         with:

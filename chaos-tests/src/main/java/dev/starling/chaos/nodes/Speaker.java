@@ -30,8 +30,7 @@ public final class Speaker {
 
   /**
    * Starts the speaker of {@code node} with the program {@code launcher}. Damping is off unless its
-   * file turns it on, because labs fail one node again and again and wait for each failback. A
-   * baseline ignores the variable.
+   * file turns it on, because labs fail one node again and again and wait for each failback.
    */
   public Speaker(String node, Namespace namespace, Path launcher, SpeakerFiles files) {
     this(node, namespace, launcher, files, Map.of("STARLING_FAILBACK_DAMPING", "false"));

@@ -69,7 +69,7 @@ class HostLifeIT {
   @BeforeAll
   void prepareTheHosts(@TempDir Path shared) throws IOException {
     Shell.in(Needs.namespaces())
-        .run("cp \"$(bin/lib/baseline d42ecceb --packages)\"/*.deb \"$1/baseline.deb\"", shared);
+        .run("cp \"$(bin/lib/baseline --packages)\"/*.deb \"$1/baseline.deb\"", shared);
     pair = new DebianPair(shared);
     pair.prepare();
     // Podman's containers are enabled in this way.
@@ -86,7 +86,7 @@ class HostLifeIT {
 
   @Test
   @Order(1)
-  void theNewestBaselineServes() throws IOException {
+  void theBaselineServes() throws IOException {
     for (SystemdHost host : hosts()) {
       host.run("dpkg --install /mnt/baseline.deb");
       host.run(SAVE, settings().replaceAll(".*probePorts.*\n", ""));

@@ -18,7 +18,6 @@ import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Question;
 import dev.starling.chaos.observe.StreamClient;
 import dev.starling.chaos.observe.TcpServer;
-import dev.starling.chaos.upgrade.Baseline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,37 +170,6 @@ class RestartIT extends ServedCase {
         () -> addresses(owner).isEmpty(),
         () -> addresses(owner));
     drain(owner, false);
-  }
-
-  @Test
-  @Tag("long")
-  void besideAnOlderSpeakerARestartHandsOver() {
-    String old = others(owner, heir).getFirst();
-    var settings = lab.files().settings(old);
-    speaker(old).end(Posix.SIGTERM);
-    speaker(old).awaitEnd(EXIT_LIMIT);
-    lab.files()
-        .configure(
-            old,
-            settings
-                .without("restartGrace")
-                .without("detection")
-                .withoutServices()
-                .withService("web", lab.plan().serviceIps(), "policy: available"));
-    speaker(old).startAgain(Baseline.FIRST.build().launcher());
-    try {
-      Steadiness.await(lab);
-      Watch watch = Watch.since(lab, end(Posix.SIGUSR1));
-
-      awaitServedBy(heir);
-      watch.takenOverWithoutGrace(owner).nothingLost();
-      assertThat(addresses(owner)).isEmpty();
-    } finally {
-      speaker(old).end(Posix.SIGTERM);
-      speaker(old).awaitEnd(EXIT_LIMIT);
-      lab.files().configure(old, settings);
-      speaker(old).startAgain(setup().launcher());
-    }
   }
 
   private void setStallGrace(long millis) {

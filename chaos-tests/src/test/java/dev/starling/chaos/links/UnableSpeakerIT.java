@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Clients;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.nodes.LogEvent;
-import dev.starling.chaos.nodes.SpeakerSettings;
-import dev.starling.chaos.upgrade.Baseline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,24 +15,7 @@ import org.junit.jupiter.api.Test;
 /** One speaker cannot keep connections. The others keep theirs, and failover works with all. */
 @Tag("long")
 @Tag("connections")
-@Tag("upgrade")
 class UnableSpeakerIT extends ConnectionsCase {
-  @Test
-  void aSpeakerOfTheBaseline() {
-    stop(last());
-    SpeakerSettings settings = lab.files().settings(last());
-    lab.files().configure(last(), settings.without("connections"));
-    speaker(last()).startAgain(Baseline.SECOND.build().launcher());
-    try {
-      Steadiness.await(lab);
-      assertThat(awaitProblem(owner, "connections_peer_unable")).contains(last(), "older release");
-      onlyMovesToTheLastNodeBreakConnections();
-    } finally {
-      stop(last());
-      lab.files().configure(last(), settings);
-      speaker(last()).startAgain(setup().launcher());
-    }
-  }
 
   @Test
   void aSpeakerWithoutNetAdmin() throws IOException {

@@ -8,7 +8,6 @@ import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Outcome;
 import dev.starling.chaos.netns.Command;
-import dev.starling.chaos.upgrade.Baseline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Releases of the chart on a real API server with controllers, but without kubelets. */
 @Tag("packages")
@@ -66,27 +63,20 @@ final class HelmReleaseIT extends PackageCase {
 
   @Test
   void helm4UpgradesTheBaselineInPlace() throws IOException {
-    upgrade(Baseline.NEWEST, 4);
-  }
-
-  /** The first baseline has no chart. */
-  @ParameterizedTest
-  @EnumSource(names = {"SECOND", "THIRD", "FOURTH", "FIFTH"})
-  @Tag("long")
-  void helm4UpgradesAnOlderBaselineInPlace(Baseline baseline) throws IOException {
-    upgrade(baseline, 4);
+    upgrade(4);
   }
 
   @Test
   @Tag("long")
   void helm3UpgradesTheBaselineInPlace() throws IOException {
-    upgrade(Baseline.NEWEST, 3);
+    upgrade(3);
   }
 
-  private void upgrade(Baseline baseline, int major) throws IOException {
+  private void upgrade(int major) throws IOException {
     use(major);
     String home = PackageFiles.HOME.toString();
-    String charts = baseline.commit() + ":charts";
+    String charts =
+        Command.run(List.of(home + "/bin/lib/baseline", "--commit")).strip() + ":charts";
     Command.run(List.of("git", "-C", home, "archive", "-o", copy + "/old.tgz", charts));
     run("rm -rf starling && tar -xf old.tgz");
     run("helm install lb ./starling " + FEATURES);

@@ -31,13 +31,9 @@ class MixedRingIT extends ChaosCase {
 
   private final long createdNanos = System.nanoTime();
 
-  Baseline baseline() {
-    return Baseline.NEWEST;
-  }
-
   @Override
   protected LabSetup setup() {
-    return LabSetup.of(7, Needs.lab()).withObserver().withLauncher(baseline().build().launcher());
+    return LabSetup.of(7, Needs.lab()).withObserver().withLauncher(Build.baseline().launcher());
   }
 
   @Test
@@ -53,7 +49,7 @@ class MixedRingIT extends ChaosCase {
     cutTheOwnersPower();
     speaker(owner).startAgain(Build.current().launcher());
     Steadiness.await(lab);
-    replace(heir, baseline().build());
+    replace(heir, Build.baseline());
     cutTheOwnersPower();
 
     for (String node : nodes) {

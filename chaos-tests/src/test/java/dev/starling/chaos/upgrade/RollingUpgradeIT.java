@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,13 +53,9 @@ class RollingUpgradeIT extends ChaosCase {
     }
   }
 
-  Baseline baseline() {
-    return Baseline.NEWEST;
-  }
-
   @Override
   protected LabSetup setup() {
-    return LabSetup.of(3, Needs.lab()).withObserver().withLauncher(baseline().build().launcher());
+    return LabSetup.of(3, Needs.lab()).withObserver().withLauncher(Build.baseline().launcher());
   }
 
   @AfterAll
@@ -71,7 +66,7 @@ class RollingUpgradeIT extends ChaosCase {
   @Test
   void speakersCanBeUpgradedAndRolledBackOneByOne() throws IOException {
     nodes.forEach(node -> servers.add(TcpServer.naming(lab.network().node(node), node)));
-    Build baseline = baseline().build();
+    Build baseline = Build.baseline();
     for (String node : nodes) {
       assertRuns(node, baseline);
     }
@@ -105,23 +100,20 @@ class RollingUpgradeIT extends ChaosCase {
 
   private void assertNewCapabilitiesWaitFor(String node, List<String> baselineNodes)
       throws IOException {
-    Set<String> shared = baseline().capabilities();
     JsonNode capabilities =
         new ObjectMapper()
             .readTree(Ledger.page(lab, node, "/status"))
             .at("/membership/capabilities");
-    assertThat(capabilities.findValuesAsText("name"))
-        .contains("extension-fields")
-        .containsAll(shared);
+    assertThat(capabilities.findValuesAsText("name")).contains("extension-fields");
     for (JsonNode capability : capabilities) {
       String name = capability.path("name").asText();
-      List<String> lacking = shared.contains(name) ? List.of() : baselineNodes;
+      List<String> lacking = List.of();
       assertThat(capability.path("active").asBoolean()).as(name).isEqualTo(lacking.isEmpty());
       assertThat(capability.path("waitingFor").valueStream().map(JsonNode::asText))
           .as(name)
           .containsExactlyInAnyOrderElementsOf(lacking);
     }
-    assertOverviewLacksReportsOf(node, shared.contains("reports") ? List.of() : baselineNodes);
+    assertOverviewLacksReportsOf(node, List.of());
   }
 
   /** The check of the logs after the next step shows that none of them was sent a request. */

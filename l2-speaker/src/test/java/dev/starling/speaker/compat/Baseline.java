@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/** The baselines' lists and files. */
+/** The last release's lists, and the stored files of all releases. */
 final class Baseline {
   /** The current build's lists are written here, as a source for the next release's. */
   private static final Path CURRENT = Path.of("target", "compat");
@@ -69,7 +69,7 @@ final class Baseline {
 
   /** Copies one of the stored files into {@code folder}. */
   static Path copy(String file, Path folder) throws IOException {
-    return Files.writeString(folder.resolve(file), text("files/" + file));
+    return Files.writeString(folder.resolve(Path.of(file).getFileName()), text("files/" + file));
   }
 
   /** The top folder of the repository. */

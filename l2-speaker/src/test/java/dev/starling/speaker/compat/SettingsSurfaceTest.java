@@ -78,7 +78,8 @@ class SettingsSurfaceTest {
             "kubernetes-89306565",
             "host-feb4e099",
             "kubernetes-feb4e099",
-            "host-d42ecceb")) {
+            "host-d42ecceb",
+            "host-67440cb8")) {
       lines.addAll(read(name, Baseline.text("files/" + name + ".yaml")));
     }
     Baseline.assertKept("settings-files.txt", lines);

@@ -13,6 +13,8 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.kube.KubeCache;
+import dev.starling.speaker.kube.accept.rules.AcceptedCodec;
+import dev.starling.speaker.kube.accept.rules.Configuration;
 import dev.starling.speaker.kube.assign.json.Bodies;
 import dev.starling.speaker.kube.assign.json.ClaimReader;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
@@ -30,9 +32,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A file of each stored format, as the baselines write it. Settings are in {@link
+ * A file of each stored format, as the releases write it. Settings are in {@link
  * SettingsSurfaceTest}.
  */
 @Tag("timed")
@@ -66,12 +70,13 @@ class StoredFilesTest {
     }
   }
 
-  /** A baseline reads these files after a rollback. */
-  @Test
-  void bothCachesAreWrittenInTheSameFormat(@TempDir Path old, @TempDir Path folder)
+  /** The files lose no value, and the last release reads them after a rollback. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "67440cb8/"})
+  void bothCachesAreWrittenInTheSameFormat(String release, @TempDir Path old, @TempDir Path folder)
       throws IOException {
-    Path stored = Baseline.copy("cache", old);
-    Baseline.copy("cache.bgp", old);
+    Path stored = Baseline.copy(release + "cache", old);
+    Baseline.copy(release + "cache.bgp", old);
     try (var cache = new KubeCache(folder.resolve("cache"), 0);
         var bgp = new BgpCache(folder.resolve("cache"), 0);
         var storedBgp = new BgpCache(stored, 0)) {
@@ -85,6 +90,18 @@ class StoredFilesTest {
             .containsAll(formatAndValues(old.resolve(name)));
       }
     }
+  }
+
+  @Test
+  void theAcceptedConfigurationIsReadAndWrittenInFormat1() throws IOException {
+    String stored = Baseline.text("files/67440cb8/accepted");
+    Configuration accepted = AcceptedCodec.read(stored);
+
+    assertThat(accepted.objects().keySet())
+        .extracting(key -> key.kind() + " " + key.name())
+        .containsExactlyInAnyOrder(
+            "IPAddressPool pool", "L2Advertisement all", "BGPPeer tor", "pool own");
+    assertThat(AcceptedCodec.write(accepted)).isEqualTo(stored);
   }
 
   @Test
