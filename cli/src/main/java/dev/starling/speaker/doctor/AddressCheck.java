@@ -2,6 +2,7 @@ package dev.starling.speaker.doctor;
 
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,7 @@ public final class AddressCheck {
         .failure(
             link.name() + " cannot announce: " + whyUnusable(link) + ".",
             "Repair the link, or name another one in the settings.")
-        .fixedBy(link.up() ? "" : "ip link set " + Phrases.quoted(link.name()) + " up");
+        .fixedBy(link.up() ? "" : "ip link set " + ShellWords.word(link.name()) + " up");
   }
 
   private static Finding onNoLink(HostFacts host, List<ServiceIp> ips) {

@@ -1,5 +1,6 @@
 package dev.starling.speaker.doctor;
 
+import dev.starling.speaker.config.ShellWords;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ public final class CpuCheck {
         .warning(message, "Remove the limit.")
         .fixedBy(
             unit
-                ? "systemctl set-property " + Phrases.quoted(group) + " CPUQuota="
-                : "echo " + none + " >" + Phrases.quoted(file.toString()));
+                ? "systemctl set-property " + ShellWords.word(group) + " CPUQuota="
+                : "echo " + none + " >" + ShellWords.word(file.toString()));
   }
 }

@@ -1,13 +1,12 @@
 package dev.starling.speaker.doctor;
 
+import dev.starling.speaker.config.ShellWords;
 import java.util.Collection;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Parts of messages and of shell commands. */
 final class Phrases {
   private static final int NAMED_MAX = 4;
-  private static final Pattern PLAIN = Pattern.compile("[\\w@%+=:,./-]+");
 
   private Phrases() {}
 
@@ -20,14 +19,9 @@ final class Phrases {
         : named;
   }
 
-  /** Quotes one word for a POSIX shell. */
-  static String quoted(String word) {
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
-  }
-
   /** Returns an argument of sysctl. The name of a VLAN has a dot, and needs the slash form. */
   static String sysctl(String link, String name, int value) {
     String separator = link.contains(".") ? "/" : ".";
-    return quoted(String.join(separator, "net", "ipv4", "conf", link, name) + "=" + value);
+    return ShellWords.word(String.join(separator, "net", "ipv4", "conf", link, name) + "=" + value);
   }
 }

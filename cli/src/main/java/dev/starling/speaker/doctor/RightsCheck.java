@@ -1,5 +1,6 @@
 package dev.starling.speaker.doctor;
 
+import dev.starling.speaker.config.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,19 +68,19 @@ public final class RightsCheck {
     String create =
         right.namespace().isEmpty()
             ? "create clusterrolebinding"
-            : "-n " + Phrases.quoted(right.namespace()) + " create rolebinding";
+            : "-n " + ShellWords.word(right.namespace()) + " create rolebinding";
     return "kubectl %1$s %2$s --clusterrole=%2$s --user=%3$s"
-        .formatted(create, daemonSet + "-dead-nodes", Phrases.quoted(user));
+        .formatted(create, daemonSet + "-dead-nodes", ShellWords.word(user));
   }
 
   private static String grant(String user, Right right, List<String> verbs) {
     boolean everywhere = right.namespace().isEmpty();
-    String kubectl = everywhere ? "kubectl" : "kubectl -n " + Phrases.quoted(right.namespace());
+    String kubectl = everywhere ? "kubectl" : "kubectl -n " + ShellWords.word(right.namespace());
     String kind = everywhere ? "clusterrole" : "role";
     String name = "starling-" + String.join("-", verbs) + "-" + right.resource().replace('/', '-');
-    String only = right.name().isEmpty() ? "" : " --resource-name=" + Phrases.quoted(right.name());
+    String only = right.name().isEmpty() ? "" : " --resource-name=" + ShellWords.word(right.name());
     String role = "--verb=" + String.join(",", verbs) + " --resource=" + right.spelled() + only;
-    String binding = "--" + kind + "=" + name + " --user=" + Phrases.quoted(user);
+    String binding = "--" + kind + "=" + name + " --user=" + ShellWords.word(user);
     return String.join(" ", kubectl, "create", kind, name, role)
         + " && "
         + String.join(" ", kubectl, "create", kind + "binding", name, binding);

@@ -1,5 +1,6 @@
 package dev.starling.speaker.keepalived;
 
+import dev.starling.speaker.config.ShellWords;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.keepalived.Instance.Vip;
 import dev.starling.speaker.keepalived.Report.Kind;
@@ -274,7 +275,8 @@ final class ChecksWriter {
       boolean negate = reverse && !argv.getFirst().equals(Script.PLACEHOLDER);
       lines.add(
           "    exec: "
-              + Text.yaml(negate ? List.of("/bin/sh", "-c", "! " + Text.shell(argv)) : argv));
+              + Text.yaml(
+                  negate ? List.of("/bin/sh", "-c", "! " + ShellWords.command(argv)) : argv));
       if (probe.script().user() != null) {
         lines.add("    user: " + Text.yaml(probe.script().user()));
       }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.keepalived;
 
+import dev.starling.speaker.config.ShellWords;
 import dev.starling.speaker.keepalived.Instance.Notification;
 import dev.starling.speaker.keepalived.Report.Kind;
 import dev.starling.speaker.keepalived.Service.Member;
@@ -171,7 +172,7 @@ final class HooksWriter {
 
   private static Set<String> commands(List<Notification> notifications) {
     return notifications.stream()
-        .map(each -> each.state() + " " + Text.shell(each.script().argv()))
+        .map(each -> each.state() + " " + ShellWords.command(each.script().argv()))
         .collect(Collectors.toSet());
   }
 
@@ -182,7 +183,7 @@ final class HooksWriter {
       String commands =
           notifications.stream()
               .filter(each -> state.equals(each.state()))
-              .map(each -> Text.shell(each.script().argv()))
+              .map(each -> ShellWords.command(each.script().argv()))
               .collect(Collectors.joining("; "));
       statesByCommands.computeIfAbsent(commands, _ -> new ArrayList<>()).add(state);
     }
@@ -207,12 +208,12 @@ final class HooksWriter {
     List<String> argv = notification.script().argv();
     String arguments =
         " "
-            + Text.shell(List.of(notification.type(), notification.name()))
+            + ShellWords.command(List.of(notification.type(), notification.name()))
             + " $STARLING_STATE "
             + notification.priority();
     return isShell(notification)
-        ? Text.shell(List.of(argv.getFirst(), "-c", argv.getLast() + arguments))
-        : Text.shell(argv) + arguments;
+        ? ShellWords.command(List.of(argv.getFirst(), "-c", argv.getLast() + arguments))
+        : ShellWords.command(argv) + arguments;
   }
 
   /** Whether the import has put a shell around the line, so that arguments belong into it. */

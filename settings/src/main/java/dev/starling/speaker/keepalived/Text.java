@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Quotes text for the terminal, YAML, the shell and regular expressions. */
 final class Text {
@@ -15,7 +14,6 @@ final class Text {
   private static final Pattern PLAIN_YAML =
       Pattern.compile("(?!(?i:null|true|false|yes|no|on|off|y|n)$)(-{0,2}[A-Za-z]|/)[\\w./=-]*");
   private static final Pattern IPV4 = Pattern.compile("[0-9]+(\\.[0-9]+){3}");
-  private static final Pattern PLAIN_SHELL = Pattern.compile("[\\w./:,+@-]+");
   private static final int MAX_SHOWN = 120;
 
   private Text() {}
@@ -64,13 +62,6 @@ final class Text {
   /** A flow list of elements that are YAML already. */
   static String list(Collection<String> elements) {
     return "[" + String.join(", ", elements) + "]";
-  }
-
-  /** A command line that the shell splits into exactly these words. */
-  static String shell(List<String> words) {
-    return words.stream()
-        .map(w -> PLAIN_SHELL.matcher(w).matches() ? w : "'" + w.replace("'", "'\\''") + "'")
-        .collect(Collectors.joining(" "));
   }
 
   /** An extended regular expression that matches this text. */

@@ -1,5 +1,6 @@
 package dev.starling.speaker.keepalived;
 
+import dev.starling.speaker.config.ShellWords;
 import dev.starling.speaker.keepalived.Tracker.Probe;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -197,7 +198,7 @@ final class TrackerReader {
     if (least == 1 && most == Integer.MAX_VALUE) {
       return pgrep;
     }
-    String test = "n=$(" + Text.shell(pgrep) + " | wc -l); [ $n -ge " + least + " ]";
+    String test = "n=$(" + ShellWords.command(pgrep) + " | wc -l); [ $n -ge " + least + " ]";
     return List.of(
         "/bin/sh", "-c", most == Integer.MAX_VALUE ? test : test + " && [ $n -le " + most + " ]");
   }

@@ -1,13 +1,10 @@
 package dev.starling.speaker.manifest;
 
+import dev.starling.speaker.files.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,23 +55,10 @@ public final class NodeFolder {
         && (Files.size(file) != bytes.length || !Arrays.equals(Files.readAllBytes(file), bytes));
   }
 
-  /** The file gets mode 0600. The kubelet skips the temporary one, whose name starts with a dot. */
   private static void replace(Path file, String text) throws IOException {
     Path folder = file.resolveSibling("");
     Files.createDirectories(
         folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
-    Path fresh = Files.createTempFile(folder, ".", ".new");
-    try {
-      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
-        channel.force(true);
-      }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(fresh);
-    }
+    AtomicFile.replaceDurably(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

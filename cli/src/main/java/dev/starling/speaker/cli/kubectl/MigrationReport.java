@@ -2,6 +2,7 @@ package dev.starling.speaker.cli.kubectl;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.cli.status.Table;
+import dev.starling.speaker.config.ShellWords;
 import dev.starling.speaker.migrate.Migration;
 import dev.starling.speaker.migrate.Outcome;
 import java.io.PrintWriter;
@@ -30,7 +31,7 @@ record MigrationReport(Migration migration, List<String> cluster) {
   private String command(List<String> words) {
     return Stream.concat(cluster.stream(), words.stream())
         .map(Table::shown)
-        .map(word -> word.matches("[-\\w./=:@]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .map(ShellWords::word)
         .collect(Collectors.joining(" ", "kubectl ", ""));
   }
 

@@ -25,9 +25,4 @@ final class Completions {
   static String summary(String... lines) {
     return String.join(" ", lines).replaceAll("\\s+", " ").replaceFirst("\\.( .*)?$", "");
   }
-
-  /** Returns one word of a shell. */
-  static String quoted(String text) {
-    return "'" + text.replace("'", "'\\''") + "'";
-  }
 }

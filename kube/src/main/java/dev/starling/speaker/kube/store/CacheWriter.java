@@ -1,15 +1,10 @@
 package dev.starling.speaker.kube.store;
 
+import dev.starling.speaker.files.AtomicFile;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,24 +94,13 @@ public final class CacheWriter<T> implements AutoCloseable {
   }
 
   private void replace(T content) throws IOException {
-    Path folder = file.getParent();
-    Path fresh =
-        Files.createTempFile(
-            folder,
-            "." + file.getFileName(),
-            ".new",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    try {
-      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-        if (!format.write(content, Channels.newOutputStream(channel), bytesMax)) {
-          throw new IOException("more than " + bytesMax + " bytes");
-        }
-        channel.force(true);
-      }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(fresh);
-    }
+    AtomicFile.replaceDurably(
+        file,
+        out -> {
+          if (!format.write(content, out, bytesMax)) {
+            throw new IOException("more than " + bytesMax + " bytes");
+          }
+        });
   }
 
   private static String reason(IOException why) {

@@ -1,13 +1,11 @@
 package dev.starling.speaker.serve.control;
 
+import dev.starling.speaker.files.AtomicFile;
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 
 /**
@@ -38,23 +36,14 @@ final class DrainFile {
       return;
     }
     Files.createDirectories(folder);
-    Path next = folder.resolve("next-" + path.getFileName());
-    Files.writeString(next, "version: 1\nsince: " + now + "\n");
-    sync(next);
-    Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
-    sync(folder);
+    byte[] text = ("version: 1\nsince: " + now + "\n").getBytes(StandardCharsets.UTF_8);
+    AtomicFile.replaceDurably(path, out -> out.write(text));
   }
 
   void delete() throws IOException {
     if (exists()) {
       Files.delete(path);
-      sync(folder);
-    }
-  }
-
-  private static void sync(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      channel.force(true);
+      AtomicFile.sync(folder);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.speaker.serve.control;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.kernel.RingMemory;
+import dev.starling.speaker.files.AtomicFile;
 import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -55,9 +55,7 @@ final class RingFile {
         new Stored(
             VERSION, boot(), memory.holders().stream().map(RingFile::stored).toList(), drains);
     Files.createDirectories(path.toAbsolutePath().getParent());
-    Path next = path.resolveSibling("." + path.getFileName());
-    Files.write(next, Json.bytes(stored));
-    Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.replace(path, out -> out.write(Json.bytes(stored)));
   }
 
   private static StoredHolder stored(RingMemory.Holder holder) {

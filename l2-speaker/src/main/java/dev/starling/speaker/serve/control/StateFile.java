@@ -2,6 +2,7 @@ package dev.starling.speaker.serve.control;
 
 import dev.starling.speaker.apps.hooks.ReportedStates;
 import dev.starling.speaker.core.health.HostState;
+import dev.starling.speaker.files.AtomicFile;
 import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,9 +67,8 @@ final class StateFile implements ReportedStates {
     states.forEach((name, each) -> words.put(name, each.word()));
     try {
       Files.createDirectories(path.toAbsolutePath().getParent());
-      Path next = path.resolveSibling("next-" + path.getFileName());
-      Files.write(next, Json.bytes(new Stored(VERSION, Files.readString(bootId).strip(), words)));
-      Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+      var stored = new Stored(VERSION, Files.readString(bootId).strip(), words);
+      AtomicFile.replace(path, out -> out.write(Json.bytes(stored)));
     } catch (IOException e) {
       LOG.warn("cannot store the reported states in {}: {}", path, Control.cause(e));
     }

@@ -3,11 +3,11 @@ package dev.starling.speaker.source.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.speaker.config.Settings;
+import dev.starling.speaker.files.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -44,13 +44,13 @@ public final class SettingsBackup {
   }
 
   void write(byte[] settings) {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
     try {
-      try (var out = Files.newOutputStream(next)) {
-        out.write(settings);
-        out.write(trailer);
-      }
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.replace(
+          file,
+          out -> {
+            out.write(settings);
+            out.write(trailer);
+          });
     } catch (IOException e) {
       LOG.debug("cannot keep the accepted settings: {}", e.toString());
     }
