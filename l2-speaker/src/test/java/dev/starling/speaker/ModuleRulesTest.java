@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClass.Predicates;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -16,6 +17,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.starling.speaker.config.Fault;
 import java.util.regex.Pattern;
 
 /** Which package may use what. */
@@ -357,6 +359,34 @@ final class ModuleRulesTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.micrometer..", "io.prometheus..");
+
+  /** Each of these writes the text to the log or to the control socket, and nowhere else. */
+  @ArchTest
+  static final ArchRule ONLY_THE_LOG_AND_THE_CONTROL_SOCKET_GET_PRIVATE_TEXT =
+      noClasses()
+          .that()
+          .haveNameNotMatching(
+              ".*\\.(ConfigReloader|ControlSocket|FirstKey|HealthMonitor|Invocation|Json"
+                  + "|SpeakerApplication)")
+          .should()
+          .accessTargetWhere(
+              JavaAccess.Predicates.target(nameMatching("reveal"))
+                  .and(JavaAccess.Predicates.targetOwner(Predicates.resideOutsideOfPackage(FRR))));
+
+  /** A fault quotes the settings file, so the daemon takes it as a private text. */
+  @ArchTest
+  static final ArchRule THE_DAEMON_QUOTES_NO_FAULT =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "dev.starling.speaker.app..",
+              "dev.starling.speaker.report..",
+              "dev.starling.speaker.serve..",
+              "dev.starling.speaker.source..")
+          .should()
+          .accessTargetWhere(
+              JavaAccess.Predicates.targetOwner(Predicates.type(Fault.class))
+                  .and(JavaAccess.Predicates.target(nameMatching("text|path|problem|remedy"))));
 
   @ArchTest
   static final ArchRule ONLY_THE_LOG_SEES_LOGBACK =

@@ -64,7 +64,8 @@ class ApplicationIT extends ServedCase {
         "launcher",
         """
         #!/bin/sh
-        NOTIFY_SOCKET=%s/none exec setpriv --inh-caps +net_raw --ambient-caps +net_raw %s "$@"
+        export STARLING_CONTROL_DIR="%1$s/control-$(stat -Lc %%i /proc/self/ns/net)"
+        NOTIFY_SOCKET=%1$s/none exec setpriv --inh-caps +net_raw --ambient-caps +net_raw %2$s "$@"
         """
             .formatted(folder, home.resolve("bin/starling")));
   }
@@ -216,6 +217,25 @@ class ApplicationIT extends ServedCase {
     assertThat(lastCommand(owner)).startsWith("STOP stop");
     awaitServedBy(heir);
     nodes.forEach(ApplicationIT::assertNoCommandInheritedPrivileges);
+  }
+
+  @Test
+  void onlyRootAndTheLogSeeWhatACheckACommandOrAFaultyFileSays() {
+    String fails = "[sh, -c, 'echo %s; exit 1']";
+    reconfigure(
+        "checks: [{exec: %s}, {http: 'http://127.0.0.1:9/s3cr-path'}], onStateChange: %s"
+            .formatted(fails.formatted("s3cr-check"), fails.formatted("s3cr-command")));
+    nodes.forEach(node -> awaitStatus(node, "\"error\":\"exit code 1\""));
+    reconfigure("checks: [{tcp: s3cr-edit}]");
+    nodes.forEach(node -> awaitStatus(node, "the file has a fault here"));
+
+    for (String path : List.of("/status", "/api/cluster", "/api/why?q=web", "/metrics")) {
+      assertThat(Ledger.page(lab, owner, path)).contains("exec sh").doesNotContain("s3cr");
+    }
+    List<String> status = List.of(folder.resolve("launcher").toString(), "status");
+    String[] texts = {"s3cr-check", "s3cr-command", "s3cr-edit"};
+    assertThat(Command.run(lab.network().node(owner).command(status))).contains(texts);
+    assertThat(read(lab.files().log(owner))).contains(texts);
   }
 
   private static void assertNoCommandInheritedPrivileges(String node) {

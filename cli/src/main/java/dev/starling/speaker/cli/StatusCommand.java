@@ -1,22 +1,27 @@
 package dev.starling.speaker.cli;
 
+import dev.starling.speaker.cli.client.Parsed;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.status.NagiosLine;
+import dev.starling.speaker.cli.status.PrivateDetails;
 import dev.starling.speaker.cli.status.StatusFilter;
 import dev.starling.speaker.cli.status.StatusView;
 import dev.starling.speaker.cli.status.UnknownNames;
 import dev.starling.speaker.cli.status.Watch;
+import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -84,18 +89,20 @@ final class StatusCommand implements Command {
             arguments.matchedOptionValue("--service", ""),
             arguments.matchedOptionValue("--node", ""),
             arguments.hasMatchedOption("--problems"));
+    boolean local = !arguments.hasMatchedOption("--address");
+    Supplier<Parsed<NodeStatus>> source = () -> read(client, local);
     if (arguments.hasMatchedOption("--watch")) {
       if (check) {
         throw wrong(arguments, "--check cannot be used with --watch, which does not end");
       }
       Watch.Form plain = isTerminal() ? Watch.Form.TERMINAL : Watch.Form.LINES;
-      return watch(json ? Watch.Form.JSON : plain, all, client, filter, console);
+      return watch(json ? Watch.Form.JSON : plain, all, client, source, filter, console);
     }
+    var status = source.get();
     if (json && filter.isEmpty() && !check) {
-      console.out().print(new String(client.get("/status"), StandardCharsets.UTF_8));
+      console.out().println(Json.text(status.json()));
       return ExitCode.OK;
     }
-    var status = client.parse(client.get("/status"), NodeStatus.class);
     String unknown = unknownName(client, filter, status.value());
     if (!unknown.isEmpty()) {
       // For programs an empty selection is an answer, with exit code 0.
@@ -113,6 +120,12 @@ final class StatusCommand implements Command {
       view.print(all, console.out());
     }
     return check ? view.exitCode() : ExitCode.OK;
+  }
+
+  private static Parsed<NodeStatus> read(SpeakerClient client, boolean local) {
+    var status = client.parse(client.get("/status"), NodeStatus.class);
+    Path folder = Path.of(ControlRequest.folder(System.getenv()));
+    return local ? PrivateDetails.addTo(status, client.address(), folder) : status;
   }
 
   private NagiosLine nagios(ParseResult arguments) {
@@ -151,7 +164,12 @@ final class StatusCommand implements Command {
 
   /** Rests longer after a slow poll, since the status of 20,000 IPs costs the speaker time. */
   private static int watch(
-      Watch.Form form, boolean all, SpeakerClient client, StatusFilter filter, Console console) {
+      Watch.Form form,
+      boolean all,
+      SpeakerClient client,
+      Supplier<Parsed<NodeStatus>> source,
+      StatusFilter filter,
+      Console console) {
     Watch watch = new Watch(form, all, console.out());
     String said = "";
     try {
@@ -160,7 +178,7 @@ final class StatusCommand implements Command {
         AtomicReference<String> unknown = new AtomicReference<>("");
         watch.poll(
             () -> {
-              var status = client.parse(client.get("/status"), NodeStatus.class);
+              var status = source.get();
               unknown.set(unknownName(client, filter, status.value()));
               return StatusView.ask(client, status, filter);
             },

@@ -143,9 +143,9 @@ public final class MemberCheck {
         + "; 'starling check' lists every fault.";
   }
 
-  /** The speaker may spell the file's name differently, and cuts a long text. */
+  /** The speaker may spell the file's name differently, and reports only the position. */
   private static boolean isSame(Fault fault, String reported) {
-    return reported.contains(":" + fault.line() + ":" + fault.column() + ": " + fault.path());
+    return reported.contains(":" + fault.line() + ":" + fault.column() + ": ");
   }
 
   private void peer(ClusterStatus.Node node) {

@@ -365,6 +365,7 @@ final class RunningSpeaker {
             applications,
             plans,
             problems);
+    control.detailsFrom(status::details);
     SpeakerMetrics metrics = new SpeakerMetrics(status::forMetrics, this::counters);
     reporter.count(metrics::note);
     refusals.count(metrics);

@@ -74,8 +74,8 @@ public final class SpeakerApplication {
       return switch (source.poll(true)) {
         case FileSource.Outcome.Applied first ->
             isReachable(source.inForce()) ? runWhereLinksAreSeen(source, first) : EXIT_BAD_FILE;
-        case FileSource.Outcome.Refused(List<String> faults, boolean unreadable) -> {
-          faults.forEach(Logging::printFault);
+        case FileSource.Outcome.Refused(var faults, boolean unreadable) -> {
+          faults.forEach(fault -> Logging.printFault(fault.reveal()));
           yield unreadable ? EXIT_FAILED : EXIT_BAD_FILE;
         }
         case FileSource.Outcome other -> throw new IllegalStateException("at first: " + other);

@@ -38,6 +38,7 @@ import dev.starling.speaker.serve.http.Route;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import dev.starling.speaker.source.ConfigReloader;
 import dev.starling.speaker.source.PlanSource;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.KubernetesStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Duration;
@@ -79,6 +80,12 @@ record StatusWiring(
         () -> Health.of(health.whyNotReady(routes::pending, this::kubernetes, membership)),
         () -> NodePages.body(whole(loop.status(PATIENCE))),
         metrics::scrape);
+  }
+
+  /** Returns the fields of the status that have private text, for the control socket. */
+  Map<String, Object> details() {
+    ApplicationStatus all = applications.status();
+    return Map.of("checks", all.checks(), "commands", all.commands(), "config", reloader.status());
   }
 
   /** Leaves out the addresses and the warnings, which take time and have no metric. */

@@ -6,6 +6,7 @@ import dev.starling.membership.KeyText;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.kube.writes.KeyRotation;
 import dev.starling.speaker.loop.GuardedExecutor;
 import dev.starling.speaker.source.file.FileSource;
@@ -140,7 +141,7 @@ public final class ConfigReloader implements AutoCloseable {
         LOG.error(
             "a change of {} is refused, the last good one stays in force: {}",
             source.name(),
-            String.join(" | ", refused.faults()));
+            String.join(" | ", refused.faults().stream().map(PrivateText::reveal).toList()));
       }
       case FileSource.Outcome.Restored _ -> {
         status = new NodeStatus.Config(source.name(), loaded, List.of());

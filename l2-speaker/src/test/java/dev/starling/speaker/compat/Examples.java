@@ -5,6 +5,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.status.node.NodeStatus;
@@ -93,7 +94,11 @@ final class Examples {
   static NodeStatus report() {
     return new StatusAssembler(status())
         .process("1", 1, Instant.EPOCH, "normal")
-        .config(new NodeStatus.Config("starling.yaml", Instant.EPOCH.toString(), List.of("fault")))
+        .config(
+            new NodeStatus.Config(
+                "starling.yaml",
+                Instant.EPOCH.toString(),
+                List.of(PrivateText.quoting("fault", "s3cr"))))
         .build();
   }
 

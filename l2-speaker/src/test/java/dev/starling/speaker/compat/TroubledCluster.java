@@ -15,6 +15,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.core.paths.PathStatus;
@@ -173,7 +174,9 @@ final class TroubledCluster implements AutoCloseable {
     var links = new TreeMap<>(Map.of("eth0", new LinkEvidence(Reach.PEER, true, false, List.of())));
     return new StatusAssembler(core.explained(new TreeMap<>(Map.of("eth1", "it is a port of br0"))))
         .process("1.2.3", 0, Instant.EPOCH, "normal")
-        .config(new NodeStatus.Config("", "", List.of("line 3: no such setting")))
+        .config(
+            new NodeStatus.Config(
+                "", "", List.of(PrivateText.quoting("line 3: no such setting", "s3cr"))))
         .membership(
             MembershipReport.of(MEMBERSHIP, HostProbeStatus.off(), List.of(), StallStatus.NONE, 0))
         .problems(problems)

@@ -16,6 +16,7 @@ import dev.starling.speaker.core.health.CheckResult;
 import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.core.health.OwnerCheck;
 import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.health.Verdict;
@@ -495,7 +496,8 @@ final class MixedHost {
 
   private ApplicationStatus.Check check(ServiceSettings service) {
     var state = sick ? Verdict.State.FAILING : Verdict.State.PASSING;
-    return new CheckState(tested ? new Verdict(state, 0) : Verdict.UNTESTED, 0, 0, 0, 0, "", 0)
+    return new CheckState(
+            tested ? new Verdict(state, 0) : Verdict.UNTESTED, 0, 0, 0, 0, PrivateText.NONE, 0)
         .report(service.name(), "tcp", service.checks().getFirst().penalty(), 0);
   }
 

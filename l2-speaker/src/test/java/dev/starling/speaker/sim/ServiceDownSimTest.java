@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.history.script.Script;
 import dev.starling.speaker.apps.health.CheckState;
 import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.health.Verdict.State;
 import dev.starling.speaker.report.overview.Verdicts;
 import dev.starling.speaker.status.cluster.Verdict;
@@ -115,6 +116,7 @@ class ServiceDownSimTest {
 
   private static Check check(State state, int weight) {
     var verdict = new dev.starling.speaker.core.health.Verdict(state, 0);
-    return new CheckState(verdict, 0, 0, 0, 0, "", 0).report("db", "tcp", new Penalty(weight), 0);
+    return new CheckState(verdict, 0, 0, 0, 0, PrivateText.NONE, 0)
+        .report("db", "tcp", new Penalty(weight), 0);
   }
 }

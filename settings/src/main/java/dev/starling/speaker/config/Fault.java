@@ -1,5 +1,7 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.core.health.PrivateText;
+
 /**
  * One thing that is wrong with a file.
  *
@@ -10,6 +12,12 @@ package dev.starling.speaker.config;
  * @param remedy what would be right
  */
 public record Fault(int line, int column, String path, String problem, String remedy) {
+  /** Returns {@link #text}. Its summary has only the position, since the rest quotes the file. */
+  public PrivateText privateText(String file) {
+    return new PrivateText(
+        file + ":" + line + ":" + column + ": the file has a fault here", text(file));
+  }
+
   /** {@code file:line:column: path: problem; remedy}, the form that editors can jump to. */
   public String text(String file) {
     String where = file + ":" + line + ":" + column + ": ";

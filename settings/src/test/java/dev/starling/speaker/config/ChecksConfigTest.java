@@ -74,7 +74,7 @@ class ChecksConfigTest {
                     tcp, Duration.ofSeconds(2), Duration.ofSeconds(4), new Thresholds(5, 6, 6)),
                 ServiceHealth.EXCLUDED),
             new Check(
-                "https://[::1]:6443/readyz",
+                "https://[::1]:6443",
                 new Check.Test(http, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
                 ServiceHealth.DEMOTED),
             new Check(
@@ -126,8 +126,8 @@ class ChecksConfigTest {
           {tcp: "0.0.0.0:80"}                    | tcp localhost:80
           {tcp: "[2001:DB8::1]:80"}              | tcp [2001:db8::1]:80
           {tcp: "bind:80"}                       | tcp bind:80
-          {http: "HTTP://LocalHost"}             | http://localhost:80/
-          {http: "https://127.0.0.1?a=b"}        | https://127.0.0.1:443/
+          {http: "HTTP://LocalHost"}             | http://localhost:80
+          {http: "https://127.0.0.1?a=b"}        | https://127.0.0.1:443
           {dns: example.com}                     | dns example.com A
           {dns: ., type: NS}                     | dns . NS
           {exec: [/opt/my app/check, secret]}    | exec check

@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** Sends a request to a speaker's control socket. */
 public final class ControlClient {
-  private static final int MAX_REPLY_BYTES = 16_384;
+  private static final int MAX_REPLY_BYTES = 4 * 1024 * 1024;
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   private ControlClient() {}
@@ -22,7 +22,7 @@ public final class ControlClient {
       if (!channel.connect(UnixDomainSocketAddress.of(socket)) && !channel.finishConnect()) {
         throw new IOException("the speaker accepts no connection");
       }
-      Lines.write(channel, request.bytes());
+      Lines.write(channel, request.bytes(), LIMIT);
       return Json.read(Lines.read(channel, MAX_REPLY_BYTES, LIMIT), ControlReply.class);
     }
   }

@@ -9,7 +9,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** Exchanges short lines over a Unix socket, which has no read timeout of its own. */
+/** Exchanges lines over a Unix socket, which has no timeout of its own. */
 public final class Lines {
   private Lines() {}
 
@@ -22,22 +22,32 @@ public final class Lines {
     try (Selector selector = Selector.open()) {
       channel.register(selector, SelectionKey.OP_READ);
       while (channel.read(line) >= 0 && line.hasRemaining() && !isComplete(line)) {
-        long millis = Duration.ofNanos(deadlineNanos - System.nanoTime()).toMillis();
-        if (millis <= 0) {
-          throw new SocketTimeoutException("no answer within " + limit.toSeconds() + " s");
-        }
-        selector.select(_ -> {}, millis);
+        await(selector, deadlineNanos, limit);
       }
     }
     return Arrays.copyOf(line.array(), line.position());
   }
 
-  /** Writes without blocking: a line fits into the buffer of a new connection. */
-  public static void write(SocketChannel channel, byte[] line) throws IOException {
+  /** Writes all of {@code line} within {@code limit}. */
+  public static void write(SocketChannel channel, byte[] line, Duration limit) throws IOException {
+    long deadlineNanos = System.nanoTime() + limit.toNanos();
+    ByteBuffer rest = ByteBuffer.wrap(line);
     channel.configureBlocking(false);
-    if (channel.write(ByteBuffer.wrap(line)) < line.length) {
-      throw new IOException("the connection accepts no data");
+    try (Selector selector = Selector.open()) {
+      channel.register(selector, SelectionKey.OP_WRITE);
+      while (channel.write(rest) >= 0 && rest.hasRemaining()) {
+        await(selector, deadlineNanos, limit);
+      }
     }
+  }
+
+  private static void await(Selector selector, long deadlineNanos, Duration limit)
+      throws IOException {
+    long millis = Duration.ofNanos(deadlineNanos - System.nanoTime()).toMillis();
+    if (millis <= 0) {
+      throw new SocketTimeoutException("no answer within " + limit.toSeconds() + " s");
+    }
+    selector.select(_ -> {}, millis);
   }
 
   private static boolean isComplete(ByteBuffer line) {

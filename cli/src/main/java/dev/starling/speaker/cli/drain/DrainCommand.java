@@ -22,9 +22,6 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code starling drain} and {@code starling undrain}, for the speaker on this host. */
 public final class DrainCommand implements Command {
-  /** Where the systemd unit has the socket. */
-  private static final String DEFAULT_FOLDER = "/run/starling/control";
-
   private final boolean drain;
 
   /** Creates {@code drain}, or else {@code undrain}. */
@@ -59,7 +56,7 @@ public final class DrainCommand implements Command {
                 "The folder of the speaker's control socket ("
                     + ControlRequest.FOLDER_VARIABLE
                     + ", else "
-                    + DEFAULT_FOLDER
+                    + ControlRequest.DEFAULT_FOLDER
                     + ").")
             .build());
     spec.addOption(OptionSpec.builder("--json").description("Print JSON for programs.").build());
@@ -71,10 +68,8 @@ public final class DrainCommand implements Command {
     var _ = DrainOptions.timeout(arguments);
     var _ = DrainOptions.connectionWait(arguments);
     var _ = DrainOptions.isStrict(arguments);
-    String inherited = System.getenv().getOrDefault(ControlRequest.FOLDER_VARIABLE, "");
     String folder =
-        arguments.matchedOptionValue(
-            "--control-dir", inherited.isEmpty() ? DEFAULT_FOLDER : inherited);
+        arguments.matchedOptionValue("--control-dir", ControlRequest.folder(System.getenv()));
     Path socket = Path.of(folder, ControlRequest.SOCKET_NAME);
     ControlReply.Speaker speaker = send(socket, ControlRequest.IDENTIFY);
     DrainRequest request =

@@ -216,10 +216,11 @@ public final class StatusTable {
   }
 
   private void refusal(NodeStatus.Config config) {
-    List<String> faults = config.faults();
-    faults.forEach(fault -> line("refused", fault));
+    var faults = config.faults();
+    faults.forEach(fault -> line("refused", fault.toString()));
     if (!faults.isEmpty()) {
-      line("  remedy", "The previous settings stay in force. Do what the fault says.");
+      line(
+          "  remedy", "The previous settings stay in force. `starling check` explains each fault.");
     }
   }
 
@@ -360,7 +361,7 @@ public final class StatusTable {
   private void checks(NodeStatus status) {
     Table table = new Table("SERVICE", "CHECK", "STATE", "FOR", "ON FAILURE", "LAST ERROR");
     for (var check : status.applications().checks()) {
-      String error = check.lastError();
+      String error = check.lastError().toString();
       table.row(
           check.service(),
           check.name(),
@@ -381,7 +382,7 @@ public final class StatusTable {
           command.state(),
           age(command.ageMillis()),
           command.reason(),
-          command.error());
+          command.error().toString());
     }
     section(table);
   }

@@ -1,11 +1,19 @@
 package dev.starling.speaker.apps.exec;
 
+import dev.starling.speaker.core.health.PrivateText;
+
 /**
  * How a run of a program ended.
  *
  * @param error the cause and the end of the output, as one line; empty after a success
  */
-public record Exit(Kind kind, String error) {
+public record Exit(Kind kind, PrivateText error) {
+
+  /** An exit whose {@code error} quotes neither the program's arguments nor its output. */
+  public Exit(Kind kind, String error) {
+    this(kind, PrivateText.plain(error));
+  }
+
   /** The ways to end. */
   public enum Kind {
     SUCCESS,

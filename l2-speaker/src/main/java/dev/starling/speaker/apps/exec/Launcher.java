@@ -1,6 +1,7 @@
 package dev.starling.speaker.apps.exec;
 
 import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.host.CommandLines;
 import java.io.File;
 import java.io.IOException;
@@ -84,7 +85,7 @@ public final class Launcher {
       }
       return exit(process.exitValue(), output);
     } catch (IOException e) {
-      return new Exit(Exit.Kind.ABORTED, "cannot start: " + e.getMessage());
+      return new Exit(Exit.Kind.ABORTED, PrivateText.quoting("cannot start", "" + e.getMessage()));
     }
   }
 
@@ -147,7 +148,6 @@ public final class Launcher {
   }
 
   private static Exit exit(Exit.Kind kind, String cause, Output output) {
-    String text = output.text();
-    return new Exit(kind, text.isEmpty() ? cause : cause + ": " + text);
+    return new Exit(kind, PrivateText.quoting(cause, output.text()));
   }
 }

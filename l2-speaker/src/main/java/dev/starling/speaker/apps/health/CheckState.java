@@ -2,6 +2,7 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.speaker.core.health.CheckResult;
 import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.status.node.ApplicationStatus;
@@ -19,11 +20,11 @@ public record CheckState(
     long passes,
     long failures,
     long tookNanos,
-    String lastError,
+    PrivateText lastError,
     long lastErrorNanos) {
 
   static CheckState untested(long nowNanos) {
-    return new CheckState(Verdict.UNTESTED, nowNanos, 0, 0, 0, "", 0);
+    return new CheckState(Verdict.UNTESTED, nowNanos, 0, 0, 0, PrivateText.NONE, 0);
   }
 
   CheckState with(Verdict next, long nowNanos) {

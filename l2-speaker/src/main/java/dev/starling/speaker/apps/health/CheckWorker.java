@@ -4,6 +4,7 @@ import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.core.health.CheckResult;
 import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.core.health.OwnerCheck;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.health.RunHistory;
 import dev.starling.speaker.core.health.Tenure;
 import java.time.Duration;
@@ -154,7 +155,7 @@ final class CheckWorker {
     try {
       return prober.run();
     } catch (RuntimeException e) {
-      return CheckResult.failed("internal error: " + Dialer.describe(e));
+      return CheckResult.failed(PrivateText.quoting("internal error", Dialer.message(e)));
     }
   }
 }

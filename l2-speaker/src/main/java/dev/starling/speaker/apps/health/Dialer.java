@@ -3,6 +3,7 @@ package dev.starling.speaker.apps.health;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.health.Probe.Endpoint;
 import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.speaker.core.health.PrivateText;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -93,10 +94,16 @@ final class Dialer {
     }
   }
 
-  /** Returns one short line. The text of an exception may quote what the server sent. */
-  static String describe(Exception e) {
+  /** The text of a TLS error may quote the check's {@code host}, or what the server sent. */
+  static PrivateText describe(IOException e) {
+    return e instanceof SSLException
+        ? new PrivateText("TLS has failed", "TLS: " + message(e))
+        : PrivateText.plain(message(e));
+  }
+
+  /** Returns the message of {@code e} as one short line. */
+  static String message(Exception e) {
     String text = Objects.requireNonNullElse(e.getMessage(), e.getClass().getSimpleName());
-    String line = text.substring(0, Math.min(text.length(), ERROR_MAX)).replaceAll("\\p{C}", " ");
-    return e instanceof SSLException ? "TLS: " + line : line;
+    return text.substring(0, Math.min(text.length(), ERROR_MAX)).replaceAll("\\p{C}", " ");
   }
 }

@@ -254,6 +254,7 @@ public final class HealthMonitor {
 
   private static void log(String service, Check check, CheckState state) {
     boolean passing = state.verdict().state().isGood();
+    String error = state.lastError().reveal();
     String effect =
         check.onFailure() == ServiceHealth.EXCLUDED
             ? "this node must not own its IPs"
@@ -264,7 +265,7 @@ public final class HealthMonitor {
         .addKeyValue("service", service)
         .addKeyValue("check", check.name())
         .addKeyValue("state", state.verdict().state().word())
-        .addKeyValue("error", passing ? "" : state.lastError())
+        .addKeyValue("error", passing ? "" : error)
         .log(
             "check {} of service {} {}",
             check.name(),
@@ -272,7 +273,7 @@ public final class HealthMonitor {
             switch (state.verdict().state()) {
               case STANDBY -> "waits until this node is the owner";
               case STARTING -> "waits for the application to start";
-              default -> passing ? "passes" : "fails, so " + effect + ": " + state.lastError();
+              default -> passing ? "passes" : "fails, so " + effect + ": " + error;
             });
   }
 }

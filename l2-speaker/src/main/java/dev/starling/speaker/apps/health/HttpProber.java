@@ -2,6 +2,7 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.speaker.core.health.PrivateText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ final class HttpProber implements Prober {
     try {
       client.refresh();
     } catch (IOException e) {
-      return CheckResult.failed(Dialer.describe(e));
+      return CheckResult.failed(new PrivateText("a TLS file is unusable", Dialer.message(e)));
     }
     return dialer.call(
         warm ? timeout : timeout.plus(FIRST_HANDSHAKE),

@@ -40,7 +40,7 @@ interface Prober {
   private static CheckResult result(Exit exit) {
     return switch (exit.kind()) {
       case SUCCESS -> CheckResult.PASSED;
-      case EXIT_CODE -> CheckResult.down(exit.error());
+      case EXIT_CODE -> new CheckResult(CheckResult.Kind.DOWN, exit.error());
       case TIMEOUT, ABORTED, WITHDRAWN -> CheckResult.failed(exit.error());
     };
   }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.apps.hooks;
 
 import dev.starling.speaker.apps.exec.Exit;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,6 @@ public record HookStatus(
         successes,
         failures,
         hasFailed(),
-        last == null ? "" : last.error());
+        last == null ? PrivateText.NONE : last.error());
   }
 }

@@ -5,6 +5,7 @@ import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.exec.Launcher;
 import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.health.HostState;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.health.StateChange;
 import dev.starling.speaker.core.health.Transitions;
 import java.time.Duration;
@@ -81,7 +82,7 @@ record Invocation(
       exit = new Exit(Exit.Kind.ABORTED, "killed, because the speaker stops");
     } catch (RuntimeException e) {
       // An uncaught exception ends the speaker, and a command is not worth an outage.
-      exit = new Exit(Exit.Kind.ABORTED, "internal error: " + e);
+      exit = new Exit(Exit.Kind.ABORTED, PrivateText.quoting("internal error", e.toString()));
     }
     if (exit.kind() == Exit.Kind.WITHDRAWN) {
       return exit;
@@ -96,13 +97,13 @@ record Invocation(
         .addKeyValue("command", command())
         .addKeyValue("reason", run.change().reason())
         .addKeyValue("tookMillis", tookMillis)
-        .addKeyValue("error", exit.error())
+        .addKeyValue("error", exit.error().reveal())
         .log(
             "{} of service {} ({}) {}",
             command(),
             service,
             run.change().reason(),
-            good ? "succeeded in " + tookMillis + " ms" : "failed: " + exit.error());
+            good ? "succeeded in " + tookMillis + " ms" : "failed: " + exit.error().reveal());
     return exit;
   }
 }

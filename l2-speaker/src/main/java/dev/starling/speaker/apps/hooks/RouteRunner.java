@@ -49,7 +49,9 @@ public final class RouteRunner {
   public synchronized void start(Effect.RouteIp request, Consumer<Event> core) {
     if (!threads.isShutdown()) {
       threads.execute(
-          () -> core.accept(new Event.RouteCommandEnded(request.ip(), run(request).error())));
+          () ->
+              core.accept(
+                  new Event.RouteCommandEnded(request.ip(), run(request).error().toString())));
     }
   }
 

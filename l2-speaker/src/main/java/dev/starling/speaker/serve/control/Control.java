@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ public final class Control implements AutoCloseable {
   private final @Nullable RingWriter ring;
   private final ReportedStates states;
   private @Nullable ControlSocket socket;
+  private Supplier<Map<String, Object>> details = Map::of;
 
   /** What a client needs to find this speaker's HTTP port, and to recognize the speaker there. */
   public record Identity(String node, String cluster, InetSocketAddress http) {}
@@ -127,6 +129,11 @@ public final class Control implements AutoCloseable {
     }
   }
 
+  /** Sets the source of {@link ControlReply#details}, before {@link #listen}. */
+  public void detailsFrom(Supplier<Map<String, Object>> source) {
+    details = source;
+  }
+
   /** Opens the socket. A speaker that cannot open it logs the cause and runs on. */
   public void listen() {
     DrainFile stored = file;
@@ -145,7 +152,7 @@ public final class Control implements AutoCloseable {
 
   private ControlReply answer(ControlRequest request, DrainFile stored) {
     try {
-      if (request != ControlRequest.IDENTIFY) {
+      if (request == ControlRequest.DRAIN || request == ControlRequest.UNDRAIN) {
         change(request == ControlRequest.DRAIN, stored);
       }
     } catch (IOException e) {
@@ -155,7 +162,9 @@ public final class Control implements AutoCloseable {
     }
     String host = self.http().getAddress().getHostAddress();
     return new ControlReply(
-        new ControlReply.Speaker(self.node(), self.cluster(), host, self.http().getPort()), "");
+        new ControlReply.Speaker(self.node(), self.cluster(), host, self.http().getPort()),
+        "",
+        request == ControlRequest.DETAILS ? details.get() : Map.of());
   }
 
   /* The file comes first: a drain that a restart would end must not be reported as done. */

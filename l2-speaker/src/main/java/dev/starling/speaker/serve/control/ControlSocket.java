@@ -110,7 +110,8 @@ final class ControlSocket implements AutoCloseable {
             request == null
                 ? new ControlReply(null, "the speaker does not know this request")
                 : handler.apply(request);
-        Lines.write(client, (Json.text(reply) + "\n").getBytes(StandardCharsets.UTF_8));
+        Lines.write(
+            client, (Json.reveal(reply) + "\n").getBytes(StandardCharsets.UTF_8), REQUEST_LIMIT);
       } catch (IOException e) {
         LOG.debug("control socket: {}", e.toString());
         // Without free file descriptors, accept fails at once, and the loop would spin.

@@ -11,6 +11,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.host.SettingsFiles;
 import java.nio.file.InvalidPathException;
@@ -22,7 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ public final class FileSource {
   private @Nullable FrrSettings frrInUse;
   private final PasswordFiles passwords;
   private List<KeyText> keys = List.of();
-  private List<String> faults = List.of();
+  private List<PrivateText> faults = List.of();
   private @Nullable SettingsBackup backup;
   private byte[] bytes = new byte[0];
 
@@ -72,7 +72,7 @@ public final class FileSource {
      * @param faults all that is wrong, one line each, with file and line
      * @param unreadable whether a file could not be read at all
      */
-    record Refused(List<String> faults, boolean unreadable) implements Outcome {
+    record Refused(List<PrivateText> faults, boolean unreadable) implements Outcome {
       /** Copies the list. */
       public Refused {
         faults = List.copyOf(faults);
@@ -260,8 +260,10 @@ public final class FileSource {
   }
 
   private Outcome judge(boolean asked) {
-    List<String> found =
-        Stream.of(settingsFaults(), keyFaults(), passwords.faults()).flatMap(List::stream).toList();
+    List<PrivateText> found = new ArrayList<>(settingsFaults());
+    // A key or a password may stand in the place of its file's path.
+    keyFaults().forEach(it -> found.add(new PrivateText("the key file is unusable", it)));
+    passwords.faults().forEach(it -> found.add(new PrivateText("a password file is unusable", it)));
     boolean told = found.equals(faults);
     faults = found;
     if (!found.isEmpty()) {
@@ -287,22 +289,22 @@ public final class FileSource {
     return new Outcome.Applied(whole, keys);
   }
 
-  private List<String> settingsFaults() {
+  private List<PrivateText> settingsFaults() {
     if (unreadable != null) {
-      return List.of(unreadable);
+      return List.of(PrivateText.plain(unreadable));
     }
     if (unsafe != null) {
-      return List.of(name + ": " + unsafe);
+      return List.of(PrivateText.plain(name + ": " + unsafe));
     }
     SpeakerSettings latest = reading.config();
     if (latest == null) {
-      return reading.faults().stream().map(fault -> fault.text(name)).toList();
+      return reading.faults().stream().map(fault -> fault.privateText(name)).toList();
     }
     List<String> fixed = config == null ? List.of() : RestartKeys.between(config, latest, frrInUse);
     String remedy = "this change needs a restart; restart the speaker, or undo it";
     return fixed.isEmpty()
-        ? lostAddresses(latest)
-        : List.of(name + ": " + String.join(", ", fixed) + ": " + remedy);
+        ? lostAddresses(latest).stream().map(PrivateText::plain).toList()
+        : List.of(PrivateText.plain(name + ": " + String.join(", ", fixed) + ": " + remedy));
   }
 
   private List<String> lostAddresses(SpeakerSettings latest) {

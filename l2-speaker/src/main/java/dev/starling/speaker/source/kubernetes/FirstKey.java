@@ -96,8 +96,9 @@ public final class FirstKey {
   }
 
   private List<KeyText> poll() {
-    if (source.poll(false) instanceof FileSource.Outcome.Refused(List<String> faults, _)) {
-      LOG.error("a change of {} is refused: {}", source.name(), String.join(" | ", faults));
+    if (source.poll(false) instanceof FileSource.Outcome.Refused(var faults, _)) {
+      List<String> texts = faults.stream().map(it -> it.reveal()).toList();
+      LOG.error("a change of {} is refused: {}", source.name(), String.join(" | ", texts));
     }
     KeyFile secret = fromSecret;
     return secret != null && secret.faults().isEmpty() ? secret.keys() : source.keys();

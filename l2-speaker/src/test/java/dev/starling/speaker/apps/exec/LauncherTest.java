@@ -26,7 +26,7 @@ class LauncherTest {
   void aFailureHasItsCodeAndTheEndOfTheOutputInOneLine() throws InterruptedException {
     Exit exit = run("seq 50000; printf 'no\\033\\n%s\\n' $DIR >&2; exit 3", LONG, Leftovers.KILL);
     assertThat(exit.kind()).isEqualTo(Exit.Kind.EXIT_CODE);
-    assertThat(exit.error())
+    assertThat(exit.error().reveal())
         .startsWith("exit code 3: ")
         .endsWith("49999 50000 no " + folder)
         .hasSizeLessThan(320);
@@ -42,7 +42,7 @@ class LauncherTest {
         echo $$ >>$DIR/pids; trap '' TERM; yes
         """;
     Exit exit = run(script, Duration.ofSeconds(1), Leftovers.KEEP);
-    assertThat(exit.error()).startsWith("killed after 1000 ms: y y");
+    assertThat(exit.error().reveal()).startsWith("killed after 1000 ms: y y");
     List<String> pids = Files.readAllLines(folder.resolve("pids"));
     assertThat(pids).hasSize(4);
     await().until(() -> pids.stream().noneMatch(LauncherTest::runs));
@@ -74,7 +74,7 @@ class LauncherTest {
 
   @Test
   void aProgramInheritsNoDescriptorAndRunsLeakNone() throws IOException, InterruptedException {
-    assertThat(run("ls /proc/$$/fd; exit 1", LONG, Leftovers.KILL).error())
+    assertThat(run("ls /proc/$$/fd; exit 1", LONG, Leftovers.KILL).error().reveal())
         .isEqualTo("exit code 1: 0 1 2");
     int before = descriptors();
     for (int i = 0; i < 30; i++) {
@@ -100,7 +100,7 @@ class LauncherTest {
   }
 
   private static String error(Program program) throws InterruptedException {
-    return Launcher.run(program, Map.of(), LONG, Leftovers.KILL).error();
+    return Launcher.run(program, Map.of(), LONG, Leftovers.KILL).error().reveal();
   }
 
   private Exit run(String script, Duration timeout, Leftovers leftovers)

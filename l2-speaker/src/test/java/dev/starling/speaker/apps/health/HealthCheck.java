@@ -36,7 +36,7 @@ final class HealthCheck {
       boolean truncated = (bytes[2] & 2) != 0;
       assertThat(truncated || bytes[6] != 0 || bytes[7] != 0).as("an answer").isTrue();
     } else if (result != null) {
-      assertThat(result.error()).matches("[ -~]{1,100}");
+      assertThat(result.error().reveal()).matches("[ -~]{1,100}");
     }
   }
 

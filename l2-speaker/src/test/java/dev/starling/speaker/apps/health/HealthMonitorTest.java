@@ -50,7 +50,7 @@ class HealthMonitorTest {
     give(2, DOWN);
     assertThat(next()).isEqualTo("web EXCLUDED");
     assertThat(monitor.status().getLast())
-        .extracting(it -> it.state(), it -> it.lastError(), it -> it.passes())
+        .extracting(it -> it.state(), it -> it.lastError().reveal(), it -> it.passes())
         .containsExactly("failing", "refused", 1L);
   }
 

@@ -34,7 +34,7 @@ class ProberTest {
   @Test
   void aServerOnTheNodesAddressNeedsTheWordBind() throws IOException, InterruptedException {
     try (ServerSocket server = listen(ServiceFiles.BIND)) {
-      assertThat(prober("{tcp: %d}", server).run().error())
+      assertThat(prober("{tcp: %d}", server).run().error().reveal())
           .contains("refused", "bind:" + server.getLocalPort());
       assertThat(prober("{tcp: 'bind:%d'}", server).run()).isEqualTo(CheckResult.PASSED);
     }

@@ -84,7 +84,7 @@ class TlsProberTest {
         assertThat(result).isEqualTo(CheckResult.PASSED);
       } else {
         assertThat(result.kind()).isEqualTo(CheckResult.Kind.FAILED);
-        assertThat(result.error()).contains(error);
+        assertThat(result.error().reveal()).contains(error);
       }
     }
   }
@@ -112,7 +112,7 @@ class TlsProberTest {
       throws IOException, GeneralSecurityException, InterruptedException {
     try (ScriptedServer server = server(true)) {
       Prober prober = prober(server, "certFile: live.crt, keyFile: live.key");
-      assertThat(prober.run().error()).contains("no such file");
+      assertThat(prober.run().error().reveal()).contains("no such file");
       for (String name : new String[] {"ec", "rsa"}) {
         Files.copy(folder.resolve(name + ".crt"), folder.resolve("live.crt"), REPLACE_EXISTING);
         Files.copy(folder.resolve(name + ".key"), folder.resolve("live.key"), REPLACE_EXISTING);

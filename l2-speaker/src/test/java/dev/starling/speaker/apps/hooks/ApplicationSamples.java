@@ -3,6 +3,7 @@ package dev.starling.speaker.apps.hooks;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.health.CheckState;
 import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import java.util.List;
@@ -16,7 +17,13 @@ public final class ApplicationSamples {
     long now = System.nanoTime();
     var state =
         new CheckState(
-            new Verdict(Verdict.State.FAILING, 0), now, 7, 2, 0, "connection refused", now);
+            new Verdict(Verdict.State.FAILING, 0),
+            now,
+            7,
+            2,
+            0,
+            PrivateText.plain("connection refused"),
+            now);
     HookStatus command =
         HookStatus.unused("web", "onClaim", now)
             .started("failover", now)

@@ -16,6 +16,7 @@ import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.apps.hooks.ApplicationSamples;
 import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.explain.Diagnosis;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.core.paths.PathStatus;
@@ -220,6 +221,10 @@ public final class NodeSamples {
   private static StatusAssembler common(String scheduling, List<String> faults) {
     return new StatusAssembler(Samples.status())
         .process("0.1.0", 2_100, Instant.EPOCH, scheduling)
-        .config(new NodeStatus.Config("starling.yaml", "2026-11-30T03:15:25Z", faults));
+        .config(
+            new NodeStatus.Config(
+                "starling.yaml",
+                "2026-11-30T03:15:25Z",
+                faults.stream().map(PrivateText::plain).toList()));
   }
 }

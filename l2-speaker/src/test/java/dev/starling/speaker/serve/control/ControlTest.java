@@ -148,7 +148,7 @@ class ControlTest {
       assertThat(exchange(bad)).contains("does not know this request");
     }
     try (var silent = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
-      Lines.write(silent, "drain".getBytes(UTF_8));
+      Lines.write(silent, "drain".getBytes(UTF_8), Duration.ofSeconds(1));
       assertThat(Objects.requireNonNull(send(ControlRequest.IDENTIFY).speaker()).node())
           .isEqualTo("n1");
     }
@@ -173,7 +173,7 @@ class ControlTest {
 
   private String exchange(String line) throws IOException {
     try (var client = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
-      Lines.write(client, line.getBytes(UTF_8));
+      Lines.write(client, line.getBytes(UTF_8), Duration.ofSeconds(1));
       return new String(Lines.read(client, 999, Duration.ofSeconds(10)), UTF_8);
     }
   }

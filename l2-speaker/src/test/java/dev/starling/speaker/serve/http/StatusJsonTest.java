@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.io.ByteArrayOutputStream;
@@ -89,7 +90,9 @@ class StatusJsonTest {
             .process("0.1.0", 2_100, Instant.parse("2026-11-30T03:15:27.041Z"), "normal")
             .config(
                 new NodeStatus.Config(
-                    "starling.yaml", "2026-11-30T03:15:25Z", List.of("starling.yaml:1:1: bad")))
+                    "starling.yaml",
+                    "2026-11-30T03:15:25Z",
+                    List.of(PrivateText.quoting("starling.yaml:1:1: bad", "s3cr"))))
             .build());
   }
 

@@ -12,6 +12,7 @@ import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
@@ -260,7 +261,8 @@ class SpeakerMetricsTest {
   @Test
   void aRefusedConfigurationIsToldForAsLongAsItIsInTheFiles() {
     assertThat(metrics.scrape().lines()).contains("starling_config_refused 0.0");
-    status.config(new NodeStatus.Config("f", "", List.of("f:1:1: bad")));
+    status.config(
+        new NodeStatus.Config("f", "", List.of(PrivateText.quoting("f:1:1: bad", "s3cr"))));
     assertThat(metrics.scrape().lines()).contains("starling_config_refused 1.0");
     status.config(new NodeStatus.Config("f", "", List.of()));
     assertThat(metrics.scrape().lines()).contains("starling_config_refused 0.0");

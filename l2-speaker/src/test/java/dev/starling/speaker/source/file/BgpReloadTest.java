@@ -71,7 +71,7 @@ class BgpReloadTest {
     replace("first", content);
 
     assertThat(source.poll(false))
-        .isInstanceOf(Outcome.Refused.class)
+        .extracting(BgpReloadTest::fault)
         .asString()
         .contains("bgp.peers[0].passwordFile: \"first\"")
         .doesNotContain("hunter2");
@@ -86,7 +86,7 @@ class BgpReloadTest {
 
     replace("starling.yaml", BGP.replace("first", "hunter2"));
     assertThat(source.poll(false))
-        .isInstanceOf(Outcome.Refused.class)
+        .extracting(BgpReloadTest::fault)
         .asString()
         .contains("passwordFile: cannot be read: no such file")
         .doesNotContain("hunter2");
@@ -128,5 +128,9 @@ class BgpReloadTest {
   private void replace(String name, String text) throws IOException {
     Path next = Files.writeString(folder.resolve("next"), text);
     Files.move(next, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private static String fault(Outcome refused) {
+    return ((Outcome.Refused) refused).faults().getFirst().reveal();
   }
 }

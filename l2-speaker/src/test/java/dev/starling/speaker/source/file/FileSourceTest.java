@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.KeyFile;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.source.file.FileSource.Outcome;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -73,7 +74,10 @@ class FileSourceTest {
     for (int boot = 0; boot < 2; boot++) {
       assertThat(startInPod("a")).asString().contains("Applied", "shop");
       assertThat(source.pathsAtRest()).isEmpty();
-      assertThat(source.poll(false)).asString().contains("Refused", "failback");
+      assertThat(source.poll(false))
+          .asString()
+          .contains("Refused", "starling.yaml:8:11")
+          .doesNotContain("failback");
     }
     write(file, GOOD);
     assertThat(source.poll(true)).asString().contains("Applied", "web");
@@ -127,7 +131,12 @@ class FileSourceTest {
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> {
-              assertThat(refused.faults()).hasSize(2).last().asString().contains("no such file");
+              assertThat(refused.faults())
+                  .map(PrivateText::reveal)
+                  .hasSize(2)
+                  .last()
+                  .asString()
+                  .contains("no such file");
               assertThat(refused.unreadable()).isFalse();
             });
   }
@@ -198,8 +207,10 @@ class FileSourceTest {
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> {
-              assertThat(refused.faults()).hasSizeGreaterThan(1);
-              assertThat(refused.faults()).allSatisfy(f -> assertThat(f).startsWith(file + ":"));
+              assertThat(refused.faults()).map(PrivateText::reveal).hasSizeGreaterThan(1);
+              assertThat(refused.faults())
+                  .map(PrivateText::reveal)
+                  .allSatisfy(f -> assertThat(f).startsWith(file + ":"));
               assertThat(refused.unreadable()).isFalse();
             });
     assertThat(source.poll(false)).isInstanceOf(Outcome.Unchanged.class);
@@ -218,7 +229,11 @@ class FileSourceTest {
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused ->
-                assertThat(refused.faults()).singleElement().asString().contains("node, port"));
+                assertThat(refused.faults())
+                    .map(PrivateText::reveal)
+                    .singleElement()
+                    .asString()
+                    .contains("node, port"));
   }
 
   @Test
@@ -232,7 +247,11 @@ class FileSourceTest {
             Outcome.Refused.class,
             refused -> {
               assertThat(refused.unreadable()).isTrue();
-              assertThat(refused.faults()).singleElement().asString().contains("no such file");
+              assertThat(refused.faults())
+                  .map(PrivateText::reveal)
+                  .singleElement()
+                  .asString()
+                  .contains("no such file");
             });
     write(file, GOOD);
     source.poll(false);
@@ -253,6 +272,7 @@ class FileSourceTest {
             Outcome.Refused.class,
             refused ->
                 assertThat(refused.faults())
+                    .map(PrivateText::reveal)
                     .singleElement()
                     .asString()
                     .startsWith(key + ":1: ")
@@ -281,6 +301,7 @@ class FileSourceTest {
             refused -> {
               assertThat(refused.unreadable()).isTrue();
               assertThat(refused.faults())
+                  .map(PrivateText::reveal)
                   .isEqualTo(
                       List.of(
                           key

@@ -100,15 +100,12 @@ public final class ChecksReader {
         : new Thresholds(rise, fall, fall);
   }
 
-  /** The name has no query and no argument: they may hold secrets, and the status is public. */
+  /** The name has no path and no argument: they may hold secrets, and the status is public. */
   private static String unusedName(Probe probe, Set<String> names) {
     String base =
         switch (probe) {
           case Probe.Tcp tcp -> "tcp " + tcp.endpoint();
-          case Probe.Http http ->
-              (http.tls() == null ? "http://" : "https://")
-                  + http.endpoint()
-                  + Faults.visible(http.target().replaceFirst("\\?.*", ""), 60);
+          case Probe.Http http -> (http.tls() == null ? "http://" : "https://") + http.endpoint();
           case Probe.Dns dns -> "dns " + Faults.visible(dns.name(), 60) + " " + dns.type();
           case Probe.Exec exec ->
               "exec " + Faults.visible(exec.program().file().replaceFirst(".*/", ""), 60);

@@ -5,9 +5,9 @@ package dev.starling.speaker.core.health;
  *
  * @param error why the run failed; empty if it passed
  */
-public record CheckResult(Kind kind, String error) {
+public record CheckResult(Kind kind, PrivateText error) {
   /** A run that passed. */
-  public static final CheckResult PASSED = new CheckResult(Kind.PASSED, "");
+  public static final CheckResult PASSED = new CheckResult(Kind.PASSED, PrivateText.NONE);
 
   /** What a result says about the application. */
   public enum Kind {
@@ -20,11 +20,16 @@ public record CheckResult(Kind kind, String error) {
 
   /** Returns a result of the kind {@link Kind#FAILED}. */
   public static CheckResult failed(String error) {
+    return failed(PrivateText.plain(error));
+  }
+
+  /** Like {@link #failed(String)}, for an error that quotes a program or a server. */
+  public static CheckResult failed(PrivateText error) {
     return new CheckResult(Kind.FAILED, error);
   }
 
   /** Returns a result of the kind {@link Kind#DOWN}. */
   public static CheckResult down(String error) {
-    return new CheckResult(Kind.DOWN, error);
+    return new CheckResult(Kind.DOWN, PrivateText.plain(error));
   }
 }

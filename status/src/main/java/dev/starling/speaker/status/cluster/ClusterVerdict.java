@@ -321,7 +321,7 @@ final class ClusterVerdict {
           ProblemCode.SETTINGS_REFUSED.word(),
           nodes,
           "The speaker has refused its changed settings: " + faults.getFirst(),
-          "Do as the message says; `starling check` tests a file. The earlier settings stay in force.");
+          "Run `starling check` there, or read the log. The earlier settings stay in force.");
     }
     if (!report.apiServer().isEmpty()) {
       findings.add(

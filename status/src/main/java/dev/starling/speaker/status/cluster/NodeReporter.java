@@ -70,7 +70,7 @@ public final class NodeReporter {
         kubernetes == null ? "" : cut(kubernetes.trouble()),
         kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),
         new NodeReport.Settings(
-            first(status.config().faults(), _ -> false, NodeReporter::cut), settings),
+            first(status.config().faults(), _ -> false, it -> cut(it.toString())), settings),
         first(status.links(), NodeStatus.Link::usable, NodeReporter::link),
         status.links().size(),
         checks(status),
@@ -152,7 +152,7 @@ public final class NodeReporter {
             _ -> false,
             check ->
                 new NodeReport.FailedCheck(
-                    cut(check.service()), cut(check.name()), cut(check.lastError()))),
+                    cut(check.service()), cut(check.name()), cut(check.lastError().toString()))),
         byState.containsKey("failing") ? down(status) : List.of());
   }
 

@@ -3,6 +3,7 @@ package dev.starling.speaker.status.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.json.JsonReader;
 import dev.starling.speaker.json.JsonWriter;
 import java.io.ByteArrayOutputStream;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Maps records to JSON objects and back. A component is a field of the same name, in the same
  * order. Its type is a string, boolean, int, long, double, record, list, sorted set of strings, map
  * with string keys, or {@code Object} for a value that passes through as {@link #parse} returns it.
+ * A {@link PrivateText} is written as its summary.
  *
  * <p>An older or newer speaker may have written the input. Reading therefore ignores unknown
  * fields. A field that is absent or has another type becomes null if its component is {@code
@@ -41,6 +43,8 @@ public final class Json {
   private static final JsonReader READER =
       new JsonReader(Integer.MAX_VALUE, JsonParser::currentName, Json::leaf);
   private static final JsonWriter WRITER = new JsonWriter(Json::plain);
+  private static final JsonWriter REVEALING =
+      new JsonWriter(value -> value instanceof PrivateText text ? text.reveal() : plain(value));
 
   /** Omits the field if the component is null. */
   @Retention(RetentionPolicy.RUNTIME)
@@ -134,6 +138,15 @@ public final class Json {
   /** Returns {@link #bytes} as text. */
   public static String text(Object value) {
     return new String(bytes(value), StandardCharsets.UTF_8);
+  }
+
+  /** Like {@link #text}, with the whole of each {@link PrivateText}. */
+  public static String reveal(Object value) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (JsonGenerator json = generator(out)) {
+      REVEALING.write(json, value);
+    }
+    return out.toString(StandardCharsets.UTF_8);
   }
 
   /** Returns {@code value} on indented lines, for people. */

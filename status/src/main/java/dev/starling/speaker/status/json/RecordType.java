@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.json;
 
 import dev.starling.membership.Problem;
+import dev.starling.speaker.core.health.PrivateText;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -137,6 +138,8 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
     Class<?> plain = (Class<?>) type;
     if (plain == String.class) {
       return value.toString();
+    } else if (plain == PrivateText.class) {
+      return PrivateText.plain(value.toString());
     } else if (plain.isInstance(value) || (plain == boolean.class && value instanceof Boolean)) {
       return value;
     } else if (value instanceof Number number) {
@@ -186,6 +189,8 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
   private static Object empty(Class<?> type) {
     if (type == String.class) {
       return "";
+    } else if (type == PrivateText.class) {
+      return PrivateText.NONE;
     } else if (type == boolean.class || type == Boolean.class) {
       return false;
     } else if (type == List.class || type == Collection.class) {

@@ -3,6 +3,7 @@ package dev.starling.speaker.status.node;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.status.json.Json;
 import java.util.List;
@@ -88,7 +89,7 @@ public record ApplicationStatus(
       long failures,
       long tookMillis,
       @Json.Ignore long tookNanos,
-      String lastError,
+      PrivateText lastError,
       long lastErrorAgoMillis) {
 
     public boolean isFailing() {
@@ -113,5 +114,5 @@ public record ApplicationStatus(
       long successes,
       long failures,
       @Json.Ignore boolean failed,
-      String error) {}
+      PrivateText error) {}
 }

@@ -5,6 +5,7 @@ import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.SpeakerStatus.MemberStatus;
 import dev.starling.speaker.core.SpeakerStatus.ViewStatus;
+import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.json.Json;
 import java.util.Collection;
@@ -177,8 +178,8 @@ public record NodeStatus(
   public record Phase(String name, double millis) {}
 
   /** The settings in force, and the {@code faults} for which a later change is refused. */
-  public record Config(String file, String loadedAt, boolean good, List<String> faults) {
-    public Config(String file, String loadedAt, List<String> faults) {
+  public record Config(String file, String loadedAt, boolean good, List<PrivateText> faults) {
+    public Config(String file, String loadedAt, List<PrivateText> faults) {
       this(file, loadedAt, faults.isEmpty(), List.copyOf(faults));
     }
   }
