@@ -1,5 +1,5 @@
 # An example of /etc/starling/starling.yaml. All hosts get the same file and the same key. As root:
-#   (umask 077; starling keygen > /etc/starling/key)    # on one host; copy the key to the others
+#   starling keygen -o /etc/starling/key                # on one host; copy it with scp -p
 #   starling check && systemctl enable --now starling   # on each host, after you edited this file
 # The speaker applies later changes by itself. docs/reference/settings.md lists every setting.
 # yaml-language-server: $schema=/usr/share/starling/starling.schema.json
@@ -21,7 +21,6 @@ peers:
 services:
   - name: web
     ips: [192.0.2.100]
-    address: owner        # the speaker adds the IP to the host that owns it
     # together: true      # all IPs of the service have one owner
     # prefer: [n1, n2]    # n1 owns the IP while it is healthy
     # failback: 30s       # how long a returning host waits for its IP; or never

@@ -27,8 +27,7 @@ class FailoverIT {
             .with(
                 all ->
                     all.withoutServices()
-                        .withService(
-                            "web", Plan.of(2).serviceIps(), "address: owner, prefer: [n1, n2]"));
+                        .withService("web", Plan.of(2).serviceIps(), "prefer: [n1, n2]"));
     try (Lab lab = new Lab(setup);
         var _ = serve(lab, "n1");
         var _ = serve(lab, "n2")) {

@@ -308,7 +308,10 @@ class HostPackagesIT {
     assertThat(deb.unit("MainPID")).isEqualTo(pid);
 
     // HostLifeIT has the upgrade of a running speaker under a client.
-    deb.run("sed -i /^typo/d /etc/starling/starling.yaml; dpkg --install /tmp/next.deb");
+    deb.run("sed -i /^typo/d /etc/starling/starling.yaml; chmod o+r /etc/starling/key");
+    assertThat(deb.run("dpkg --install /tmp/next.deb")).contains("key, which is now private");
+    assertThat(deb.run("stat -c %a /etc/starling/key")).isEqualTo("600");
+    assertThat(deb.unit("MainPID")).isNotEqualTo(pid);
     awaitServedBy(plan.firstOwner());
     assertThat(deb.run(FILES)).isEqualTo(files);
   }

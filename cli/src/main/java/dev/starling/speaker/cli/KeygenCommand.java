@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code starling keygen}. */
@@ -18,14 +19,24 @@ final class KeygenCommand implements Command {
   @Override
   public void describe(CommandSpec spec) {
     spec.usageMessage()
-        .header("Print a new key for a cluster.")
+        .header("Make a new key for a cluster.")
         .description("32 random bytes, as base64url, on one line.")
-        .footer("", "Example: (umask 077; starling keygen > secretkey)");
+        .footer("", "Example: starling keygen -o /etc/starling/key");
+    spec.addOption(
+        OptionSpec.builder("-o", "--output")
+            .paramLabel("FILE")
+            .type(String.class)
+            .description("A new file, which only its owner can read (standard output).")
+            .build());
   }
 
   @Override
   public int run(ParseResult arguments, Console console) {
-    console.out().println(newKey());
+    if (arguments.hasMatchedOption("--output")) {
+      PrivateFile.create(arguments.matchedOptionValue("--output", ""), newKey() + "\n");
+    } else {
+      console.out().println(newKey());
+    }
     return ExitCode.OK;
   }
 

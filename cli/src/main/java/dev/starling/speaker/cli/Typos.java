@@ -29,7 +29,7 @@ final class Typos {
     String meant =
         switch (spec.name()) {
           case "speaker" -> word.equals("help") ? "--help" : "--config " + word;
-          case "keygen" -> word.equals("help") ? "--help" : "> " + word;
+          case "keygen" -> word.equals("help") ? "--help" : "--output " + word;
           default -> nearest("--" + word, spec.optionsMap().keySet());
         };
     String hint = meant == null ? nodeHint(word, spec) : suggestion(meant);

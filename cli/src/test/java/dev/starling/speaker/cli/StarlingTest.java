@@ -82,7 +82,7 @@ class StarlingTest {
           speaker -c f --log-level loud            | starling speaker: --log-level: loud is none of trace, debug, info, warn, error
           status --output xml                      | starling status: --output: xml is none of table, json, nagios
           status --address localhost               | starling status: --address: 'localhost' is not HOST:PORT ([HOST]:PORT for IPv6)
-          keygen extra                             | starling keygen: unexpected argument 'extra'; did you mean '> extra'?
+          keygen extra                             | starling keygen: unexpected argument 'extra'; did you mean '--output extra'?
           bogus                                    | starling: unknown command 'bogus'; the commands are speaker, check, schema, import, keygen, manifest, owners, status, why, owns, simulate, drain, undrain, doctor, bundle, cleanup, completion, version, help
           stauts                                   | starling: unknown command 'stauts'; did you mean 'status'?
           owne --nodes n1                          | starling: unknown command 'owne'; did you mean 'owners'?

@@ -4,6 +4,7 @@ import dev.starling.arpndp.link.Interfaces;
 import dev.starling.membership.KeyText;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.host.DefaultAddresses;
 import dev.starling.speaker.host.SettingsFiles;
 import dev.starling.speaker.jvm.ProcessStart;
 import dev.starling.speaker.report.node.NoteReporter;
@@ -66,6 +67,7 @@ public final class SpeakerApplication {
   public int run(Path settingsFile) {
     FileSource source =
         new FileSource(settingsFile, SettingsFiles.surroundings(), InstantSource.system());
+    source.completeBy(settings -> DefaultAddresses.onThisHost(settings, /* isSpeaker= */ true));
     String podUid = System.getenv("STARLING_POD_UID");
     if (podUid != null) {
       source.backUpTo(new SettingsBackup(Path.of("/var/cache/starling"), podUid));

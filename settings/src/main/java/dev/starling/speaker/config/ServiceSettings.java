@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param unique whether its policy is {@code unique}
  * @param together whether all of its IPs have one owner
  * @param address what applies to it, also if {@code balance} implies it
+ * @param hostChoosesAddress whether the file leaves {@code address} open. It is then {@code none}
+ *     until {@code DefaultAddresses} has chosen
  * @param ipInterfaces the interfaces of the IPs that name their own
  * @param cardPrefixes with {@code address: link}, the prefix length of each IP
  * @param connections what applies to it, with the inherited keys and the drain of {@code balance}
@@ -40,6 +42,7 @@ public record ServiceSettings(
     boolean together,
     Preference preference,
     AddressMode address,
+    boolean hostChoosesAddress,
     List<Check> checks,
     Hooks hooks,
     Announce announce,
@@ -83,5 +86,29 @@ public record ServiceSettings(
   /** Whether its server is the same on all nodes. A command may start or rebind it on the owner. */
   public boolean runsAlike() {
     return balance != null || (hooks.isEmpty() && !hasOwnerChecks());
+  }
+
+  /** Returns this service with the mode that the host has chosen. */
+  public ServiceSettings withAddress(AddressMode mode) {
+    return new ServiceSettings(
+        name,
+        ips,
+        interfaces,
+        nodes,
+        unique,
+        together,
+        preference,
+        mode,
+        false,
+        checks,
+        hooks,
+        announce,
+        ipInterfaces,
+        cardPrefixes,
+        connections,
+        gateways,
+        routes,
+        balance,
+        probePorts);
   }
 }

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the list of services. */
 final class ServicesReader {
-  /** The kernel walks its list of addresses for each renewal. */
-  private static final int MANAGED_MAX = 1_000;
-
   /** Interfaces named by all services together; one more is that of the bind address. */
   private static final int LINKS_MAX = 63;
 
@@ -106,7 +103,8 @@ final class ServicesReader {
       checkAnnounce(section, announce, interfaces);
     }
     BalanceSettings balance = balance(section, name, nodes);
-    boolean needsAddress = balance != null || announce.provider();
+    boolean needsAddress =
+        balance != null || announce.provider() || !section.get(RoutesReader.ROUTES).isEmpty();
     AddressMode address = address(section.get(Settings.SERVICE_ADDRESS), ips.all, needsAddress);
     Value prefer = section.get(Settings.SERVICE_PREFER);
     Value failback = section.get(Settings.SERVICE_FAILBACK);
@@ -121,6 +119,7 @@ final class ServicesReader {
             section.isSet(Settings.SERVICE_TOGETHER),
             PreferenceReader.read(prefer, failback, knownNodes, nodes),
             address,
+            !needsAddress && !section.has(Settings.SERVICE_ADDRESS),
             checks.read(section, name, announce.hasOwner()),
             hooks,
             announce,
@@ -273,8 +272,9 @@ final class ServicesReader {
         value.fault(problem, needed ? remedy : "give address: link, or " + remedy);
       }
     }
-    if (managedCount <= MANAGED_MAX && managedCount + ips.size() > MANAGED_MAX) {
-      String problem = "the speaker keeps at most " + MANAGED_MAX + " IPs on lo";
+    if (managedCount <= Settings.MAX_MANAGED_IPS
+        && managedCount + ips.size() > Settings.MAX_MANAGED_IPS) {
+      String problem = "the speaker keeps at most " + Settings.MAX_MANAGED_IPS + " IPs on lo";
       value.fault(problem, "give address: none, and add a local route for the range");
     }
     managedCount += ips.size();

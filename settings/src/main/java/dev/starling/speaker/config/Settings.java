@@ -22,6 +22,9 @@ public final class Settings {
   /** The most service IPs in all services together. */
   public static final int MAX_IPS = 20_000;
 
+  /** The most IPs that a speaker adds. The kernel walks its list for each renewal. */
+  public static final int MAX_MANAGED_IPS = 1_000;
+
   private static final long FAILBACK_MILLIS_MAX = Duration.ofDays(30).toMillis();
   private static final long DRAIN_MILLIS_MAX = ConnectionSettings.DRAIN_MAX.toMillis();
   private static final int PREFER_MAX = 250;
@@ -117,7 +120,7 @@ public final class Settings {
                   + " `unique` one.");
   static final Setting SERVICE_ADDRESS =
       ROWS.row("services[].address", Kind.ADDRESS_MODE)
-          .byDefault("none", "`none`; `owner` with `balance` or `routeCommand`")
+          .otherwise("`owner`, [unless the host has the IPs](../guides/addresses.md#the-default)")
           .doc(
               "Where the speaker [adds the IPs](../guides/addresses.md). All modes but"
                   + " `none` need CAP_NET_ADMIN.");

@@ -163,6 +163,15 @@ public record SpeakerSettings(
 
   /** Returns these settings with the contents of this node's password files, by file name. */
   public SpeakerSettings withPasswords(Map<String, Password> passwords) {
+    return with(services, bgpSection.withPasswords(passwords));
+  }
+
+  /** Returns these settings with other services. */
+  public SpeakerSettings withServices(List<ServiceSettings> others) {
+    return with(others, bgpSection);
+  }
+
+  private SpeakerSettings with(List<ServiceSettings> services, BgpSection bgpSection) {
     return new SpeakerSettings(
         node,
         bind,
@@ -178,7 +187,7 @@ public record SpeakerSettings(
         serviceProbes,
         evenSpread,
         connections,
-        bgpSection.withPasswords(passwords),
+        bgpSection,
         witness,
         drain,
         detection,

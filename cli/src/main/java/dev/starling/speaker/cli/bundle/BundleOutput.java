@@ -1,14 +1,7 @@
 package dev.starling.speaker.cli.bundle;
 
 import dev.starling.speaker.cli.Console;
-import dev.starling.speaker.cli.Failure;
-import dev.starling.speaker.host.SettingsFiles;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import dev.starling.speaker.cli.PrivateFile;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.Supplier;
@@ -46,17 +39,7 @@ public final class BundleOutput {
     }
 
     Bundle bundle = collector.get();
-    try {
-      // Root may write into a shared folder, so follow no link and replace no file.
-      var ownerOnly = PosixFilePermissions.fromString("rw-------");
-      Path file =
-          Files.createFile(Path.of(output), PosixFilePermissions.asFileAttribute(ownerOnly));
-      Files.write(file, bundle.text().getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      String cause =
-          e instanceof FileAlreadyExistsException ? "it exists" : SettingsFiles.reason(e);
-      throw new Failure("cannot write " + output + ": " + cause + "; give another --output");
-    }
+    PrivateFile.create(output, bundle.text());
     bundle.gaps().forEach(gap -> console.err().println("not collected: " + gap));
     console.out().println(output);
     return ExitCode.OK;

@@ -4,11 +4,10 @@ import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.host.AddressAudit;
+import dev.starling.speaker.host.DefaultAddresses;
 import dev.starling.speaker.host.Gateways;
 import dev.starling.speaker.host.SideEffects;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,8 +18,7 @@ final class AddressWarnings {
   static List<String> about(SpeakerSettings config) {
     try {
       Netlink host = new Netlink();
-      // Another user's own capabilities say nothing about those that systemd gives the speaker.
-      boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+      boolean root = DefaultAddresses.isRoot();
       return Stream.concat(
               AddressAudit.beforeStart(host, config, Gateways::read, root).stream()
                   .map(problem -> "address: " + problem.message() + " " + problem.remedy()),

@@ -1,6 +1,7 @@
 package dev.starling.speaker.cli.check;
 
 import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_EXECUTE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
@@ -15,6 +16,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.AssignReview;
 import dev.starling.speaker.config.bgp.PasswordFile;
 import dev.starling.speaker.config.bgp.PeerEntry;
+import dev.starling.speaker.host.DefaultAddresses;
 import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.host.SettingsFiles;
 import java.io.IOException;
@@ -126,7 +128,8 @@ public final class CheckCommand implements Command {
                   ? ProgramAudit.fault(place, config)
                   : ProgramAudit.faultAtDestination(place, config))
           .ifPresent(each -> faults.add(each + hint));
-      faults.addAll(review(place, config, warnings));
+      faults.addAll(
+          review(place, DefaultAddresses.onThisHost(config, /* isSpeaker= */ false), warnings));
       if (destination != null) {
         warnings.addAll(restartWarnings(destination, config));
       }
@@ -252,8 +255,12 @@ public final class CheckCommand implements Command {
                 + " they count as part of the key, so all hosts must have them or none");
       }
       if (!single && isExposed(file)) {
-        warnings.add(
-            "keyFile: other users can read or change the key; run 'chmod g-w,o= " + file + "'");
+        // The package's postinst finds the key by this text.
+        String exposed = "other users can read or change the key; run 'chmod g-w,o= " + file + "'";
+        if (fault == null && isOpenToAll(file)) {
+          return exposed;
+        }
+        warnings.add("keyFile: " + exposed);
       }
       return fault == null ? null : file + ": " + fault;
     } catch (IOException e) {
@@ -284,6 +291,17 @@ public final class CheckCommand implements Command {
         && !Files.isSymbolicLink(key.resolveSibling("..data"))
         && !Collections.disjoint(
             Files.getPosixFilePermissions(key), Set.of(OTHERS_READ, OTHERS_WRITE, GROUP_WRITE));
+  }
+
+  /** Whether every local user can reach the file, and read or change it. */
+  private static boolean isOpenToAll(Path key) throws IOException {
+    for (Path at = key.toRealPath().getParent(); at != null; at = at.getParent()) {
+      if (!Files.getPosixFilePermissions(at).contains(OTHERS_EXECUTE)) {
+        return false;
+      }
+    }
+    return !Collections.disjoint(
+        Files.getPosixFilePermissions(key), Set.of(OTHERS_READ, OTHERS_WRITE));
   }
 
   private static String summary(SpeakerSettings config) {

@@ -17,6 +17,7 @@ import dev.starling.speaker.doctor.Report;
 import dev.starling.speaker.doctor.SpeakerView;
 import dev.starling.speaker.doctor.Topic;
 import dev.starling.speaker.doctor.probe.Examination;
+import dev.starling.speaker.host.DefaultAddresses;
 import dev.starling.speaker.host.SettingsFiles;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.DrainCheck;
@@ -135,7 +136,8 @@ final class Consultation {
         found.add(Topic.SETTINGS.failure(fault.text(file.toString()), "Correct the file."));
       }
     }
-    return reading.config();
+    SpeakerSettings config = reading.config();
+    return config == null ? null : DefaultAddresses.onThisHost(config, /* isSpeaker= */ false);
   }
 
   private @Nullable SpeakerView ask(@Nullable SpeakerSettings config) {

@@ -5,12 +5,10 @@ import dev.starling.membership.KeyText;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Encodings;
 import dev.starling.speaker.config.RestartKeys;
-import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.bgp.FrrSettings;
-import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.host.SettingsFiles;
@@ -22,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +47,7 @@ public final class FileSource {
   private List<KeyText> keys = List.of();
   private List<PrivateText> faults = List.of();
   private @Nullable SettingsBackup backup;
+  private UnaryOperator<SpeakerSettings> defaults = UnaryOperator.identity();
   private byte[] bytes = new byte[0];
 
   /** The refused settings of a start from the backup, until the next poll reports them. */
@@ -110,6 +110,11 @@ public final class FileSource {
   /** Keeps accepted settings in {@code next}, and starts with those if the file has faults. */
   public void backUpTo(SettingsBackup next) {
     backup = next;
+  }
+
+  /** Has {@code next} fill in the defaults that depend on the host, whenever the files are read. */
+  public void completeBy(UnaryOperator<SpeakerSettings> next) {
+    defaults = next;
   }
 
   /** Returns all settings of the last {@link Outcome.Applied}. */
@@ -274,7 +279,7 @@ public final class FileSource {
       return told && !asked ? new Outcome.Unchanged() : new Outcome.Refused(found, noFile);
     }
     SpeakerSettings whole =
-        Objects.requireNonNull(reading.config()).withPasswords(passwords.byFile());
+        defaults.apply(Objects.requireNonNull(reading.config()).withPasswords(passwords.byFile()));
     if (whole.equals(config) && latestKeys.keys().equals(keys)) {
       return told ? new Outcome.Unchanged() : new Outcome.Restored();
     }
@@ -303,30 +308,8 @@ public final class FileSource {
     List<String> fixed = config == null ? List.of() : RestartKeys.between(config, latest, frrInUse);
     String remedy = "this change needs a restart; restart the speaker, or undo it";
     return fixed.isEmpty()
-        ? lostAddresses(latest).stream().map(PrivateText::plain).toList()
+        ? List.of()
         : List.of(PrivateText.plain(name + ": " + String.join(", ", fixed) + ": " + remedy));
-  }
-
-  private List<String> lostAddresses(SpeakerSettings latest) {
-    List<String> found = new ArrayList<>();
-    for (ServiceSettings was : config == null ? List.<ServiceSettings>of() : config.services()) {
-      if (was.balance() != null
-          && was.balance().impliesAddress()
-          && latest.services().stream()
-              .anyMatch(
-                  it ->
-                      it.name().equals(was.name())
-                          && it.balance() == null
-                          && it.address() == AddressMode.NONE)) {
-        found.add(
-            name
-                + ": the service "
-                + was.name()
-                + " has its address only through balance, and would be unreachable without it;"
-                + " add 'address: owner'");
-      }
-    }
-    return found;
   }
 
   private List<String> keyFaults() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.KeyFile;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.source.file.FileSource.Outcome;
 import java.io.IOException;
@@ -90,13 +91,15 @@ class FileSourceTest {
   }
 
   @Test
-  void aReloadThatWouldTakeTheImpliedAddressIsRefused() throws IOException {
-    write(file, GOOD.replace("[eth0]", "[eth0], balance: true"));
-    assertThat(source.poll(true)).isInstanceOf(Outcome.Applied.class);
+  void eachReloadChoosesTheDefaultAddressAgain() throws IOException {
     write(file, GOOD);
-    assertThat(source.poll(true)).asString().contains("Refused", "web", "address: owner");
-    write(file, GOOD.replace("[eth0]", "[eth0], address: owner"));
     assertThat(source.poll(true)).isInstanceOf(Outcome.Applied.class);
+
+    source.completeBy(
+        it -> it.withServices(List.of(it.services().getFirst().withAddress(AddressMode.OWNER))));
+    assertThat(source.poll(true)).isInstanceOf(Outcome.Applied.class);
+    assertThat(source.inForce().services().getFirst().address()).isEqualTo(AddressMode.OWNER);
+    assertThat(source.poll(true)).isInstanceOf(Outcome.Unchanged.class);
   }
 
   @Test
