@@ -9,9 +9,8 @@ keyFile: key
 # The systemd unit sets 30s; 0s turns it off.
 # restartGrace: 30s
 
-# Open connections stay with a host that loses their IP, and those of a dead host are reset
-# (docs/guides/connections.md). Two hosts serve at once during a drain: omit it for a database.
-connections: {drain: 5m, reset: true}
+# The connections of a dead host are reset (docs/guides/connections.md).
+connections: {reset: true}
 
 # Every host. Each finds its own entry by its host name.
 peers:
@@ -21,14 +20,20 @@ peers:
 services:
   - name: web
     ips: [192.0.2.100]
+    # Open connections stay with a host that loses the IP, so two hosts serve at once.
+    connections: {drain: 5m}
     # together: true      # all IPs of the service have one owner
     # prefer: [n1, n2]    # n1 owns the IP while it is healthy
     # failback: 30s       # how long a returning host waits for its IP; or never
     # checks:             # the IP leaves a host whose check fails
     #   - {tcp: 80}
     #   - {exec: [/usr/bin/pgrep, haproxy]}
-    # onClaim: [/etc/starling/promote]
-    # onRelease: [/etc/starling/demote]
+
+  # A primary with a standby (docs/guides/commands.md):
+  # - name: db
+  #   ips: [192.0.2.101]
+  #   onClaim: [/etc/starling/promote]
+  #   onRelease: [/etc/starling/demote]
 
   # An IP that each healthy host announces to the routers below (docs/guides/bgp.md):
   # - name: anycast

@@ -367,7 +367,7 @@ final class ModuleRulesTest {
           .that()
           .haveNameNotMatching(
               ".*\\.(ConfigReloader|ControlSocket|FirstKey|HealthMonitor|Invocation|Json"
-                  + "|SpeakerApplication)")
+                  + "|Startup)")
           .should()
           .accessTargetWhere(
               JavaAccess.Predicates.target(nameMatching("reveal"))

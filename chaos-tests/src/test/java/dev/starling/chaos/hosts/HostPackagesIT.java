@@ -205,8 +205,8 @@ class HostPackagesIT {
         """
         printf '[Service]\\nExecStart=sleep 600\\n' >/etc/systemd/system/app.service
         systemctl daemon-reload
-        sed -i -e /^typo/d -e 's/# onClaim: .*/onClaim: [systemctl, start, app]/' \\
-          -e 's/# onRelease: .*/onRelease: [systemctl, stop, app]/' /etc/starling/starling.yaml
+        sed -i -e /^typo/d -e 's/connections: {drain.*/onClaim: [systemctl, start, app]/' \\
+          -e 's/# together: .*/onRelease: [systemctl, stop, app]/' /etc/starling/starling.yaml
         systemctl reload starling
         """);
     deb.await("systemctl is-active app");

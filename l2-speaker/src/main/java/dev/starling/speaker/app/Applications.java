@@ -3,6 +3,7 @@ package dev.starling.speaker.app;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.HookRunner;
+import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.apps.hooks.ReportedStates;
 import dev.starling.speaker.apps.hooks.RouteRunner;
 import dev.starling.speaker.config.SpeakerSettings;
@@ -52,9 +53,14 @@ final class Applications {
     this.config = config;
   }
 
-  /** Sets what each {@code onClaim} waits for. */
-  void beforeClaim(Runnable wait) {
-    hooks.beforeClaim(wait);
+  /** Sets the record of owed releases, and what else each {@code onClaim} waits for. */
+  void beforeClaim(OwedReleases owed, Runnable wait) {
+    hooks.recordIn(owed);
+    hooks.beforeClaim(
+        () -> {
+          owed.awaitReleases();
+          wait.run();
+        });
   }
 
   /** Connects the checks to the core, which must have the plan. */

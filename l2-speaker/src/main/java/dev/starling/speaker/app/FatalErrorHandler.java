@@ -2,6 +2,8 @@ package dev.starling.speaker.app;
 
 import dev.starling.speaker.serve.log.Logging;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -20,6 +22,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final AtomicBoolean begun = new AtomicBoolean();
+  private final Semaphore failed = new Semaphore(0);
   private final IntConsumer halt;
   private volatile Runnable silence = () -> {};
 
@@ -30,6 +33,9 @@ final class FatalErrorHandler implements Consumer<Throwable> {
    */
   FatalErrorHandler(IntConsumer halt) {
     this.halt = halt;
+    // Whatever hangs must not keep a broken speaker alive, and by then no thread may be able to
+    // start.
+    Thread.ofPlatform().daemon().name("last-resort").start(this::haltLater);
   }
 
   /** What makes the speaker silent. */
@@ -37,13 +43,24 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     silence = action;
   }
 
+  /** Runs an action when a future completes. The future alone would hide the action's failure. */
+  void runAfter(CompletableFuture<?> future, Runnable action) {
+    var _ =
+        future
+            .thenRun(action)
+            .exceptionally(
+                cause -> {
+                  accept(cause);
+                  return null;
+                });
+  }
+
   @Override
   public void accept(Throwable cause) {
     if (!begun.compareAndSet(false, true)) {
       return;
     }
-    // Whatever hangs below must not keep a broken speaker alive.
-    Thread.ofPlatform().daemon().name("last-resort").start(this::haltLater);
+    failed.release();
     try {
       silence.run();
       LOG.error("an invariant is broken: the speaker stops answering and exits", cause);
@@ -56,6 +73,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
   }
 
   private void haltLater() {
+    failed.acquireUninterruptibly();
     try {
       Thread.sleep(PATIENCE);
     } catch (InterruptedException e) {

@@ -22,6 +22,7 @@ import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
 import dev.starling.speaker.announce.link.Routers;
 import dev.starling.speaker.apps.health.HealthMonitor;
+import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.apps.probe.ServiceProber;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.connections.gateway.GatewayWorker;
@@ -199,7 +200,6 @@ final class RunningSpeaker {
     reporter.forwardTo(((Consumer<Note>) plans::onNote).andThen(peers::onNote));
     notifications = new NotificationDispatcher(reporter);
     loop = loop(config);
-    applications.beforeClaim(() -> loop.afterLease(addresses::awaitRoutes));
     heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
     timer = new SlowTimer(fatalErrors);
     watchdog = new Watchdog(loop::turnNanos, fatalErrors);
@@ -222,12 +222,12 @@ final class RunningSpeaker {
     plans.start();
     applications.postTo(queue::post);
     // Without its port this may be a second speaker, and the host belongs to the first.
-    var _ = joined.thenRun(addresses::begin);
-    var _ = joined.thenRun(applications::begin);
-    var _ = joined.thenRun(kernel::begin);
-    var _ = joined.thenRun(gateways::begin);
-    var _ = joined.thenRun(portDescriptor::begin);
-    var _ = joined.thenRun(() -> plans.beginPing(links::withheld));
+    fatalErrors.runAfter(joined, addresses::begin);
+    fatalErrors.runAfter(joined, applications::begin);
+    fatalErrors.runAfter(joined, kernel::begin);
+    fatalErrors.runAfter(joined, gateways::begin);
+    fatalErrors.runAfter(joined, portDescriptor::begin);
+    fatalErrors.runAfter(joined, () -> plans.beginPing(links::withheld));
     routers.start();
     loop.start();
     watchdog.start(timer);
@@ -311,6 +311,7 @@ final class RunningSpeaker {
       List<KeyText> keys,
       Identity identity,
       FatalErrorHandler fatalErrors,
+      OwedReleases owed,
       Runnable restart) {
     SpeakerSettings config = source.inForce();
     if (config.kubernetes() != null) {
@@ -322,6 +323,8 @@ final class RunningSpeaker {
     RunningSpeaker speaker =
         new RunningSpeaker(
             source.inForce(), health, stretching.ring(keys), identity, fatalErrors, restart);
+    speaker.applications.beforeClaim(
+        owed, () -> speaker.loop.afterLease(speaker.addresses::awaitRoutes));
     // Frees the key derivation's memory while no peer can notice the pause.
     speaker.heap.collectNow();
     speaker.join();

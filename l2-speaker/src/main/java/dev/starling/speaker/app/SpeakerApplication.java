@@ -1,25 +1,17 @@
 package dev.starling.speaker.app;
 
-import dev.starling.arpndp.link.Interfaces;
 import dev.starling.membership.KeyText;
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.host.DefaultAddresses;
-import dev.starling.speaker.host.SettingsFiles;
+import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.jvm.ProcessStart;
 import dev.starling.speaker.report.node.NoteReporter;
 import dev.starling.speaker.serve.log.Logging;
 import dev.starling.speaker.source.file.FileSource;
-import dev.starling.speaker.source.file.SettingsBackup;
 import dev.starling.speaker.source.kubernetes.FirstKey;
-import dev.starling.speaker.source.kubernetes.KubernetesPlanSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,8 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SpeakerApplication {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerApplication.class);
-  private static final int EXIT_FAILED = 1;
-  private static final int EXIT_BAD_FILE = 2;
+  private static final int EXIT_FAILED = Startup.EXIT_FAILED;
   private static final Duration END_LIMIT = Duration.ofMillis(7_500);
 
   /**
@@ -65,23 +56,20 @@ public final class SpeakerApplication {
 
   /** Runs until the speaker is told to end, and returns the exit code. */
   public int run(Path settingsFile) {
-    FileSource source =
-        new FileSource(settingsFile, SettingsFiles.surroundings(), InstantSource.system());
-    source.completeBy(settings -> DefaultAddresses.onThisHost(settings, /* isSpeaker= */ true));
-    String podUid = System.getenv("STARLING_POD_UID");
-    if (podUid != null) {
-      source.backUpTo(new SettingsBackup(Path.of("/var/cache/starling"), podUid));
-    }
+    handleSignals();
+    FatalErrorHandler fatalErrors = new FatalErrorHandler(Runtime.getRuntime()::halt);
+    // A thread that dies is a broken invariant: without its detector a speaker would look healthy.
+    Thread.setDefaultUncaughtExceptionHandler((_, cause) -> fatalErrors.accept(cause));
+    var startup = new Startup(settingsFile, System.getenv());
     try {
-      return switch (source.poll(true)) {
-        case FileSource.Outcome.Applied first ->
-            isReachable(source.inForce()) ? runWhereLinksAreSeen(source, first) : EXIT_BAD_FILE;
-        case FileSource.Outcome.Refused(var faults, boolean unreadable) -> {
-          faults.forEach(fault -> Logging.printFault(fault.reveal()));
-          yield unreadable ? EXIT_FAILED : EXIT_BAD_FILE;
-        }
-        case FileSource.Outcome other -> throw new IllegalStateException("at first: " + other);
-      };
+      Startup.Attempt attempt = startup.readFiles(toEnd);
+      int code =
+          attempt.faults().isEmpty()
+              ? run(attempt.source(), startup.owed, fatalErrors)
+              : attempt.exitCode();
+      startup.owed.close(ending.get() == Ending.RESTART, System.nanoTime());
+      Logging.flush();
+      return code;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return EXIT_FAILED;
@@ -90,25 +78,8 @@ public final class SpeakerApplication {
     }
   }
 
-  private static boolean isReachable(SpeakerSettings settings) {
-    KubernetesSection kubernetes = settings.kubernetes();
-    if (kubernetes == null || KubernetesPlanSource.hasApiServer(kubernetes)) {
-      return true;
-    }
-    System.err.println(
-        "kubernetes: not running in a Pod (KUBERNETES_SERVICE_HOST is not set); give"
-            + " kubernetes.kubeconfig");
-    return false;
-  }
-
-  private int runWhereLinksAreSeen(FileSource source, FileSource.Outcome.Applied first)
+  private int run(FileSource source, OwedReleases owed, FatalErrorHandler fatalErrors)
       throws InterruptedException {
-    Optional<String> fault = Interfaces.fault(source.inForce().bind());
-    fault.ifPresent(Logging::printFault);
-    return fault.isPresent() ? EXIT_FAILED : run(source, first);
-  }
-
-  private int run(FileSource source, FileSource.Outcome.Applied first) throws InterruptedException {
     Instant executed = ProcessStart.ofThis();
     LOG.info(
         "starling {} of node {} started {} ms ago, reading {}",
@@ -116,17 +87,12 @@ public final class SpeakerApplication {
         source.inForce().node(),
         NoteReporter.millisSince(executed),
         source.name());
-    handleSignals();
-    FatalErrorHandler fatalErrors = new FatalErrorHandler(Runtime.getRuntime()::halt);
-    // A thread that dies is a broken invariant: without its detector a speaker would look healthy.
-    Thread.setDefaultUncaughtExceptionHandler((_, cause) -> fatalErrors.accept(cause));
     List<KeyText> keys =
-        first.keys().isEmpty()
+        source.keys().isEmpty()
             ? new FirstKey(source).await(() -> toEnd.getCount() == 0)
-            : first.keys();
+            : source.keys();
     if (keys.isEmpty()) {
       LOG.info("stopped while waiting for a key");
-      Logging.flush();
       return exitCode;
     }
     boolean refused = source.isRefused();
@@ -136,6 +102,7 @@ public final class SpeakerApplication {
             keys,
             new RunningSpeaker.Identity(version, executed),
             fatalErrors,
+            owed,
             this::endForRestart);
     speaker = running;
     if (refused) {
@@ -146,7 +113,6 @@ public final class SpeakerApplication {
     boolean restart = running.isRestart(Objects.requireNonNull(ending.get()));
     Thread.ofPlatform().daemon().name("end-limit").start(this::haltLater);
     running.end(restart);
-    Logging.flush();
     return exitCode;
   }
 

@@ -3,6 +3,7 @@ package dev.starling.speaker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,20 @@ class FatalErrorHandlerTest {
     } catch (IllegalStateException e) {
       acts.add("thrown");
     }
+
+    assertThat(acts).startsWith("halt 3");
+  }
+
+  @Test
+  void anErrorOfAnActionThatAFutureRunsEndsTheSpeaker() {
+    var joined = new CompletableFuture<Boolean>();
+    fatalErrors.runAfter(
+        joined,
+        () -> {
+          throw new OutOfMemoryError("unable to create native thread");
+        });
+
+    joined.complete(true);
 
     assertThat(acts).startsWith("halt 3");
   }

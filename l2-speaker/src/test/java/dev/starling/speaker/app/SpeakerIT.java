@@ -3,6 +3,7 @@ package dev.starling.speaker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.source.file.FileSource;
 import java.io.IOException;
@@ -114,6 +115,7 @@ class SpeakerIT {
         first.keys(),
         new RunningSpeaker.Identity("test", Instant.now()),
         new FatalErrorHandler(code -> broken.add(new IllegalStateException("exit code " + code))),
+        OwedReleases.none(),
         () -> {});
   }
 

@@ -89,6 +89,7 @@ record ProtocolStack(
     transport.setBundlerType("no-bundler");
     transport.setValue("time_service_interval", CLOCK_STEP_MILLIS);
     transport.useVirtualThreads(false);
+    transport.setThreadFactory(new StrictThreads());
     transport.getThreadPool().setMinThreads(0).setMaxThreads(THREADS_MAX);
     transport.logDiscardMsgs(false);
     transport.logDiscardMsgsVersion(false);

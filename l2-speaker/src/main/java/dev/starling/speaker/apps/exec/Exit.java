@@ -20,8 +20,10 @@ public record Exit(Kind kind, PrivateText error) {
     /** The program gave an exit code other than 0. */
     EXIT_CODE,
     TIMEOUT,
-    /** The program could not start, or a signal ended it. */
+    /** The program cannot run, or a signal ended it. */
     ABORTED,
+    /** The host lacked a resource to start the program, so another attempt may succeed. */
+    STARVED,
     /** The caller did not want it any more, so it never started. */
     WITHDRAWN
   }

@@ -56,6 +56,7 @@ public final class Launcher {
       Leftovers leftovers,
       BooleanSupplier wanted)
       throws InterruptedException {
+    boolean started = false;
     try (Output output = new Output()) {
       Descendants descendants = new Descendants();
       ProcessBuilder builder = builder(program, variables).redirectOutput(output.target());
@@ -66,6 +67,7 @@ public final class Launcher {
         return new Exit(Exit.Kind.WITHDRAWN, "not started");
       }
       Process process = start(builder);
+      started = true;
       boolean ended = false;
       try {
         ended = await(process, output, timeout);
@@ -85,7 +87,8 @@ public final class Launcher {
       }
       return exit(process.exitValue(), output);
     } catch (IOException e) {
-      return new Exit(Exit.Kind.ABORTED, PrivateText.quoting("cannot start", "" + e.getMessage()));
+      Exit.Kind kind = !started && Shortage.explains(e) ? Exit.Kind.STARVED : Exit.Kind.ABORTED;
+      return new Exit(kind, PrivateText.quoting("cannot start", "" + e.getMessage()));
     }
   }
 

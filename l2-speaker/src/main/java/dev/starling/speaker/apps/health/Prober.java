@@ -41,7 +41,7 @@ interface Prober {
     return switch (exit.kind()) {
       case SUCCESS -> CheckResult.PASSED;
       case EXIT_CODE -> new CheckResult(CheckResult.Kind.DOWN, exit.error());
-      case TIMEOUT, ABORTED, WITHDRAWN -> CheckResult.failed(exit.error());
+      case TIMEOUT, ABORTED, STARVED, WITHDRAWN -> CheckResult.failed(exit.error());
     };
   }
 }

@@ -55,6 +55,7 @@ public final class HookRunner {
   private final SortedMap<String, SortedMap<String, HookStatus>> status = new TreeMap<>();
 
   private final Map<Thread, Invocation> running = new HashMap<>();
+  private final PendingThreads unstarted = new PendingThreads();
 
   /** The running {@code onStateChange} commands that have not been killed. */
   private final Map<Thread, CommandScheduler.Report<Hooks>> reporting = new HashMap<>();
@@ -64,6 +65,7 @@ public final class HookRunner {
   private volatile @Nullable Thread thread;
   private volatile LongSupplier stallGraceNanos = () -> 0;
   private volatile Runnable beforeClaim = () -> {};
+  private OwedReleases owed = OwedReleases.none();
   private boolean stopped;
 
   /**
@@ -125,6 +127,11 @@ public final class HookRunner {
     beforeClaim = wait;
   }
 
+  /** Sets the record of the releases that this host owes. Call it before {@link #configure}. */
+  public synchronized void recordIn(OwedReleases releases) {
+    owed = releases;
+  }
+
   /** Applies new settings. */
   public synchronized void configure(SpeakerSettings config) {
     long now = System.nanoTime();
@@ -136,6 +143,7 @@ public final class HookRunner {
       list(HookStatus.unused(each.name(), ON_STATE_CHANGE, now), each.hasOnStateChange());
     }
     status.keySet().retainAll(scheduler.names());
+    owed.configure(config);
     if (thread == null && !status.isEmpty()) {
       thread = Thread.ofPlatform().daemon().name("commands").start(this::follow);
     }
@@ -261,6 +269,8 @@ public final class HookRunner {
       }
     }
     scheduler.reports(System.nanoTime()).forEach(this::report);
+    owed.follow(name -> scheduler.tenure(name, held).phase() != Tenure.Phase.STANDBY);
+    unstarted.start(System.nanoTime());
     status.keySet().retainAll(scheduler.names());
     return !stopped;
   }
@@ -318,7 +328,8 @@ public final class HookRunner {
     String reason = invocation.run().change().reason();
     statusOf(invocation.service())
         .computeIfPresent(invocation.command(), (_, it) -> it.started(reason, System.nanoTime()));
-    Thread worker = Thread.ofPlatform().daemon().name("command").start(task);
+    Thread worker = Thread.ofPlatform().daemon().name("command").unstarted(task);
+    unstarted.add(worker);
     running.put(worker, invocation);
     return worker;
   }
@@ -334,6 +345,9 @@ public final class HookRunner {
     running.remove(Thread.currentThread());
     reporting.remove(Thread.currentThread());
     tellScheduler.run();
+    if (invocation.command().equals(Invocation.ON_RELEASE)) {
+      owed.released(invocation.service());
+    }
     statusOf(invocation.service())
         .computeIfPresent(invocation.command(), (_, it) -> it.ended(exit, System.nanoTime()));
     update();

@@ -3,6 +3,7 @@ package dev.starling.speaker.apps.hooks;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.exec.Launcher;
+import dev.starling.speaker.apps.exec.Shortage;
 import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.health.HostState;
 import dev.starling.speaker.core.health.PrivateText;
@@ -68,12 +69,26 @@ record Invocation(
     return ips.stream().limit(IPS_MAX).map(ServiceIp::text).collect(Collectors.joining(" "));
   }
 
+  private Exit launch(BooleanSupplier wanted) throws InterruptedException {
+    Shortage shortage = null;
+    while (true) {
+      Exit exit = Launcher.run(program, environment(), timeout, Launcher.Leftovers.KEEP, wanted);
+      if (exit.kind() != Exit.Kind.STARVED) {
+        return exit;
+      }
+      shortage =
+          shortage == null ? new Shortage(exit.error().reveal(), System.nanoTime()) : shortage;
+      shortage.endure(exit.error().reveal(), System.nanoTime());
+      Thread.sleep(Shortage.PAUSE);
+    }
+  }
+
   /** Runs the command. An interrupt kills it. */
   Exit execute(BooleanSupplier wanted) {
     long start = System.nanoTime();
     Exit exit;
     try {
-      exit = Launcher.run(program, environment(), timeout, Launcher.Leftovers.KEEP, wanted);
+      exit = launch(wanted);
     } catch (InterruptedException _) {
       if (change != null && !wanted.getAsBoolean()) {
         LOG.info("{} of service {} was killed for onClaim or a restart", command, service);

@@ -58,13 +58,11 @@ public final class ServiceProber {
   }
 
   private static Executor thread(String name) {
-    // The default handler would end the speaker, and failover works without the probes.
     var factory =
         Thread.ofPlatform()
             .daemon()
             .name(name)
-            .uncaughtExceptionHandler(
-                (_, e) -> LOG.error("an internal error in the thread {}", name, e))
+            .uncaughtExceptionHandler(ServiceProber::failed)
             .factory();
     return new ThreadPoolExecutor(
         1,
@@ -74,6 +72,14 @@ public final class ServiceProber {
         new LinkedBlockingQueue<>(WAITING_MAX),
         factory,
         new ThreadPoolExecutor.DiscardOldestPolicy());
+  }
+
+  /** Failover works without the probes, so only an {@link Error} ends the speaker. */
+  private static void failed(Thread thread, Throwable cause) {
+    if (cause instanceof Error) {
+      thread.getThreadGroup().uncaughtException(thread, cause);
+    }
+    LOG.error("an internal error in the thread {}", thread.getName(), cause);
   }
 
   /** Hands a round over. */

@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
 /** The speaker's side of {@code starling drain}, and the files that outlast the speaker. */
 public final class Control implements AutoCloseable {
   /** Names a folder that outlasts a reboot. Without it a drain is stored beside the socket. */
-  static final String STATE_VARIABLE = "STARLING_STATE_DIR";
+  public static final String STATE_VARIABLE = "STARLING_STATE_DIR";
 
   private static final Logger LOG = LoggerFactory.getLogger(Control.class);
-  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+  public static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
   private final Identity self;
   private final DrainSwitch plans;

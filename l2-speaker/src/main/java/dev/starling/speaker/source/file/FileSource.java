@@ -165,15 +165,34 @@ public final class FileSource {
     deferred = null;
     if (changed != null) {
       read(changed);
-      if (config == null && reading.config() == null && readBackup()) {
-        deferred = changed;
-      }
     }
+    Outcome outcome = review(configFile.path(), changed != null, asked);
+    // A file that has been removed is no mistake in it, so it keeps the speaker from starting.
+    if (config == null && changed != null && unreadable == null && backup != null) {
+      return startFrom(backup, changed).orElse(outcome);
+    }
+    return outcome;
+  }
+
+  /** Tries the last accepted settings. The next poll returns to the {@code refused} ones. */
+  private Optional<Outcome> startFrom(SettingsBackup kept, WatchedFile.Content refused) {
+    deferred = refused;
+    return kept.read()
+        .map(
+            content -> {
+              reading = parse(content);
+              return review(kept.path(), /* changed= */ true, /* asked= */ true);
+            })
+        .filter(Outcome.Applied.class::isInstance);
+  }
+
+  /** Judges the settings that were read from {@code origin}, with the files that they name. */
+  private Outcome review(Path origin, boolean changed, boolean asked) {
     // A chmod changes no content, so a file that was refused for its permissions is tested again.
-    boolean audited = changed != null || asked || unsafe != null;
+    boolean audited = changed || asked || unsafe != null;
     if (audited) {
       SpeakerSettings latest = reading.config();
-      unsafe = latest == null ? null : ProgramAudit.fault(configFile.path(), latest);
+      unsafe = latest == null ? null : ProgramAudit.fault(origin, latest);
     }
     boolean keysChanged = lookAtKeys(asked);
     boolean passwordsChanged = passwords.look(reading.config(), asked);
@@ -203,16 +222,6 @@ public final class FileSource {
 
   private ConfigFile.Reading parse(byte[] content) {
     return ConfigFile.read(content, host, SettingsFiles.frrSockets(), SettingsFiles.variables());
-  }
-
-  private boolean readBackup() {
-    Optional<ConfigFile.Reading> kept =
-        Optional.ofNullable(backup)
-            .flatMap(SettingsBackup::read)
-            .map(this::parse)
-            .filter(it -> it.config() != null);
-    reading = kept.orElse(reading);
-    return kept.isPresent();
   }
 
   private boolean lookAtKeys(boolean asked) {

@@ -3,37 +3,53 @@ package dev.starling.speaker.source.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.speaker.config.Settings;
-import dev.starling.speaker.files.AtomicFile;
+import dev.starling.speaker.host.PrivateFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/**
- * The last settings that a Pod's speaker has accepted. All speakers share a ConfigMap, so a refused
- * change would stop them all at the next power outage. A new Pod has no backup, so that a rollout
- * stops at its first Pod. A graceful node shutdown replaces the Pod, and so loses the backup too.
- */
+/** The last settings that a speaker has accepted, so that a refused change stops no restart. */
 public final class SettingsBackup {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsBackup.class);
 
-  private final Path file;
+  private final PrivateFile file;
+  private final boolean onHost;
 
-  /** Comes last, so that a file that a power cut has shortened belongs to no Pod. */
+  /** Comes last, so that a file that a power cut has shortened is not valid. */
   private final byte[] trailer;
 
-  public SettingsBackup(Path folder, String podUid) {
-    file = folder.resolve("accepted-settings");
-    trailer = ("\n# Pod " + podUid + "\n").getBytes(UTF_8);
+  private SettingsBackup(PrivateFile file, boolean onHost, String comment) {
+    this.file = file;
+    this.onHost = onHost;
+    trailer = ("\n# " + comment + "\n").getBytes(UTF_8);
+  }
+
+  /**
+   * A new Pod has no backup, so that a rollout stops at its first Pod. A graceful node shutdown
+   * replaces the Pod, and so loses the backup too.
+   */
+  public static SettingsBackup ofPod(Path folder, String podUid) {
+    var file = new PrivateFile(folder.resolve("accepted-settings"));
+    return new SettingsBackup(file, /* onHost= */ false, "Pod " + podUid);
+  }
+
+  /** The backup of the file {@code settings}, in the host's folder for state. */
+  public static SettingsBackup ofHost(Path folder, Path settings) {
+    var file = PrivateFile.of(folder, "accepted", settings);
+    return new SettingsBackup(file, /* onHost= */ true, "Accepted settings, version 1");
+  }
+
+  Path path() {
+    return file.path();
   }
 
   Optional<byte[]> read() {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] all = in.readNBytes(Settings.MAX_FILE_BYTES + trailer.length);
+    try {
+      byte[] all = file.read(Settings.MAX_FILE_BYTES + trailer.length);
       int end = all.length - trailer.length;
       return end >= 0 && Arrays.equals(Arrays.copyOfRange(all, end, all.length), trailer)
           ? Optional.of(Arrays.copyOf(all, end))
@@ -44,15 +60,17 @@ public final class SettingsBackup {
   }
 
   void write(byte[] settings) {
+    // Most starts change nothing, and must not wait for the disk.
+    if (read().filter(kept -> Arrays.equals(kept, settings)).isPresent()) {
+      return;
+    }
+    byte[] all = Arrays.copyOf(settings, settings.length + trailer.length);
+    System.arraycopy(trailer, 0, all, settings.length, trailer.length);
     try {
-      AtomicFile.replace(
-          file,
-          out -> {
-            out.write(settings);
-            out.write(trailer);
-          });
+      file.write(all, /* durable= */ onHost);
     } catch (IOException e) {
-      LOG.debug("cannot keep the accepted settings: {}", e.toString());
+      LOG.atLevel(onHost ? Level.WARN : Level.DEBUG)
+          .log("cannot keep the accepted settings in {}: {}", path(), e.toString());
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.apps.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.speaker.apps.exec.Launcher.Leftovers;
@@ -9,6 +10,7 @@ import dev.starling.speaker.host.Account;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,20 @@ class LauncherTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
   @TempDir Path folder;
+
+  @Test
+  void aProgramThatIsStillBeingWrittenIsWorthAnotherAttemptAndAMissingOneIsNot()
+      throws IOException, InterruptedException {
+    Path file = Files.copy(Path.of("/bin/true"), folder.resolve("true"));
+    var program = new Program(List.of(file.toString()), null);
+    try (var _ = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
+      var builder = new ProcessBuilder(file.toString());
+      assertThatIOException().isThrownBy(builder::start).matches(Shortage::explains);
+    }
+    Files.delete(file);
+    assertThat(Launcher.run(program, Map.of(), LONG, Leftovers.KILL).kind())
+        .isEqualTo(Exit.Kind.ABORTED);
+  }
 
   @Test
   void aFailureHasItsCodeAndTheEndOfTheOutputInOneLine() throws InterruptedException {

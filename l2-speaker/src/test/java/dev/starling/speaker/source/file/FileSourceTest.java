@@ -84,9 +84,54 @@ class FileSourceTest {
     assertThat(source.poll(true)).asString().contains("Applied", "web");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"witnes: [192.0.2.1]", "keyFile: typo", "]["})
+  void aHostStartsWithItsLastAcceptedSettingsAndReportsTheFault(String fault) throws IOException {
+    startOnHost();
+    write(file, GOOD.replaceFirst("keyFile: .*\n", fault.startsWith("key") ? "" : "$0") + fault);
+
+    for (int boot = 0; boot < 2; boot++) {
+      assertThat(startOnHost()).asString().contains("Applied", "web");
+      assertThat(source.poll(false)).isInstanceOf(Outcome.Refused.class);
+    }
+    write(file, GOOD.replace("web", "shop"));
+    assertThat(source.poll(true)).asString().contains("Applied", "shop");
+  }
+
+  @Test
+  void theBackupIsPrivateAndNamesNoProgramOnceOthersCanChangeIt() throws IOException {
+    write(file, GOOD.replace("[eth0]", "[eth0], checks: {exec: ['true']}"));
+    startOnHost();
+    Path backup = SettingsBackup.ofHost(folder, file).path();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)))
+        .isEqualTo("rw-------");
+
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+    assertThat(startOnHost()).isInstanceOf(Outcome.Applied.class);
+    Files.setPosixFilePermissions(backup, PosixFilePermissions.fromString("rw-rw-rw-"));
+    assertThat(startOnHost()).asString().contains("Refused", file.toString());
+  }
+
+  @Test
+  void aHostWithoutItsFileOrWithACutBackupDoesNotStart() throws IOException {
+    startOnHost();
+    Files.delete(file);
+    assertThat(startOnHost()).asString().contains("Refused", "no such file");
+
+    write(file, GOOD + "port: 0\n");
+    Files.writeString(SettingsBackup.ofHost(folder, file).path(), GOOD);
+    assertThat(startOnHost()).isInstanceOf(Outcome.Refused.class);
+  }
+
+  private Outcome startOnHost() {
+    source = new FileSource(file, Surroundings.named("host"), () -> now);
+    source.backUpTo(SettingsBackup.ofHost(folder, file));
+    return source.poll(true);
+  }
+
   private Outcome startInPod(String uid) {
     source = new FileSource(file, Surroundings.named("host"), () -> now);
-    source.backUpTo(new SettingsBackup(folder, uid));
+    source.backUpTo(SettingsBackup.ofPod(folder, uid));
     return source.poll(true);
   }
 
