@@ -263,6 +263,8 @@ spec:
               fieldPath: metadata.namespace
         - name: STARLING_RESTART_GRACE
           value: 30s
+        - name: STARLING_BEST_EFFORT
+          value: connections,ping
         image: localhost/starling:dev
         imagePullPolicy: IfNotPresent
         livenessProbe:
@@ -293,15 +295,16 @@ spec:
           timeoutSeconds: 2
         resources:
           limits:
-            memory: 256Mi
+            memory: 512Mi
           requests:
-            cpu: 250m
+            cpu: 100m
             memory: 128Mi
         securityContext:
           allowPrivilegeEscalation: false
           capabilities:
             add:
             - NET_RAW
+            - NET_ADMIN
             drop:
             - ALL
           readOnlyRootFilesystem: true

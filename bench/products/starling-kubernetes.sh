@@ -31,6 +31,7 @@ prepare() {
 start() {
   await_objects
   export STARLING_NODE=$BENCH_NODE STARLING_BIND=$BENCH_ADDRESS STARLING_NAMESPACE=$namespace
+  export STARLING_BEST_EFFORT=connections,ping
   speaker
 }
 

@@ -13,6 +13,10 @@ allowNoPools: false
 # Assign IPs to Services. With false the speakers only announce what another controller assigns.
 assign: true
 
+# Let the speakers read all Pods, including their plain environment values. Only a migration from
+# kube-vip needs that, or a MetalLB that serves another class from another namespace.
+readPods: false
+
 # Serve only the Services of this class. Empty: the Services without a class.
 loadBalancerClass: ""
 
@@ -30,21 +34,27 @@ spread: ""
 # breaks. It must cover the pull of a new image. 0s: the IPs move at once.
 restartGrace: 30s
 
+# Give the speakers NET_ADMIN, which allows any change of a node's routes and firewall. With false,
+# open connections break when their IP moves, requests reach a dead node's Pods for about 50 s, and
+# the IPs answer no ping.
+netAdmin: true
+
 connections:
   # Keep open connections for 5m when their IP moves, and reset those of a dead node
-  # (docs/guides/connections.md). The speakers get NET_ADMIN. `settings.connections` overrides both.
-  # Each node also avoids the Pods of a dead node (docs/guides/dead-nodes.md).
-  enabled: false
+  # (docs/guides/connections.md). `settings.connections` overrides both. Each node also avoids the
+  # Pods of a dead node (docs/guides/dead-nodes.md).
+  # auto: on where it works. true: a node where it does not work reports a problem. false: off.
+  enabled: auto
 
 balance:
   # Serve each Service with externalTrafficPolicy: Local from all nodes that have a ready Pod
-  # (docs/guides/balance.md). The speakers get NET_ADMIN. With `settings.kubernetes.balance: false`,
+  # (docs/guides/balance.md). With `settings.kubernetes.balance: false`,
   # only Services with the annotation starling.dev/balance are balanced.
   enabled: false
 
 ping:
-  # The service IPs answer ping (docs/reference/kubernetes.md#ping). The speakers get NET_ADMIN.
-  enabled: false
+  # The service IPs answer ping (docs/reference/kubernetes.md#ping): auto, true or false, as above.
+  enabled: auto
 
 # Pods on a dead node (docs/guides/dead-nodes.md).
 deadNodes:
@@ -109,8 +119,8 @@ bgp:
       memory: 256Mi
 
 monitoring:
-  # A ServiceMonitor and alert rules for the Prometheus operator. Status and metrics are then served
-  # on every address of the node, without a password.
+  # A ServiceMonitor and alert rules for the Prometheus operator. Metrics and health are then served
+  # on every address of the node, without a password. The status stays on the node.
   enabled: false
   # Labels by which your Prometheus selects both objects, such as {release: prometheus}.
   labels: {}
@@ -138,13 +148,14 @@ port: 7946
 # The TCP port of health checks, status and metrics.
 httpPort: 7473
 
-# A CPU limit slows starts and failovers. Below 100m, a speaker may lose its IPs.
+# A CPU limit slows starts and failovers. Below 100m, a speaker may lose its IPs. Beyond
+# 256Mi, each 64Mi of the memory limit admits one command by `kubectl exec`.
 resources:
   requests:
-    cpu: 250m
+    cpu: 100m
     memory: 128Mi
   limits:
-    memory: 256Mi
+    memory: 512Mi
 
 nodeSelector:
   kubernetes.io/os: linux

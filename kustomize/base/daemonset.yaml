@@ -82,6 +82,9 @@ spec:
             # and would refuse the setting in the ConfigMap.
             - name: STARLING_RESTART_GRACE
               value: 30s
+            # Kept connections, the avoidance of dead Pods and ping are on where they work.
+            - name: STARLING_BEST_EFFORT
+              value: connections,ping
           # Told so that the scheduler holds a Pod back while another one, such as MetalLB's
           # speaker, has a port on that node.
           ports:
@@ -101,18 +104,19 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              # ARP and neighbour discovery, read and written as raw frames.
-              add: [NET_RAW]
+              # NET_RAW for ARP and neighbour discovery, as raw frames. NET_ADMIN for nf_tables and
+              # conntrack; components/no-net-admin takes it away.
+              add: [NET_RAW, NET_ADMIN]
           # A CPU limit of 100m works, but slows starts and failovers, so none is set. The memory
-          # request covers 500 Services (docs/explanation/measurements.md); the limit leaves room for more, and
-          # for `starling status`. The CPU request is the speaker's weight on a busy node: with
-          # 100m, its peers suspect it while it starts among 500 Services.
+          # request covers 500 Services (docs/explanation/measurements.md); the limit leaves room for
+          # more, and for four commands such as `starling status`. A speaker needs the CPU request
+          # only while it starts or fails over, and a larger one would preempt other Pods.
           resources:
             requests:
-              cpu: 250m
+              cpu: 100m
               memory: 128Mi
             limits:
-              memory: 256Mi
+              memory: 512Mi
           # The pages are on the node's loopback address, which the kubelet shares.
           startupProbe:
             httpGet:

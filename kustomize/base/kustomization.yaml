@@ -1,5 +1,5 @@
 # A speaker on every node. It wants a Secret `memberlist` in its namespace and starts as soon as
-# there is one; overlays/dev makes it from a file. manifests/starling.yaml is this, built.
+# there is one; it assigns no IPs. manifests/starling.yaml is this, built.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: starling-system

@@ -96,6 +96,7 @@ settings:
   http: {kind: SECTION, wanted: a section}
   http.address: {kind: ADDRESS, wanted: an IP address, words: ['localhost']}
   http.hosts: {kind: NAMES, wanted: 'list of names'}
+  http.metricsOnly: {kind: WORD, wanted: 'true or false', words: ['0','1','false','n','no','off','on','true','y','yes']}
   http.port: {kind: INTEGER, wanted: 1 to 65535, min: 1, max: 65535}
   keyFile: {kind: TEXT, wanted: 'text'}
   kubernetes: {kind: SECTION, wanted: a section}

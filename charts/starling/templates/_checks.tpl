@@ -150,22 +150,22 @@
     {{- fail (printf "settings.kubernetes.metallbNamespace is %q, which is not the name of a namespace." .) }}
   {{- end }}
 {{- end }}
-{{- $netAdmin := or (.Values.connections).enabled (.Values.balance).enabled (.Values.ping).enabled }}
+{{- $netAdmin := include "starling.netAdmin" . }}
 {{- range $key, $value := $settings }}
   {{- if and $value (ne (toString $value) "off") (regexMatch `^connections(\.|$)` $key) (not $netAdmin) }}
-    {{- fail (printf "settings.%s needs connections.enabled=true, which grants NET_ADMIN." $key) }}
+    {{- fail (printf "settings.%s needs connections.enabled=true and netAdmin=true, which grant NET_ADMIN." $key) }}
   {{- end }}
 {{- end }}
 {{- if and (eq (include "starling.kubernetesSetting" (list . "balance") | lower) "true") (not $netAdmin) }}
-  {{- fail "settings.kubernetes.balance needs balance.enabled=true, which grants NET_ADMIN." }}
+  {{- fail "settings.kubernetes.balance needs balance.enabled=true and netAdmin=true, which grant NET_ADMIN." }}
 {{- end }}
 {{- range .Values.pools }}
   {{- if and .gateway (ne (toString .gateway) "none") (not $netAdmin) }}
-    {{- fail (printf "The gateway of the pool %s needs connections.enabled=true, which grants NET_ADMIN." .name) }}
+    {{- fail (printf "The gateway of the pool %s needs connections.enabled=true and netAdmin=true, which grant NET_ADMIN." .name) }}
   {{- end }}
 {{- end }}
 {{- if and (eq (include "starling.kubernetesSetting" (list . "ping") | lower) "true") (not $netAdmin) }}
-  {{- fail "settings.kubernetes.ping needs ping.enabled=true, which grants NET_ADMIN." }}
+  {{- fail "settings.kubernetes.ping needs ping.enabled=true and netAdmin=true, which grant NET_ADMIN." }}
 {{- end }}
 {{- if not (.Values.bgp).enabled }}
   {{- range $key, $value := $settings }}

@@ -78,3 +78,29 @@ rollingUpdate:
   {{- $paths = append $paths (clean .mountPath) }}
 {{- end }}
 {{- end }}
+
+{{/* Not empty if a feature is set to true. Takes the root context and the feature's name. */}}
+{{- define "starling.requires" -}}
+{{ if eq (toString (get (first .).Values (last .) | default dict).enabled) "true" }}true{{ end }}
+{{- end }}
+
+{{/* The features that are on where they work, with commas between them. */}}
+{{- define "starling.bestEffort" -}}
+{{- $features := list }}
+{{- range list "connections" "ping" }}
+  {{- if not (has "false" (list (toString $.Values.netAdmin) (toString (get $.Values . | default dict).enabled))) }}
+    {{- $features = append $features . }}
+  {{- end }}
+{{- end }}
+{{- join "," $features }}
+{{- end }}
+
+{{/* Not empty if the speakers get NET_ADMIN: it is allowed, and a feature uses it. */}}
+{{- define "starling.netAdmin" -}}
+{{- range list "connections" "balance" "ping" }}
+  {{- if and (include "starling.requires" (list $ .)) (eq (toString $.Values.netAdmin) "false") }}
+    {{- fail (printf "%s.enabled=true needs netAdmin=true." .) }}
+  {{- end }}
+{{- end }}
+{{- if or (include "starling.bestEffort" .) (.Values.balance).enabled }}true{{ end }}
+{{- end }}

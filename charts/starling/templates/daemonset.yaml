@@ -61,6 +61,9 @@ spec:
             {{- with .Values.restartGrace }}
             - {name: STARLING_RESTART_GRACE, value: {{ quote . }}}
             {{- end }}
+            {{- with include "starling.bestEffort" . }}
+            - {name: STARLING_BEST_EFFORT, value: {{ quote . }}}
+            {{- end }}
             {{- if .Values.assign }}
             - {name: STARLING_ASSIGN, value: "true"}
             {{- end }}
@@ -73,14 +76,14 @@ spec:
             {{- if (.Values.deadNodes).backends }}
             - {name: STARLING_DEAD_NODES_BACKENDS, value: "true"}
             {{- end }}
-            {{- if (.Values.connections).enabled }}
+            {{- if include "starling.requires" (list . "connections") }}
             - {name: STARLING_CONNECTIONS_DRAIN, value: 5m}
             - {name: STARLING_CONNECTIONS_RESET, value: "true"}
             {{- end }}
             {{- if (.Values.balance).enabled }}
             - {name: STARLING_BALANCE, value: "true"}
             {{- end }}
-            {{- if (.Values.ping).enabled }}
+            {{- if include "starling.requires" (list . "ping") }}
             - {name: STARLING_PING, value: "true"}
             {{- end }}
             {{- if not $key.existingSecret }}
@@ -91,6 +94,7 @@ spec:
             {{- end }}
             {{- if (.Values.monitoring).enabled }}
             - {name: STARLING_HTTP_ADDRESS, value: 0.0.0.0}
+            - {name: STARLING_HTTP_METRICS_ONLY, value: "true"}
             {{- end }}
             {{- if $ownFrr }}
             - {name: STARLING_FRR_SOCKETS, value: /run/starling-frr}
@@ -112,7 +116,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              add: [NET_RAW{{ if or (.Values.connections).enabled (.Values.balance).enabled (.Values.ping).enabled }}, NET_ADMIN{{ end }}]
+              add: [NET_RAW{{ if include "starling.netAdmin" . }}, NET_ADMIN{{ end }}]
           resources:
             {{- .Values.resources | default dict | toYaml | nindent 12 }}
           startupProbe:

@@ -32,7 +32,6 @@ automountServiceAccountToken: false
 - {apiGroups: [""], resources: [services], verbs: [get]}
 - {apiGroups: [""], resources: [services/status], verbs: [patch]}
 - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch]}
-- {apiGroups: [""], resources: [pods], verbs: [list, watch]}
 - {apiGroups: [cilium.io], resources: [ciliumloadbalancerippools], verbs: [list, watch]}
 `) }}
 {{- $counts := `- {apiGroups: [metallb.io], resources: [ipaddresspools/status], verbs: [patch]}` }}
@@ -41,6 +40,12 @@ automountServiceAccountToken: false
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, create, patch, delete]}
 %s
 ` $counts)) }}
+{{- end }}
+
+{{- if .Values.readPods }}
+{{- include "starling.role" (list . "ClusterRole" "starling-speaker-read-pods" `
+- {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+`) }}
 {{- end }}
 
 {{- $writeKey := printf `- {apiGroups: [""], resources: [secrets], resourceNames: [%q], verbs: [patch]}` $secret }}

@@ -15,10 +15,6 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get, list, watch]
-  # Nothing is assigned while a Pod of MetalLB's controller exists; it may be in another namespace.
-  - apiGroups: [""]
-    resources: [pods]
-    verbs: [list, watch]
   # Cilium's Services are adopted once it has no pool.
   - apiGroups: [cilium.io]
     resources: [ciliumloadbalancerippools]

@@ -1,5 +1,5 @@
-# Open connections survive a move of their IP, and those of a dead node are reset
-# (docs/guides/connections.md).
+# Requires kept connections (docs/guides/connections.md): a node that cannot keep them reports a
+# problem, where the base only has a note.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

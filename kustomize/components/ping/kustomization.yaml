@@ -1,4 +1,5 @@
-# The service IPs answer ping (docs/reference/kubernetes.md#ping).
+# Requires that the service IPs answer ping (docs/reference/kubernetes.md#ping): a node that cannot
+# answer reports a problem, where the base only has a note.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

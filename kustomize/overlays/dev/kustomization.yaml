@@ -1,4 +1,5 @@
-# The base, and the Secret from the file `secretkey` beside this one. Make that first:
+# The base, and the Secret from the file `secretkey` beside this one. It assigns no IPs; for that,
+# use ../key-file. Make the key first:
 #
 #   key=kustomize/overlays/dev/secretkey
 #   (umask 077; bin/starling keygen > $key.new) && test -s $key.new && mv $key.new $key

@@ -2,6 +2,7 @@ package dev.starling.speaker;
 
 import dev.starling.membership.KeyFile;
 import dev.starling.speaker.cli.Console;
+import dev.starling.speaker.cli.SharedContainer;
 import dev.starling.speaker.cli.Starling;
 import dev.starling.speaker.loop.SpeakerRun;
 import java.io.PrintWriter;
@@ -19,13 +20,16 @@ public final class Main {
   public static void main(String[] given) {
     // The image's `starling` is a #! line, so the kernel passes that file's path first.
     String[] arguments =
-        Boolean.getBoolean("starling.shebang") && given.length > 0
+        SharedContainer.isEntered() && given.length > 0
             ? Arrays.copyOfRange(given, 1, given.length)
             : given;
     boolean plugin = Boolean.getBoolean("starling.plugin");
     if (!plugin && arguments.length > 0 && arguments[0].equals("speaker")) {
       SpeakerRun.prepare();
     } else {
+      if (SharedContainer.isEntered()) {
+        SharedContainer.refusal().ifPresent(Main::refuse);
+      }
       // Reflection would generate classes for each record of a reply: a fifth of a command's time.
       System.setProperty("jdk.reflect.useNativeAccessorOnly", "true");
     }
@@ -38,6 +42,11 @@ public final class Main {
     Starling starling =
         new Starling(options -> new SpeakerRun(version).run(options), Main::keyFault, version);
     System.exit((plugin ? starling.asPlugin("kubectl") : starling).run(console, arguments));
+  }
+
+  private static void refuse(String why) {
+    System.err.println("starling: " + why);
+    System.exit(1);
   }
 
   private static @Nullable String keyFault(String text) {

@@ -201,6 +201,8 @@ public enum ProblemCode {
   GATEWAY_RULES_REFUSED(Topic.ADDRESSES, Severity.FAILURE),
 
   // Table: connections
+  /** Only a [note](#notes): on Kubernetes, connections are not kept, and no Pod is avoided. */
+  CONNECTIONS_OFF(Topic.CONNECTIONS, Severity.WARNING),
   /** Grant `CAP_NET_ADMIN`. */
   CONNECTIONS_NO_NET_ADMIN(Topic.CONNECTIONS, Severity.WARNING),
   /** Load the named kernel modules. */

@@ -75,6 +75,10 @@ final class ChartIT {
                                                  | generate-key bgp connections bfd
           {balance: {enabled: true}}             | assign generate-key balance
           {ping: {enabled: true}}                | assign generate-key ping
+          {netAdmin: false}                      | assign generate-key no-net-admin
+          {connections: {enabled: false}, ping: {enabled: false}} | assign generate-key no-net-admin
+          {readPods: true}                       | assign generate-key read-pods
+          {netAdmin: ~, readPods: ~}             | assign generate-key
           {connections: ~, balance: ~, ping: ~}  | assign generate-key
           {key: ~, bgp: ~, monitoring: ~, pools: ~, settings: ~} | assign generate-key
           """)
@@ -117,7 +121,8 @@ final class ChartIT {
             httpPort: 7474
             tolerations: [{operator: Exists}]
             nodeSelector: {edge: "yes"}
-            resources: {limits: {memory: 512Mi}}
+            resources: {limits: {memory: 768Mi}}
+            ping: {enabled: false}
             env: [{name: _JAVA_OPTIONS, value: -Xmx256m}]
             settings:
               http: {address: "::"}
@@ -134,7 +139,7 @@ final class ChartIT {
     JsonNode pod = PackageFiles.only(objects, "DaemonSet").at("/spec/template/spec");
     assertThat(pod.at("/containers/0/image").asText())
         .isEqualTo("images.example.com/starling:1.10");
-    assertThat(pod.at("/containers/0/resources/limits/memory").asText()).isEqualTo("512Mi");
+    assertThat(pod.at("/containers/0/resources/limits/memory").asText()).isEqualTo("768Mi");
     assertThat(pod.at("/containers/1/resources/requests/memory").asText()).isEqualTo("99Mi");
     assertThat(pod.at("/imagePullSecrets/0/name").asText()).isEqualTo("login");
     assertThat(pod.at("/nodeSelector/edge").asText()).isEqualTo("yes");
@@ -144,6 +149,7 @@ final class ChartIT {
         .isEqualTo(Map.of("gossip", "7947 7947", "pages", "7474 7474"));
     assertThat(PackageFiles.variables(objects))
         .containsEntry("_JAVA_OPTIONS", "-Xmx256m")
+        .containsEntry("STARLING_BEST_EFFORT", "connections")
         .containsEntry("STARLING_AUTO_ROTATE", "7d");
     assertThat(objects)
         .flatMap(object -> object.path("rules").findParents("resources"))
@@ -194,9 +200,12 @@ final class ChartIT {
           {bgp: {enabled: true, frrK8s: {namespace: a}}} | needs bgp.backend
           {bgp: {enabled: true, backend: frr-k8s}, settings: {bgp.listenPort: 1}} | does not work
           {settings: {bgp: {localAs: 1}}}                | needs bgp.enabled
-          {settings: {connections: {drain: 1m}}}         | needs connections.enabled
-          {settings: {kubernetes: {balance: true}}}      | needs balance.enabled
-          {settings: {kubernetes: {ping: true}}}         | needs ping.enabled
+          {netAdmin: false, settings: {connections: {drain: 1m}}}    | needs connections.enabled
+          {netAdmin: false, settings: {kubernetes: {balance: true}}} | needs balance.enabled
+          {netAdmin: false, settings: {kubernetes: {ping: true}}}    | needs ping.enabled
+          {netAdmin: false, balance: {enabled: true}}    | needs netAdmin=true
+          {netAdmin: false, ping: {enabled: true}}       | needs netAdmin=true
+          {ping: {enabled: always}}                      | auto
           {deadNodes: {enabled: true, namespaces: [a]}}  | covers all namespaces
           {settings: {kubernetes: {pools: []}}}          | Use the value `pools`
           {settings: {http.port: 80}}                    | Use the value `httpPort`

@@ -51,7 +51,11 @@ final class ComponentsIT {
                   "dead-nodes-all",
                   Map.of(
                       "STARLING_DEAD_NODES", "mark", "STARLING_DEAD_NODES_ALL_SERVICES", "true")),
-              Map.entry("expose-metrics", Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0")),
+              Map.entry(
+                  "expose-metrics",
+                  Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0", "STARLING_HTTP_METRICS_ONLY", "true")),
+              Map.entry("no-net-admin", Map.of()),
+              Map.entry("read-pods", Map.of()),
               Map.entry("frr-k8s", Map.of()),
               Map.entry("generate-key", Map.of("STARLING_GENERATE_KEY", "true")),
               Map.entry("monitoring", Map.of()),
@@ -92,6 +96,9 @@ final class ComponentsIT {
       List<JsonNode> objects = build(components);
 
       Map<String, String> variables = new TreeMap<>(Map.of("STARLING_RESTART_GRACE", "30s"));
+      if (!components.contains("no-net-admin")) {
+        variables.put("STARLING_BEST_EFFORT", "connections,ping");
+      }
       for (String component : components) {
         variables.putAll(VARIABLES.get(component));
         assertThat(objects)
@@ -119,16 +126,23 @@ final class ComponentsIT {
   }
 
   @Test
-  void onlyTheLoadBalancerOverlayAssignsOrGeneratesAKey() throws IOException {
+  void onlyTheCompleteOverlaysAssignAndNoneReadsAllPods() throws IOException {
     Files.writeString(copy.resolve("kustomize/overlays/dev/secretkey"), "a-key");
 
+    Files.writeString(copy.resolve("kustomize/overlays/key-file/secretkey"), "a-key");
     for (String overlay : PackageFiles.OVERLAYS) {
-      String objects = overlay(overlay).toString();
-      for (String word : List.of("STARLING_ASSIGN", "services/status", "STARLING_GENERATE_KEY")) {
-        assertThat(objects.contains(word))
+      List<JsonNode> objects = overlay(overlay);
+      for (String word : List.of("STARLING_ASSIGN", "services/status")) {
+        assertThat(objects.toString().contains(word))
             .as("%s in %s", word, overlay)
-            .isEqualTo(overlay.equals("load-balancer"));
+            .isEqualTo(Set.of("load-balancer", "key-file").contains(overlay));
       }
+      assertThat(objects.toString().contains("STARLING_GENERATE_KEY"))
+          .as(overlay)
+          .isEqualTo(overlay.equals("load-balancer"));
+      assertThat(objects)
+          .filteredOn(object -> object.path("kind").toString().contains("ClusterRole"))
+          .noneMatch(role -> role.toString().contains("pods"));
     }
   }
 

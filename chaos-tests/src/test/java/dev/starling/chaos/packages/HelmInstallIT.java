@@ -17,6 +17,7 @@ import dev.starling.chaos.kube.SpeakerImage;
 import dev.starling.chaos.links.Ping;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Plan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +121,8 @@ final class HelmInstallIT {
     String key = run(KEY);
     assertThat(key).isNotEmpty();
     usePlugin();
+    lookWithoutHarm();
+    stepAside();
 
     upgrade();
     assertThat(run(KEY)).isEqualTo(key);
@@ -183,6 +186,39 @@ final class HelmInstallIT {
     await().atMost(LIMIT).untilAsserted(this::checkPage);
   }
 
+  /** Commands in the speaker's container share its memory limit. */
+  private void lookWithoutHarm() throws IOException, InterruptedException {
+    String pod = run(PODS).lines().findFirst().orElseThrow();
+    String watch = " " + pod + " -- starling status --watch";
+    Outcome withoutInput = attempt(KUBECTL + "exec" + watch);
+    assertThat(withoutInput.error()).contains("--watch ends with its input");
+    assertThat(withoutInput.output()).isNotEmpty();
+
+    String each = "sleep 16 | timeout 15 " + KUBECTL + "exec -i" + watch + " >watch-$i 2>&1";
+    run("for i in $(seq 8); do " + each + " & done; wait");
+    assertThat(run("grep -l 'has room' watch-*").lines()).hasSize(4);
+
+    // The four watches would leave no room, had they outlived their kubectl.
+    await().atMost(LIMIT).untilAsserted(() -> run(KUBECTL + "exec " + pod + " -- starling status"));
+    assertThat(run(KUBECTL + "get " + pod + " -o jsonpath={..restartCount}")).isEqualTo("0");
+  }
+
+  /** A link of this name shows Calico's eBPF proxy, with which no connection can be kept. */
+  private void stepAside() throws IOException, InterruptedException {
+    Namespace node = requireNonNull(cluster).node("n1").setup().namespace();
+    node.ip("link add bpfin.cali type bridge");
+    for (String name : List.of("n1", "n2")) {
+      String cause = name.equals("n1") ? "connections_ebpf" : "connections_peer_unable";
+      JsonNode status = JSON.readTree(ask("status --json --via " + name, 0, cause));
+      assertThat(status.path("notes").toString()).contains(cause);
+      assertThat(status.path("problems")).isEmpty();
+    }
+    assertThat(ask("status --via n1", 0, "note ", "eBPF").lines())
+        .noneMatch(line -> line.startsWith("finding") && line.contains("connections"));
+    awaitServed();
+    node.ip("link delete bpfin.cali");
+  }
+
   /** Repeats a question: on a busy machine, a speaker may lose its lease for a moment. */
   private String ask(String command, int exitCode, String... words) {
     return await()
@@ -199,6 +235,7 @@ final class HelmInstallIT {
     JsonNode overview = JSON.readTree(clone.resolve("cluster.json").toFile());
     assertThat(overview.at("/pools/0/assignedIPv4").asInt()).as("%s", overview).isOne();
     assertThat(overview.at("/verdict/level").asText()).isIn("healthy", "warning");
+    assertThat(overview.findValues("notes")).as("each default works here").isEmpty();
     // A busy machine does starve the speakers. Any other finding is a false alarm.
     assertThat(overview.at("/verdict/findings"))
         .allSatisfy(finding -> assertThat(finding.path("cause").asText()).isEqualTo("cpu_starved"));
@@ -212,9 +249,16 @@ final class HelmInstallIT {
     assertThat(run(GENERATION)).as("a pool needs no rollout").isEqualTo(generation);
 
     List<String> pods = run(PODS).lines().toList();
-    run(KEEP + "--set settings.settle=2s");
+    run(KEEP + "--set settings.http.address=0.0.0.0,settings.http.metricsOnly=true");
     run(ROLLOUT);
     assertThat(run(PODS).lines()).hasSize(NODES).doesNotContainAnyElementsOf(pods);
+    String fromOutside = "curl http://" + Plan.ipv4Of("n1") + ":7473";
+    assertThat(run(fromOutside + "/metrics")).contains("starling_ip_owned");
+    assertThat(run(fromOutside + "/healthz")).isEqualTo("ok");
+    for (String path : List.of("/", "/status", "/api/cluster")) {
+      assertThat(attempt(fromOutside + path).error()).as(path).contains("403");
+    }
+    ask("status", 0, IP);
   }
 
   private void remove() throws IOException, InterruptedException {

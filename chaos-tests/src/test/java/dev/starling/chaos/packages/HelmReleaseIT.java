@@ -36,6 +36,9 @@ final class HelmReleaseIT extends PackageCase {
       "kubectl get -n starling-system ds/starling-speaker sa/starling-speaker cm/starling"
           + " secret/memberlist -o 'jsonpath={..metadata.uid} {..metadata.generation} {..data}'";
 
+  private static final String RIGHTS =
+      "kubectl get -n starling-system ds/starling-speaker -o 'jsonpath={..capabilities.add}'";
+
   @Override
   ControlPlaneSetup setup() {
     return ControlPlaneSetup.of(KubeNeeds.assumeNodes()).withControllers();
@@ -83,11 +86,14 @@ final class HelmReleaseIT extends PackageCase {
     run("kubectl -n starling-system patch secret memberlist -p 'data: {secretkey: a2V5}'");
     String before = run(STATE);
 
-    // The new templates get the old chart's defaults.
+    // The new templates get the old chart's defaults. Only the closed status replaces the Pods.
     assertThat(run(REUSE)).doesNotContain("ignoreExcludeLabel");
-    assertThat(run(STATE)).isEqualTo(before);
+    assertThat(run(STATE)).isEqualTo(before.replace(" 1 ", " 2 "));
+    assertThat(run(RIGHTS)).doesNotContain("NET_ADMIN");
+    // The new defaults replace the Pods, and nothing else.
     run(UPGRADE + FEATURES);
-    assertThat(run(STATE)).isEqualTo(before);
+    assertThat(run(STATE)).isEqualTo(before.replace(" 1 ", " 3 "));
+    assertThat(run(RIGHTS)).contains("NET_ADMIN");
     assertThat(attempt(REUSE + "--set nameOverride=edge").error()).contains("stop all speakers");
 
     String metallb = "settings.kubernetes.metallbNamespace=" + METALLB;
@@ -98,6 +104,7 @@ final class HelmReleaseIT extends PackageCase {
         .untilAsserted(() -> run("kubectl get ipaddresspools,l2advertisements" + speaker));
     assertThat(attempt("kubectl get secret bgp-password" + speaker).error()).contains("NotFound");
     assertThat(attempt("kubectl get secret memberlist" + speaker).error()).contains("Forbidden");
+    assertThat(attempt("kubectl get pods" + speaker).error()).contains("Forbidden");
 
     run("helm rollback lb 1");
     assertThat(run(STATE)).contains("a2V5");

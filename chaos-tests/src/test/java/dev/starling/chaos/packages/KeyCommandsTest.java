@@ -31,7 +31,7 @@ final class KeyCommandsTest {
   @BeforeEach
   void makeAClone() throws IOException {
     PackageFiles.copyKustomize(clone);
-    Files.writeString(key("dev"), OLD);
+    Files.writeString(key("key-file"), OLD);
     Files.deleteIfExists(key("auto-rotate"));
     shell = new UserShell(clone);
     shell.program("bin/image", "exit 0");
@@ -49,7 +49,7 @@ final class KeyCommandsTest {
 
       assertThat(calls()).as(block).noneMatch(call -> call.contains("apply"));
       assertThat(calls()).as(block).noneMatch(call -> call.contains("secret"));
-      assertThat(key("dev")).as(block).hasContent(OLD.strip());
+      assertThat(key("key-file")).as(block).hasContent(OLD.strip());
     }
   }
 
@@ -57,16 +57,16 @@ final class KeyCommandsTest {
   void theKeyGoesByWayOfAFileThatNobodyElseReads() throws IOException, InterruptedException {
     shell.program("bin/starling", "[[ $1 == keygen ]] && echo " + NEW);
     for (String block : blocks()) {
-      Files.writeString(key("dev"), OLD);
+      Files.writeString(key("key-file"), OLD);
 
       run(block);
 
       List<String> calls = calls();
       assertThat(calls).as(block).anyMatch(call -> call.contains("apply --server-side"));
       assertThat(calls).as(block).noneMatch(call -> call.contains(NEW));
-      if (block.contains("overlays/dev")) {
-        assertThat(key("dev")).as(block).hasContent(NEW);
-        assertThat(Files.getPosixFilePermissions(key("dev")))
+      if (block.contains("overlays/key-file")) {
+        assertThat(key("key-file")).as(block).hasContent(NEW);
+        assertThat(Files.getPosixFilePermissions(key("key-file")))
             .isEqualTo(PosixFilePermissions.fromString("rw-------"));
       }
       assertThat(key("auto-rotate")).as(block).doesNotExist();

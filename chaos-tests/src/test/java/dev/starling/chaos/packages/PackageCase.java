@@ -78,9 +78,11 @@ abstract class PackageCase {
     }
   }
 
-  /** Writes the file that the overlay {@code dev} makes the Secret from. */
+  /** Writes the files that two overlays make the Secret from. */
   void writeKey(String key) throws IOException {
-    Files.writeString(overlay("dev").resolve("secretkey"), key + "\n");
+    for (String name : List.of("dev", "key-file")) {
+      Files.writeString(overlay(name).resolve("secretkey"), key + "\n");
+    }
   }
 
   /** An overlay's folder in the copy. */

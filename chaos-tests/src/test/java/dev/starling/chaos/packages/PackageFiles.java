@@ -34,6 +34,7 @@ final class PackageFiles {
           "bgp-beside-metallb-controller",
           "bgp-bfd",
           "dev",
+          "key-file",
           "load-balancer",
           "monitoring");
 

@@ -111,6 +111,7 @@ final class PackageFilesTest {
           variable.path("name").asText(), variable.at("/valueFrom/fieldRef/fieldPath").asText());
     }
     assertThat(told.remove("STARLING_RESTART_GRACE")).as("the same on each node").isEmpty();
+    assertThat(told.remove("STARLING_BEST_EFFORT")).as("the same on each node").isEmpty();
     assertThat(told).isEqualTo(new TreeMap<>(ENVIRONMENT));
   }
 
@@ -194,6 +195,9 @@ final class PackageFilesTest {
     assertThat(pod.path("terminationGracePeriodSeconds").asDouble())
         .isGreaterThan(SHUTDOWN_SECONDS_MAX);
     assertThat(container().at("/resources/limits").has("cpu")).isFalse();
+    assertThat(container().at("/resources/requests/cpu").asText())
+        .as("a larger request preempts Pods on a full node")
+        .isEqualTo("100m");
     String limit = container().at("/resources/limits/memory").asText();
     assertThat(limit).endsWith("Mi");
     assertThat(Integer.parseInt(limit.substring(0, limit.length() - 2)))

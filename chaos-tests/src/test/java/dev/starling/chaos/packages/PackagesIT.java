@@ -35,6 +35,7 @@ final class PackagesIT extends PackageCase {
         "beside-metallb-controller",
         "bgp-beside-metallb-controller",
         "dev",
+        "key-file",
         "load-balancer",
         "monitoring"
       })
@@ -148,7 +149,7 @@ final class PackagesIT extends PackageCase {
     assertThat(container.path("env").findValuesAsText("name"))
         .contains("STARLING_NODE", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT")
         .contains("_JAVA_OPTIONS");
-    assertThat(container.at("/resources/limits/memory").asText()).isEqualTo("512Mi");
+    assertThat(container.at("/resources/limits/memory").asText()).isEqualTo("768Mi");
     assertThat(PackageFiles.ports(container))
         .containsEntry("gossip", "7946 7946")
         .containsEntry("pages", "7474 7474");
@@ -193,32 +194,32 @@ final class PackagesIT extends PackageCase {
 
   @Test
   void theKeyIsRotatedAsThePageSays() throws IOException, InterruptedException {
-    apply("dev");
+    apply("key-file");
     for (String key : List.of("b-first-new-key-6fK2", "c-second-new-key-9dQ7")) {
       type(KeyCommandsTest.rotation(), key);
 
       assertThat(secretKey().strip()).isEqualTo(key);
       assertThat(read(NAMESPACE, "secret/memberlist", "{.metadata.annotations}")).isEmpty();
     }
-    apply("dev");
+    apply("key-file");
     assertThat(secretKey().strip()).as("it stays").isEqualTo("c-second-new-key-9dQ7");
 
     writeKey("d-third-new-key-1xM5");
-    apply("dev");
+    apply("key-file");
 
     assertThat(secretKey().strip()).isEqualTo("d-third-new-key-1xM5");
   }
 
   @Test
   void aKeyThatAnotherHasWrittenIsReplacedAsThePageSays() throws IOException, InterruptedException {
-    apply("dev");
+    apply("key-file");
     String patch = "{\"stringData\":{\"secretkey\":\"e-leaders-key-7hT3\"}}";
     kubectl.run("patch", "secret", "memberlist", "--namespace=" + NAMESPACE, "--patch=" + patch);
 
     type(KeyCommandsTest.rotation(), "f-new-key-of-a-person-5pV8");
 
     assertThat(secretKey().strip()).isEqualTo("f-new-key-of-a-person-5pV8");
-    apply("dev");
+    apply("key-file");
   }
 
   @Test

@@ -41,8 +41,8 @@ final class PackagesOnNodesIT {
   private static final String FIRST_KEY = "zq3Wm9-LkT71vXb4_RpNe8sYh2cGdUo6AiJfKxMtQwE";
   private static final String SECOND_KEY = "Jt6Pw0-QmZ82xVc5_BsNf9uRi3dHeYo7LkWgAyCnTrM";
 
-  /** {@code CAP_NET_RAW} is number 13. */
-  private static final String NET_RAW_ONLY = "0000000000002000";
+  /** {@code CAP_NET_ADMIN} is number 12, and {@code CAP_NET_RAW} 13. */
+  private static final String NETWORK_ONLY = "0000000000003000";
 
   /** Ends on SIGTERM, which the first process of a container ignores unless it asks for it. */
   private static final String WELL =
@@ -80,13 +80,13 @@ final class PackagesOnNodesIT {
 
   @Test
   @Order(1)
-  void aSpeakerRunsOnEachNodeWithNothingButRawFrames() {
+  void aSpeakerRunsOnEachNodeWithOnlyItsTwoCapabilities() {
     for (String node : cluster.nodes().keySet()) {
       String pod = pod(node);
       String status = exec(pod, "cat", "/proc/1/status");
 
-      assertThat(status).containsPattern("CapEff:\\s+" + NET_RAW_ONLY);
-      assertThat(status).containsPattern("CapBnd:\\s+" + NET_RAW_ONLY);
+      assertThat(status).containsPattern("CapEff:\\s+" + NETWORK_ONLY);
+      assertThat(status).containsPattern("CapBnd:\\s+" + NETWORK_ONLY);
       assertThat(status).containsPattern("NoNewPrivs:\\s+1");
       assertThat(status).containsPattern("Seccomp:\\s+2");
       assertThat(exec(pod, "sh", "-c", "touch /etc/x 2>/dev/null || echo refused"))

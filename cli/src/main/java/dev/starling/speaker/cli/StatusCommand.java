@@ -32,6 +32,9 @@ import picocli.CommandLine.ParseResult;
 final class StatusCommand implements Command {
   private static final List<String> FORMATS = List.of("table", "json", NagiosLine.FORMAT);
 
+  /** Longer than a poll of a silent speaker and the rest after it. */
+  private static final Duration WATCH_PATIENCE = Duration.ofMinutes(1);
+
   private final SpeakerOption speaker;
 
   StatusCommand(DefaultFile defaultFile) {
@@ -172,6 +175,11 @@ final class StatusCommand implements Command {
       Console console) {
     Watch watch = new Watch(form, all, console.out());
     String said = "";
+    SharedContainer.Session session =
+        SharedContainer.isEntered()
+            ? new SharedContainer.Session(
+                System.in, WATCH_PATIENCE, () -> Runtime.getRuntime().halt(ExitCode.SOFTWARE))
+            : null;
     try {
       while (!console.out().checkError()) {
         long began = System.nanoTime();
@@ -191,6 +199,11 @@ final class StatusCommand implements Command {
         said = text;
         long tookMillis = (System.nanoTime() - began) / 1_000_000;
         Thread.sleep(Duration.ofMillis(Math.clamp(4 * tookMillis, 1_000L, 10_000L)));
+        if (session != null && !session.isOpen()) {
+          throw new Failure(
+              "in a container, --watch ends with its input; use 'kubectl exec -it', or"
+                  + " 'kubectl starling status --watch'");
+        }
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

@@ -95,8 +95,7 @@ public final class CapabilityCheck {
         "Add " + missing + " to securityContext.capabilities.add of the speaker's container";
     return switch (missing) {
       case SYS_NICE -> "Remove the setting realtime, and raise resources.requests.cpu instead.";
-      case NET_ADMIN ->
-          add + "; with Helm, set connections.enabled, balance.enabled or ping.enabled.";
+      case NET_ADMIN -> add + "; with Helm, set netAdmin=true.";
       default -> add + ".";
     };
   }

@@ -55,6 +55,12 @@ public final class ConnectionCheck {
     DrainCheck check = view.drainCheck();
     List<Problem> news = new ArrayList<>(check == null ? List.of() : check.problems());
     news.removeAll(own);
+    List<Problem> notes =
+        view.report().notes().stream()
+            .filter(it -> isOwnTopic(it.code()) && it.code() != ProblemCode.CONNECTIONS_OFF)
+            .toList();
+    news.removeAll(notes);
+    news.addAll(notes);
     // The verdict repeats the problems of this node in other words.
     boolean elsewhere = own.isEmpty() && news.isEmpty();
     for (Verdict.Finding each : view.cluster().verdict().findings()) {

@@ -102,7 +102,6 @@ public record Right(
         new Right(List.of("get"), "", "services", "", "", why, true),
         new Right(PATCH, "", "services/status", "", "", why, true),
         new Right(List.of("get", "list", "watch"), "", "namespaces", "", "", why, true),
-        new Right(READ, "", "pods", "", "", why, true),
         new Right(leases, "coordination.k8s.io", "leases", home, "", why, true),
         new Right(PATCH, METALLB, "ipaddresspools/status", metallb, "", why, false));
   }

@@ -35,6 +35,10 @@ final class KubeVip {
       draft.found("kube-vip", each.owner());
       usual = usual.and(new KubeVip(each, draft).convertInstance());
     }
+    if (draft.guides.contains("kube-vip")) {
+      // The speakers adopt its Services when they see that its Pods have gone.
+      draft.set(true, "readPods");
+    }
     noteSharing(draft);
     for (Workload each : draft.cluster.find(it -> it.image().endsWith("kube-vip-cloud-provider"))) {
       draft.found("kube-vip", each.owner());

@@ -44,7 +44,7 @@ class ManifestCommandTest {
     assertThat(pod)
         .contains("image=localhost/starling:dev", "drop=[ALL], add=[NET_RAW, NET_ADMIN]}")
         .doesNotContain("@", "secret", "configMap", "serviceAccountName", "name=starling,");
-    assertThat(daemonSet).contains("image: localhost/starling:dev").doesNotContain("NET_ADMIN");
+    assertThat(daemonSet).contains("image: localhost/starling:dev");
     assertThat(err.toString()).isEmpty();
   }
 

@@ -30,6 +30,7 @@ final class MigrationTest {
           - {name: pinned, addresses: [10.77.0.214, 10.77.0.230], autoAssign: false,
              interfaces: [eth0]}
         ignoreExcludeLabel: true
+        readPods: true
         """);
     assertThat(outcomes(example))
         .containsExactly(

@@ -7,6 +7,7 @@ import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.report.assignment.AssignmentProblems;
 import dev.starling.speaker.report.assignment.UnadvertisedServices;
+import dev.starling.speaker.report.assignment.UnassignedServices;
 import dev.starling.speaker.report.node.BindLinkProblems;
 import dev.starling.speaker.report.node.GraceFilter;
 import dev.starling.speaker.report.node.HostProbeMonitor;
@@ -15,6 +16,7 @@ import dev.starling.speaker.report.node.ProblemSource;
 import dev.starling.speaker.report.node.ProgressDeadline;
 import dev.starling.speaker.source.PlanSource;
 import java.net.InetAddress;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Pairs each diagnosis that keeps state, or may block, with a test of its inputs. */
@@ -64,6 +66,15 @@ final class ProblemWiring {
     var problems =
         new UnadvertisedServices(
             plans::allocatorStatus, plans::unadvertisedServices, System::nanoTime);
+    return new ProblemSource(problems, problems::isQuiet);
+  }
+
+  /** A speaker that assigns IPs has its allocator's findings instead. */
+  static ProblemSource ofUnassigned(PlanSource plans) {
+    var problems =
+        new UnassignedServices(
+            () -> plans.allocatorStatus() == null ? plans.withheldServices() : Map.of(),
+            System::nanoTime);
     return new ProblemSource(problems, problems::isQuiet);
   }
 }

@@ -7,6 +7,7 @@ import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Observers;
+import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.address.AddressWorker;
 import dev.starling.speaker.announce.bgp.BgpBackend;
@@ -49,6 +50,7 @@ import dev.starling.speaker.loop.NotificationDispatcher;
 import dev.starling.speaker.loop.SlowTimer;
 import dev.starling.speaker.loop.Watchdog;
 import dev.starling.speaker.plan.FilePlan;
+import dev.starling.speaker.report.node.BestEffortNotes;
 import dev.starling.speaker.report.node.NoteReporter;
 import dev.starling.speaker.report.node.ProblemMonitor;
 import dev.starling.speaker.report.node.ProblemSource;
@@ -208,7 +210,7 @@ final class RunningSpeaker {
             membership::activity, loop::transientState, config.settle(), System::nanoTime);
     bgpMonitor = new BgpMonitor(bgp::report, loop::isSettled);
     bgp.listen(_ -> bgpMonitor.logChanges());
-    problems = new ProblemMonitor(problemSources(config));
+    problems = new ProblemMonitor(problemSources(config), this::isNote);
     systemd =
         SystemdNotifier.of(
             System.getenv(),
@@ -297,7 +299,13 @@ final class RunningSpeaker {
         ProblemSource.published(deadNodes::problems),
         ProblemSource.published(() -> resets.status().problems()),
         ProblemWiring.ofAssignment(plans),
-        ProblemWiring.ofUnadvertised(plans));
+        ProblemWiring.ofUnadvertised(plans),
+        ProblemWiring.ofUnassigned(plans),
+        new ProblemSource(() -> BestEffortNotes.ofOptOut(inForce), () -> true));
+  }
+
+  private boolean isNote(Problem problem) {
+    return BestEffortNotes.isNote(problem, inForce, !loop.diagnosis().balance().isEmpty());
   }
 
   /**

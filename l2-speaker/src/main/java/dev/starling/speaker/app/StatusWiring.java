@@ -156,6 +156,7 @@ record StatusWiring(
     return new StatusAssembler(core.explained(obstacles))
         .process(identity.version(), uptimeMillis, Instant.now(), scheduling.get())
         .problems(problems.current())
+        .notes(problems.notes())
         .diagnosis(diagnosis)
         .reset(resets.status().counts())
         .applications(applications.status())

@@ -79,7 +79,7 @@ final class ConfigReader {
     String metallb = kubernetes == null ? null : kubernetes.metallbNamespace();
     BgpReader bgpReader = new BgpReader(Speakers.of(node, bind, peers, nodes), metallb);
     BgpSection bgp = bgpReader.read(file, frrSockets);
-    ConnectionSettings connections = ConnectionsReader.ofFile(file, variables);
+    ConnectionSettings connections = ConnectionsReader.ofFile(file, variables, !byFile);
     List<ServiceSettings> services =
         byFile ? new ServicesReader(nodes, hosts, bgpReader, connections).read(file) : List.of();
     Preference defaults =
@@ -338,6 +338,8 @@ final class ConfigReader {
         item.refuse("is not a host name", remedy);
       }
     }
-    return new SpeakerSettings.Http(socket, List.copyOf(names));
+    Boolean metricsOnly =
+        section.get(Settings.HTTP_METRICS_ONLY, variables, Variables.HTTP_METRICS_ONLY).flag();
+    return new SpeakerSettings.Http(socket, List.copyOf(names), Boolean.TRUE.equals(metricsOnly));
   }
 }

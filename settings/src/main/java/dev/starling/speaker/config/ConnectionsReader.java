@@ -4,16 +4,28 @@ import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.balance.Balance;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code connections}, of a service or of the whole file. */
 final class ConnectionsReader {
   private static final String KEY = "connections";
+  private static final ConnectionSettings BEST_EFFORT =
+      new ConnectionSettings(Duration.ofMinutes(5), true);
 
   private ConnectionsReader() {}
 
-  static ConnectionSettings ofFile(Section file, Variables variables) {
-    return read(file, ConnectionSettings.OFF, null, variables);
+  static ConnectionSettings ofFile(Section file, Variables variables, boolean kubernetes) {
+    boolean on = kubernetes && variables.isBestEffort(KEY);
+    return read(file, on ? BEST_EFFORT : ConnectionSettings.OFF, null, variables);
+  }
+
+  /** Whether the installation's default applies, and neither the file nor a variable says more. */
+  static boolean isBestEffort(Section file, Variables variables) {
+    return variables.isBestEffort(KEY)
+        && file.raw(KEY) == null
+        && Stream.of(Variables.CONNECTIONS_DRAIN, Variables.CONNECTIONS_RESET)
+            .allMatch(name -> variables.environment().getOrDefault(name, "").isBlank());
   }
 
   /** Returns what applies: each key of {@code parent}'s section, or else its default. */

@@ -50,15 +50,13 @@ final class KubernetesReader {
         isOn(section.get(Settings.DEAD_NODES_ALL, variables, Variables.DEAD_NODES_ALL));
     String own = namespace(section, namespace);
     String metallb = text(section.get(KubernetesSettings.METALLB_NAMESPACE));
-    var states =
-        new NodeStates(
-            section.isSet(KubernetesSettings.IGNORE_EXCLUDE_LABEL),
-            section.isSet(KubernetesSettings.NOT_READY),
-            section.isSet(KubernetesSettings.OUT_OF_SERVICE),
-            section.isSet(KubernetesSettings.CORDONED),
-            section.get(KubernetesSettings.CORDONED_LAST).flag());
     Value autoRotate =
         section.get(KubernetesSettings.AUTO_ROTATE, variables, Variables.AUTO_ROTATE);
+    Value ping = section.get(Settings.PING, variables, Variables.PING);
+    var bestEffort =
+        new KubernetesSection.BestEffort(
+            ConnectionsReader.isBestEffort(file, variables),
+            !ping.isPresent() && variables.isBestEffort("ping"));
     return new KubernetesSection(
         own,
         text(section.get(KubernetesSettings.KUBECONFIG)),
@@ -66,7 +64,7 @@ final class KubernetesReader {
         withDefault(section, KubernetesSettings.POD_SELECTOR),
         secret(section, generateKey),
         classes(section),
-        states,
+        nodeStates(section),
         text(section.get(KubernetesSettings.DRAIN_ANNOTATION)),
         excluded(section.get(KubernetesSettings.EXCLUDE_INTERFACES)),
         pools(section.get(KubernetesSettings.POOLS), routed, assign),
@@ -81,8 +79,18 @@ final class KubernetesReader {
         allServices,
         backends(section, variables, allServices),
         section.isSet(Settings.AVOID_DEAD_PODS),
-        isOn(section.get(Settings.PING, variables, Variables.PING)),
-        isOn(section.get(Settings.BALANCE_LOCAL, variables, Variables.BALANCE)));
+        isOn(ping) || bestEffort.ping(),
+        isOn(section.get(Settings.BALANCE_LOCAL, variables, Variables.BALANCE)),
+        bestEffort);
+  }
+
+  private static NodeStates nodeStates(Section section) {
+    return new NodeStates(
+        section.isSet(KubernetesSettings.IGNORE_EXCLUDE_LABEL),
+        section.isSet(KubernetesSettings.NOT_READY),
+        section.isSet(KubernetesSettings.OUT_OF_SERVICE),
+        section.isSet(KubernetesSettings.CORDONED),
+        section.get(KubernetesSettings.CORDONED_LAST).flag());
   }
 
   private static boolean backends(Section section, Variables variables, boolean allServices) {

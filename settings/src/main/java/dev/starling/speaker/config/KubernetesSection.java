@@ -40,7 +40,11 @@ public record KubernetesSection(
     boolean deadNodesBackends,
     boolean avoidDeadPods,
     boolean ping,
-    boolean balance) {
+    boolean balance,
+    BestEffort bestEffort) {
+  /** The features that are on only by the installation's default, so their obstacles are notes. */
+  public record BestEffort(boolean connections, boolean ping) {}
+
   /**
    * Which states of a Node count.
    *

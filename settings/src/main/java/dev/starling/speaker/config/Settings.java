@@ -183,11 +183,14 @@ public final class Settings {
           .fromVariable(Variables.CONNECTIONS_DRAIN, "0s")
           .doc(
               "How long [open connections](../guides/connections.md) stay with a node that has lost"
-                  + " their IP. Needs CAP_NET_ADMIN.");
+                  + " their IP. Needs CAP_NET_ADMIN. The chart and the manifests"
+                  + " [give 5m](kubernetes.md#best-effort-features).");
   static final Setting CONNECTIONS_RESET =
       ROWS.row("connections.reset", Kind.FLAG)
           .fromVariable(Variables.CONNECTIONS_RESET, "false")
-          .doc("Resets the connections of a dead node. Needs CAP_NET_ADMIN.");
+          .doc(
+              "Resets the connections of a dead node. Needs CAP_NET_ADMIN."
+                  + " The chart and the manifests turn it on.");
   static final Setting WITNESS =
       ROWS.row("witness", Kind.ADDRESSES, 1, 16)
           .otherwise("the default gateway of the link")
@@ -263,6 +266,10 @@ public final class Settings {
           .doc(
               "More host names for the [status page](../guides/status-page.md#host-names)."
                   + " IP addresses, `localhost` and the node's name always work.");
+  static final Setting HTTP_METRICS_ONLY =
+      ROWS.row("http.metricsOnly", Kind.FLAG)
+          .fromVariable(Variables.HTTP_METRICS_ONLY, "false")
+          .doc("Other hosts may read only `/metrics`, `/healthz` and `/readyz`.");
 
   static {
     ROWS.include(KubernetesSettings.ALL);
@@ -302,7 +309,9 @@ public final class Settings {
   static final Setting PING =
       ROWS.row("kubernetes.ping", Kind.FLAG)
           .fromVariable(Variables.PING, "false")
-          .doc("The service IPs [answer ping](kubernetes.md#ping). Needs CAP_NET_ADMIN.");
+          .doc(
+              "The service IPs [answer ping](kubernetes.md#ping). Needs CAP_NET_ADMIN."
+                  + " The chart and the manifests turn it on.");
 
   static final Setting BALANCE_LOCAL =
       ROWS.row("kubernetes.balance", Kind.FLAG)

@@ -73,7 +73,7 @@ public record SpeakerSettings(
       Duration stallGrace) {}
 
   /** The section {@code http}. Its hosts are in lower case and have no final dot. */
-  public record Http(InetSocketAddress address, List<String> hosts) {}
+  public record Http(InetSocketAddress address, List<String> hosts, boolean metricsOnly) {}
 
   /** Copies the lists. */
   public SpeakerSettings {

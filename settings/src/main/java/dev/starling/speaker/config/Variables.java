@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -22,6 +23,10 @@ public record Variables(Map<String, String> environment) {
   public static final String CONNECTIONS_RESET = "STARLING_CONNECTIONS_RESET";
   public static final String BALANCE = "STARLING_BALANCE";
   public static final String PING = "STARLING_PING";
+  public static final String HTTP_METRICS_ONLY = "STARLING_HTTP_METRICS_ONLY";
+
+  /** Lists the features that are on where they work, on Kubernetes: connections and ping. */
+  public static final String BEST_EFFORT = "STARLING_BEST_EFFORT";
 
   /** All variables above, which a support bundle may show. */
   public static final Set<String> DEFAULTS =
@@ -38,9 +43,16 @@ public record Variables(Map<String, String> environment) {
           CONNECTIONS_DRAIN,
           CONNECTIONS_RESET,
           BALANCE,
-          PING);
+          PING,
+          HTTP_METRICS_ONLY,
+          BEST_EFFORT);
 
   public static final Variables NONE = new Variables(Map.of());
+
+  boolean isBestEffort(String feature) {
+    return List.of(environment.getOrDefault(BEST_EFFORT, "").split("[,\\s]+", -1))
+        .contains(feature);
+  }
 
   /** Returns the name of the speakers' DaemonSet and ServiceAccount, which the chart can change. */
   public String daemonSet() {

@@ -47,8 +47,8 @@ spec:
           add: [NET_RAW, NET_ADMIN]
       # No CPU limit: a throttled speaker loses its lease.
       resources:
-        requests: {cpu: 250m, memory: 128Mi}
-        limits: {memory: 256Mi}
+        requests: {cpu: 100m, memory: 128Mi}
+        limits: {memory: 512Mi}
       # The probes test the speaker. A failed API server restarts nothing here.
       startupProbe:
         httpGet: {host: 127.0.0.1, port: pages, path: /healthz}

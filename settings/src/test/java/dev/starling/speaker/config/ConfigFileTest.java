@@ -51,7 +51,7 @@ class ConfigFileTest {
       restartGrace: 45s
       failbackDamping: false
       serviceProbes: false
-      http: {address: "::", port: 80, hosts: [lb.example.org]}
+      http: {address: "::", port: 80, hosts: [lb.example.org], metricsOnly: true}
       """;
 
   private static final String LEAST =

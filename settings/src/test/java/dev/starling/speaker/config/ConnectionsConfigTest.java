@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,32 @@ class ConnectionsConfigTest {
         .isEqualTo(ConnectionSettings.OFF);
     assertThat(AssignConfigTest.faults(file, Map.of("STARLING_CONNECTIONS_DRAIN", "5")).toString())
         .contains("STARLING_CONNECTIONS_DRAIN");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          kubernetes: {}                            | ''    | 300 | true  | true  | true
+          kubernetes: {}                            | 10m   | 600 | false | true  | true
+          kubernetes: {}, connections.drain: 1m     | ''    | 60  | false | true  | true
+          kubernetes: {ping: true}, connections: no | ''    | 0   | false | true  | false
+          kubernetes: {ping: false}                 | ''    | 300 | true  | false | false
+          """)
+  void aFeatureIsBestEffortUntilASettingNamesIt(
+      String keys, String drain, int seconds, boolean connections, boolean pings, boolean ping) {
+    var variables =
+        Map.of("STARLING_BEST_EFFORT", "connections,ping", "STARLING_CONNECTIONS_DRAIN", drain);
+
+    SpeakerSettings settings = AssignConfigTest.good("{keyFile: key, " + keys + "}", variables);
+
+    KubernetesSection kubernetes = Objects.requireNonNull(settings.kubernetes());
+    assertThat(settings.connections())
+        .isEqualTo(new ConnectionSettings(Duration.ofSeconds(seconds), seconds > 0));
+    assertThat(kubernetes.ping()).isEqualTo(pings);
+    assertThat(kubernetes.bestEffort())
+        .isEqualTo(new KubernetesSection.BestEffort(connections, ping));
   }
 
   @Test

@@ -54,6 +54,12 @@ final class ChartRelease {
     return installWith("--set=addresses={" + String.join(",", ranges) + "}", more);
   }
 
+  static String describe(List<String> values) {
+    return "The chart is installed with "
+        + (values.isEmpty() ? "its defaults" : String.join(", ", values))
+        + ".";
+  }
+
   /** The same with the pool and the peers of the manual's BGP example. */
   List<String> installWithBgp() {
     Path file = cache.resolve("values.yaml");

@@ -79,15 +79,24 @@ final class DeadNodeLab {
             layout.contains(Layout.VXLAN) ? PodNetwork.VXLAN : PodNetwork.ROUTED));
   }
 
-  /** Installs the chart with the README's values. */
+  /** Installs the chart with the README's values, and with marks if an ingress needs them. */
   void installChart() {
+    installChart(layout.contains(Layout.INGRESS));
+  }
+
+  void installChart(boolean marks) {
     ControlPlane plane = lab.cluster().plane();
     Path home = plane.setup().tools().home();
     String helm = Command.run(List.of(home.resolve("chaos-tests/kube/helm").toString(), "4"));
     var release = new ChartRelease(plane, Path.of(helm, "helm"));
     List<String> pool = List.of(lab.plan().ipv4(), lab.balancedIp(), lab.plan().ipv6());
     // The rounds cut the power of the same nodes again and again.
-    var _ = release.install(pool, "settings.failbackDamping=false");
+    var _ =
+        release.install(
+            pool,
+            "settings.failbackDamping=false",
+            "deadNodes.enabled=" + marks,
+            "deadNodes.backends=" + marks);
   }
 
   /** Waits for the speakers, and creates the workload. No Service has an annotation. */

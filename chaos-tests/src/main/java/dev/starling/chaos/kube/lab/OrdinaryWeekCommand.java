@@ -22,7 +22,7 @@ public final class OrdinaryWeekCommand {
     Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
     System.out.println("Starting a Kubernetes with an imitation of Calico on this machine.");
     try (var week = new OrdinaryWeek(KubeLabSetup.find(home), Path.of(helm))) {
-      System.out.println("The chart is installed with " + String.join(", ", week.install()) + ".");
+      System.out.println(ChartRelease.describe(week.install()));
       boolean met = true;
       for (Supplier<WeekEvent> each : week.events()) {
         WeekEvent event = each.get();

@@ -215,7 +215,7 @@ final class PlannedWork implements AutoCloseable {
 
   /** Runs each kind of work, and returns whether the client noticed none of it. */
   boolean measure(int runs, Consumer<String> say) {
-    say.accept("The chart is installed with " + String.join(" and ", install()) + ".");
+    say.accept(ChartRelease.describe(install()));
     say.accept(
         "The client opens a connection to each of %s every %s ms."
             .formatted(policies.keySet(), RequestClient.SLOW.intervalMillis()));

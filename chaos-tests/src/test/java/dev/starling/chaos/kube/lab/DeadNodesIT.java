@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Avoiding and marking on real kubelets, with the README's install and Kubernetes' default of 50 s.
+ * Avoiding and marking on real kubelets, with the chart's marks and Kubernetes' default of 50 s.
  * The power cut is last: it is final.
  */
 @Steps
@@ -67,7 +67,7 @@ class DeadNodesIT {
     lab = DeadNodeLab.start(KubeLabSetup.find(Needs.home()), LAYOUT);
     started = lab;
     marking = new DeadNodeLab(lab, LAYOUT);
-    marking.installChart();
+    marking.installChart(/* marks= */ true);
     // The speakers have not started yet, and so have not reviewed their rights.
     lab.kubectl().run("delete", "clusterrolebinding", ROLE);
     lab.kubectl()

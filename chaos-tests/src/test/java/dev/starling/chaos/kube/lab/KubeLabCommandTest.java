@@ -24,11 +24,10 @@ class KubeLabCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"README.md", "docs/getting-started/kubernetes.md"})
-  void thePowerCutIsMeasuredWithTheValuesThatANewUserSets(String page) throws IOException {
+  void thePowerCutIsMeasuredWithTheChartsDefaults(String page) throws IOException {
     String text = Files.readString(Path.of("..", page));
 
-    assertThat(ChartRelease.valuesIn(text))
-        .contains("connections.enabled=true", "deadNodes.enabled=true");
+    assertThat(ChartRelease.valuesIn(text)).isEmpty();
   }
 
   @ParameterizedTest

@@ -134,6 +134,17 @@ class KubeSpeakersIT extends SpeakersCase {
     watch.briefOverlap().nothingLost().takenOverWithoutGrace(owner).clientEndsAt(owner);
   }
 
+  @Test
+  @Tag("long")
+  void aServiceThatNoAllocatorAnswersIsAFinding() {
+    undo.add(() -> cluster.removeServices("unanswered"));
+
+    cluster.addServiceToAssign("unanswered", "SingleStack", "{}");
+
+    awaitPage(heir, "/api/cluster", "No allocator has given an IP to Service default/unanswered");
+    assertThat(Ledger.page(lab, heir, "/api/cluster")).contains("\"level\":\"warning\"");
+  }
+
   /** The heir is alone with the client. Only the Service's annotation keeps it silent. */
   @Test
   void aServiceThatIsToBeUniqueIsSilentWhereTheMajorityIsNot() {

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 class PlannedWorkTest {
   @Test
   void theLabInstallsWithTheValuesOfTheReadme() throws IOException {
-    assertThat(ChartRelease.valuesIn(Files.readString(Path.of("../README.md"))))
-        .contains("connections.enabled=true");
+    assertThat(ChartRelease.valuesIn(Files.readString(Path.of("../README.md")))).isEmpty();
     String readme =
         """
         helm install starling charts/starling --set image.tag=1 \\

@@ -69,13 +69,14 @@ final class ConnectionWait {
     // The node does not know that a peer's kernel refuses the rules.
     var refusals =
         before.nodes().stream()
-            .flatMap(it -> it.reported().problems().stream())
+            .flatMap(it -> it.reported().obstacles())
             .filter(it -> it.code() == ProblemCode.CONNECTIONS_RULES_REFUSED);
-    return Stream.concat(node.entry().reported().problems().stream(), refusals)
+    return Stream.concat(node.entry().reported().obstacles(), refusals)
         .filter(
             it ->
                 it.concernsConnections()
                     && !MoveRisks.isOfTheCheck(it.code())
+                    && it.code() != ProblemCode.CONNECTIONS_OFF
                     && it.code() != ProblemCode.CONNECTIONS_LIST_FULL)
         .map(it -> it.message() + ". Remedy: " + it.remedy())
         .findFirst();

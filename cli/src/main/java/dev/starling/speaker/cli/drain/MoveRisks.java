@@ -13,14 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds why a move from a node may break connections. Each risk is a sentence. */
 final class MoveRisks {
-  /** These concern {@code reset}, or connections that are not open yet. */
+  /** These concern {@code reset}, connections that are not open yet, or only a default. */
   private static final Set<ProblemCode> HARMLESS =
-      Set.of(ProblemCode.CONNECTIONS_LIST_FULL, ProblemCode.CONNECTIONS_TABLE_FULL);
+      Set.of(
+          ProblemCode.CONNECTIONS_LIST_FULL,
+          ProblemCode.CONNECTIONS_TABLE_FULL,
+          ProblemCode.CONNECTIONS_OFF);
 
   private static final Set<ProblemCode> OF_PATHS =
       Set.of(ProblemCode.CONNECTIONS_OUTPUT_FILTERED, ProblemCode.CONNECTIONS_PATH_FAILED);
@@ -121,7 +123,8 @@ final class MoveRisks {
     for (ClusterStatus.Node each : cluster.nodes()) {
       boolean own = each.name().equals(name);
       if (own || successors.contains(each.name())) {
-        Stream.concat(each.reported().problems().stream(), each.reported().warnings().stream())
+        each.reported()
+            .obstacles()
             .filter(it -> it.concernsConnections() && !HARMLESS.contains(it.code()))
             .filter(it -> !OF_PATHS.contains(it.code()) || (!own && isOfThirdNode(it)))
             .forEach(it -> risks.add(sentence(each.name(), it)));

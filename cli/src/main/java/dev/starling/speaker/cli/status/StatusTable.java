@@ -134,15 +134,10 @@ public final class StatusTable {
     String why = state.why().isEmpty() ? "" : " (" + state.why() + ")";
     line("node", status.node() + ", starling " + status.version());
     line("state", state.name() + " for " + age(state.ageMillis()) + why);
-    for (var problem : status.problems().stream().filter(told.negate()).toList()) {
-      line("problem", problem.message());
-      line("  remedy", problem.remedy());
-    }
+    problems("problem", status.problems().stream().filter(told.negate()).toList());
     refusal(status.config());
-    for (var warning : status.warnings().stream().filter(told.negate()).toList()) {
-      line("warning", warning.message());
-      line("  remedy", warning.remedy());
-    }
+    problems("warning", status.warnings().stream().filter(told.negate()).toList());
+    problems("note", status.notes());
     line(
         "view",
         view == null
@@ -185,6 +180,13 @@ public final class StatusTable {
     }
     if (status.assignment() != null) {
       new AssignmentTables(status.assignment()).summary(this::line);
+    }
+  }
+
+  private void problems(String kind, List<Problem> problems) {
+    for (Problem problem : problems) {
+      line(kind, problem.message());
+      line("  remedy", problem.remedy());
     }
   }
 

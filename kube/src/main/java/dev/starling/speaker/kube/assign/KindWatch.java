@@ -78,11 +78,8 @@ final class KindWatch<T> implements ObjectSink<T> {
 
   /** Returns why the objects are not completely known, as a clause; empty if they are. */
   String problem() {
-    KindStatus status = reflector.status();
-    String error = status.lastError();
-    boolean failing =
-        status.state() == KindStatus.State.LOST || status.state() == KindStatus.State.STARTING;
-    if (failing && error != null) {
+    String error = error();
+    if (error != null) {
       return Refusals.lacksRight(error)
           ? "the speaker may not list and watch " + kind + "; " + Refusals.ADVICE
           : failing(kind, error);
@@ -91,6 +88,19 @@ final class KindWatch<T> implements ObjectSink<T> {
       return incomplete(kind);
     }
     return store.isListed() ? "" : Assigner.LOADING;
+  }
+
+  /** Whether the speaker lacks the right for this watch. */
+  boolean isForbidden() {
+    String error = error();
+    return error != null && Refusals.lacksRight(error);
+  }
+
+  private @Nullable String error() {
+    KindStatus status = reflector.status();
+    boolean failing =
+        status.state() == KindStatus.State.LOST || status.state() == KindStatus.State.STARTING;
+    return failing ? status.lastError() : null;
   }
 
   static String failing(String kind, String error) {

@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.assign;
 
 import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.ipam.Input;
+import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Service;
 import dev.starling.speaker.kube.KubeResource;
@@ -35,6 +36,9 @@ final class OtherBalancers {
   private final Map<Origin, List<KindWatch<ObjectName>>> watches = new EnumMap<>(Origin.class);
   private @Nullable Map<Origin, String> sent;
 
+  /** Whether a Service with kube-vip's mark has appeared that no speaker has adopted before. */
+  private boolean awaitsAdoption;
+
   OtherBalancers(
       List<String> classes, Function<KubeResource<ObjectName>, KindWatch<ObjectName>> open) {
     this.classes = classes;
@@ -45,6 +49,8 @@ final class OtherBalancers {
     for (Origin origin : Origin.values()) {
       if (origin.markOn(service) != null && classes.contains(service.spec().loadBalancerClass())) {
         watches.computeIfAbsent(origin, _ -> resources(origin).map(open).toList());
+        awaitsAdoption |=
+            origin == Origin.KUBE_VIP && !service.annotations().containsKey(Annotations.ORIGIN);
       }
     }
   }
@@ -90,8 +96,15 @@ final class OtherBalancers {
   }
 
   /** Returns evidence that the load balancer runs, or an empty string. A failing watch counts. */
-  private static String signOfLife(Origin origin, KindWatch<ObjectName> watch) {
+  private String signOfLife(Origin origin, KindWatch<ObjectName> watch) {
     watch.takeNews();
+    if (origin == Origin.KUBE_VIP && watch.isForbidden()) {
+      // Only a migration needs the right. An earlier adoption shows that kube-vip has gone.
+      return awaitsAdoption
+          ? "the speaker may not read the Pods to see whether kube-vip runs; "
+              + Refusals.PODS_ADVICE
+          : "";
+    }
     return watch.objects().stream()
         .min(Comparator.naturalOrder())
         .map(

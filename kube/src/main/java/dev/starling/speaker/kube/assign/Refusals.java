@@ -5,6 +5,7 @@ import dev.starling.speaker.kube.inputs.ApiStatus;
 /** Interprets the API server's refusals. */
 final class Refusals {
   static final String ADVICE = "apply the rights of kustomize/components/assign";
+  static final String PODS_ADVICE = "set the chart's readPods=true, or add the component read-pods";
 
   private Refusals() {}
 

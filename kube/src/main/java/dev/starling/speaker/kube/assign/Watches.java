@@ -5,7 +5,6 @@ import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeResource;
-import dev.starling.speaker.kube.assign.json.ControllerPodReader;
 import dev.starling.speaker.kube.assign.json.LoadBalancerReader;
 import dev.starling.speaker.kube.assign.json.NamespaceReader;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
@@ -13,7 +12,6 @@ import dev.starling.speaker.kube.assign.json.PoolSpecReader;
 import dev.starling.speaker.kube.assign.json.PoolValidator;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.store.HeapShare;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -35,7 +33,7 @@ final class Watches {
   private final AssignOptions options;
   private final ReentrantLock lock;
   private final Runnable wakeUp;
-  private final List<KindWatch<ObjectName>> controllers = new ArrayList<>();
+  private final MetalLbControllers controllers;
   private final OtherBalancers others;
   private final KindWatch<SortedMap<String, String>> namespaces;
 
@@ -62,18 +60,16 @@ final class Watches {
     this.options = options;
     this.lock = lock;
     this.wakeUp = wakeUp;
-    others = new OtherBalancers(options.loadBalancerClasses(), kind -> open(kind, PODS_BYTES));
-    for (String selector : ControllerPodReader.SELECTORS) {
-      var reader =
-          new ControllerPodReader(
-              options.loadBalancerClasses(), options.namespace(), options.metallbNamespace());
-      controllers.add(
-          open(KubeResource.labelled("pods", "/api/v1/pods", selector, reader), PODS_BYTES));
-    }
+    others = new OtherBalancers(options.loadBalancerClasses(), this::openSmall);
+    controllers = new MetalLbControllers(options, this::openSmall);
     namespaces =
         open(
             KubeResource.all("namespaces", "/api/v1/namespaces", new NamespaceReader()),
             NAMESPACES_BYTES);
+  }
+
+  private <T> KindWatch<T> openSmall(KubeResource<T> resource) {
+    return open(resource, PODS_BYTES);
   }
 
   private <T> KindWatch<T> open(KubeResource<T> resource, long bytesMax) {
@@ -136,7 +132,7 @@ final class Watches {
   }
 
   /** Returns the first problem, and prefers one that will not pass by itself. */
-  private static String firstOf(String... problems) {
+  static String firstOf(String... problems) {
     return Stream.of(problems)
         .filter(problem -> !problem.isEmpty())
         .min(Comparator.comparing(Assigner::isTransient))
@@ -144,21 +140,11 @@ final class Watches {
   }
 
   private String followControllers() {
-    String problem = "";
-    boolean news = false;
-    waitsForMetallb = false;
-    for (KindWatch<ObjectName> watch : controllers) {
-      news |= watch.takeNews().any();
-      String found =
-          watch.objects().stream()
-              .findFirst()
-              .map(pod -> "MetalLB's controller runs as the Pod " + pod)
-              .orElse("");
-      problem = firstOf(problem, watch.problem(), found);
-      waitsForMetallb |= !found.isEmpty() && problem.equals(found);
-    }
+    MetalLbControllers.State state = controllers.follow();
+    String problem = state.problem();
+    waitsForMetallb = state.runs();
     // Relist the Services after any change: a controller Pod may have run briefly.
-    if (services != null && (news || !problem.isEmpty())) {
+    if (services != null && (state.news() || !problem.isEmpty())) {
       services.close();
       services = null;
     }
@@ -235,7 +221,7 @@ final class Watches {
   }
 
   void close() {
-    controllers.forEach(KindWatch::close);
+    controllers.close();
     namespaces.close();
     others.close();
     if (services != null) {

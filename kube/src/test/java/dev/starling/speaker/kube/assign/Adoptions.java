@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Cases of {@link AssignerIT} with Services as kube-vip and Cilium leave them. */
+/** Cases of {@link AssignerIT} with Services as other load balancers leave them. */
 record Adoptions(AssignCluster cluster, Callable<TestSpeaker> leader) {
   private static final String PODS = "/api/v1/namespaces/kube-system/pods";
   private static final String CILIUM_POOLS = "/apis/cilium.io/v2/ciliumloadbalancerippools";
@@ -35,18 +35,56 @@ record Adoptions(AssignCluster cluster, Callable<TestSpeaker> leader) {
     }
     cluster.server.delete(SERVICES + "/vip81");
     Service deleted = cluster.service("vip81");
-    leader.call();
-    assertThat(cluster.awaitEvent("vip81", "OtherAllocator")).contains("kube-system/for-services");
+    try (TestSpeaker _ = leader.call()) {
+      assertThat(cluster.awaitEvent("vip81", "OtherAllocator")).contains("read-pods");
+    }
+    cluster.server.delete("/api/v1/namespaces/shop/events");
+    cluster.apply(AssignCluster.POD_RIGHTS);
+    TestSpeaker speaker = leader.call();
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(cluster.awaitEvent("vip81", "OtherAllocator"))
+                    .contains("kube-system/for-services"));
     assertThat(cluster.service("vip81")).isEqualTo(deleted);
 
     cluster.server.delete(PODS + "/for-services");
     awaitOrigin("vip80", "kube-vip 192.0.2.15");
+    await().until(() -> !cluster.get(SERVICES).contains("vip81"));
+
+    // An adopted Service no longer needs the right, although it keeps its mark.
+    speaker.close();
+    for (String kind : List.of("clusterrolebindings", "clusterroles")) {
+      cluster.server.delete(
+          "/apis/rbac.authorization.k8s.io/v1/" + kind + "/starling-speaker-read-pods");
+    }
+    leader.call();
     for (int port : List.of(81, 80)) {
       cluster.server.delete(SERVICES + "?fieldSelector=metadata.name%3Dvip" + port);
       await().until(() -> !cluster.get(SERVICES).contains("vip" + port));
       cluster.createService("vip" + port, "", port, FIELD);
       cluster.awaitIps("vip" + port, "192.0.2.15");
     }
+  }
+
+  void fromMetalLbElsewhere() throws Exception {
+    String slices = "/apis/discovery.k8s.io/v1/namespaces/%s/endpointslices";
+    String slice =
+        """
+        {'metadata':{'name':'a','labels':{'kubernetes.io/service-name':'metallb-webhook-service'}},
+         'addressType':'IPv4','endpoints':[{'addresses':['10.1.0.1'],'conditions':{'ready':false}}]}
+        """;
+    cluster.server.create(slices.formatted("elsewhere"), slice);
+    cluster.server.create(slices.formatted("kube-system"), slice);
+    cluster.createService("waits");
+
+    TestSpeaker speaker = leader.call();
+    speaker.awaitWaiting("MetalLB's controller runs in the namespace kube-system", "read-pods");
+    assertThat(speaker.assigner.status().metallbRuns()).isTrue();
+    assertThat(cluster.ips("waits")).isEmpty();
+
+    cluster.server.patch(slices.formatted("kube-system") + "/a", "{'endpoints':[]}");
+    cluster.awaitIps("waits", "192.0.2.10");
   }
 
   void fromCilium() throws Exception {

@@ -36,6 +36,7 @@ final class AssignCluster {
   static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/" + HOME + "/leases";
   static final Path BASE_RIGHTS = Path.of("../kustomize/base/rbac.yaml");
   static final Path ASSIGN_RIGHTS = Path.of("../kustomize/components/assign/rbac.yaml");
+  static final Path POD_RIGHTS = Path.of("../kustomize/components/read-pods/rbac.yaml");
 
   private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
   private static final Path CRDS =

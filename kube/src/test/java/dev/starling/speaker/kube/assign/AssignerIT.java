@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("kubernetes")
 @Tag("light")
 class AssignerIT {
-  private static final String PODS = "/api/v1/namespaces/kube-system/pods";
+  private static final String PODS = "/api/v1/namespaces/" + AssignCluster.HOME + "/pods";
   private static final String SHARED = "'metallb.io/allow-shared-ip':'web'";
   private static final Pattern REFUSAL = Pattern.compile("cannot (\\w+) resource \"([\\w/]+)\"");
 
@@ -128,8 +128,7 @@ class AssignerIT {
     TestSpeaker speaker = launch(access, Role.LEADER, UnaryOperator.identity());
     speaker.awaitWaiting("may not list and watch", "kustomize/components/assign");
 
-    Set<String> refused =
-        new TreeSet<>(List.of("list pods", "watch pods", "list namespaces", "watch namespaces"));
+    Set<String> refused = new TreeSet<>(List.of("list namespaces", "watch namespaces"));
     refused.addAll(List.of("list ciliumloadbalancerippools", "watch ciliumloadbalancerippools"));
     try (var api = new ApiConnection(access, AssignCluster.TIMES)) {
       for (Request request : everyRequest(cluster.service("first"))) {
@@ -365,7 +364,7 @@ class AssignerIT {
          'spec':{'containers':[{'name':'controller','image':'none'}]}}
         """
             .formatted(labels));
-    speaker.awaitWaiting("MetalLB's controller", "kube-system/controller");
+    speaker.awaitWaiting("MetalLB's controller", AssignCluster.HOME + "/controller");
     assertThat(speaker.assigner.status().metallbRuns()).isTrue();
     cluster.createService("ours");
     cluster.createService("theirs");
@@ -380,6 +379,11 @@ class AssignerIT {
     cluster.server.patch(PODS + "/controller", "{'metadata':{'finalizers':null}}");
     cluster.awaitIps("ours", "192.0.2.11");
     assertThat(cluster.ips("theirs")).containsExactly("192.0.2.10");
+  }
+
+  @Test
+  void theEndpointsOfItsWebhookRevealAControllerInAnotherNamespace() throws Exception {
+    adoptions().fromMetalLbElsewhere();
   }
 
   @Test

@@ -294,7 +294,7 @@ final class GatewayKeeper implements AutoCloseable {
         ? ProblemCode.GATEWAY_RULES_REFUSED.of(
             "The speaker lacks CAP_NET_ADMIN, which the setting gateway needs.",
             host.kubernetes()
-                ? "Grant it; with Helm, set connections.enabled."
+                ? "Grant it; with Helm, set netAdmin=true."
                 : "Grant it, and restart the speaker.")
         : ProblemCode.GATEWAY_RULES_REFUSED.of(
             "The kernel refuses the rules for the setting gateway: " + e.getMessage() + ".",

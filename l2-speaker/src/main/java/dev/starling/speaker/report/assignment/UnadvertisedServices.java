@@ -4,21 +4,17 @@ import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reports on the leader the Services whose IP no advertisement selects. For one thread. */
 public final class UnadvertisedServices implements Supplier<List<Problem>> {
-  private static final int NAMES_MAX = 5;
-
   private final Supplier<@Nullable AllocatorStatus> allocator;
   private final Supplier<List<String>> services;
   private final LongSupplier clock;
-  private Map<String, Long> sinceNanos = Map.of();
+  private final LastingServices timer = new LastingServices();
 
   /** {@code allocator} returns null while the speaker does not assign. */
   public UnadvertisedServices(
@@ -33,16 +29,7 @@ public final class UnadvertisedServices implements Supplier<List<Problem>> {
   /** Returns one problem for all Services that have lacked an advertisement for ten seconds. */
   @Override
   public List<Problem> get() {
-    List<String> found = find();
-    long now = clock.getAsLong();
-    Map<String, Long> since = new HashMap<>();
-    found.forEach(name -> since.put(name, sinceNanos.getOrDefault(name, now)));
-    sinceNanos = since;
-    List<String> lasting =
-        found.stream()
-            .filter(
-                name -> now - since.getOrDefault(name, now) >= AssignmentProblems.DELAY.toNanos())
-            .toList();
+    List<String> lasting = timer.of(find(), clock.getAsLong());
     return lasting.isEmpty() ? List.of() : List.of(problem(lasting));
   }
 
@@ -57,12 +44,9 @@ public final class UnadvertisedServices implements Supplier<List<Problem>> {
   }
 
   private static Problem problem(List<String> services) {
-    int more = services.size() - NAMES_MAX;
     return ProblemCode.SERVICE_UNADVERTISED.of(
         "No advertisement selects "
-            + (services.size() == 1 ? "Service " : "the Services ")
-            + String.join(", ", services.stream().limit(NAMES_MAX).toList())
-            + (more > 0 ? " and " + more + " more" : "")
+            + LastingServices.named(services)
             + ", so no node announces "
             + (services.size() == 1 ? "its IP." : "their IPs."),
         "Create an L2Advertisement (with BGP, a BGPAdvertisement) in the namespace of the"

@@ -1,15 +1,19 @@
 package dev.starling.speaker.report.node;
 
 import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.loop.SlowTimer;
 import dev.starling.speaker.serve.log.ProblemLog;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +39,8 @@ public final class ProblemMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("dev.starling.speaker");
 
   private final List<ProblemSource> sources;
+  private final Predicate<Problem> isNote;
+  private final Set<ProblemCode> noted = EnumSet.noneOf(ProblemCode.class);
   private final ProblemLog log = new ProblemLog(LOG);
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("problems").factory());
@@ -42,14 +48,16 @@ public final class ProblemMonitor implements AutoCloseable {
   private boolean failureLogged;
   private volatile long polledNanos = System.nanoTime() - FRESH_NANOS;
   private volatile List<Problem> current = List.of();
+  private volatile List<Problem> notes = List.of();
   private boolean running;
   private int quietTicks;
 
   /** Whether the last poll left nothing to time or to log. */
   private volatile boolean atRest;
 
-  /** Creates a monitor that has not started. */
-  public ProblemMonitor(List<ProblemSource> sources) {
+  /** Creates a monitor that has not started. {@code isNote} selects what is no fault. */
+  public ProblemMonitor(List<ProblemSource> sources, Predicate<Problem> isNote) {
+    this.isNote = isNote;
     this.sources = List.copyOf(sources);
   }
 
@@ -97,6 +105,11 @@ public final class ProblemMonitor implements AutoCloseable {
     return current;
   }
 
+  /** Returns the notes of the last poll. */
+  public List<Problem> notes() {
+    return notes;
+  }
+
   @Override
   public synchronized void close() {
     running = false;
@@ -132,9 +145,20 @@ public final class ProblemMonitor implements AutoCloseable {
         }
       }
     }
+    notes = merged.stream().filter(isNote).toList();
+    merged.removeAll(notes);
+    notes.stream().filter(note -> noted.add(note.code())).forEach(ProblemMonitor::logNote);
     current = List.copyOf(merged);
     polledNanos = nowNanos;
     log.update(merged, nowNanos);
     atRest = quiet && merged.isEmpty() && log.isEmpty() && isQuiet();
+  }
+
+  private static void logNote(Problem note) {
+    LOG.atInfo()
+        .addKeyValue("event", "note")
+        .addKeyValue("cause", note.cause())
+        .addKeyValue("remedy", note.remedy())
+        .log("note: {}", note.message());
   }
 }

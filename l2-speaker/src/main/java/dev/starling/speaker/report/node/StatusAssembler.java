@@ -37,6 +37,7 @@ public final class StatusAssembler {
   private final List<Problem> warnings = new ArrayList<>();
   private Run process = new Run("", 0, Instant.EPOCH, "");
   private List<Problem> problems = List.of();
+  private List<Problem> notes = List.of();
   private Diagnosis diagnosis = Diagnosis.NONE;
   private List<NodeStatus.ServiceRoute> serviceRoutes = List.of();
   private AddressReport addresses = AddressReport.NONE;
@@ -77,6 +78,11 @@ public final class StatusAssembler {
 
   public StatusAssembler problems(List<Problem> problems) {
     this.problems = problems;
+    return this;
+  }
+
+  public StatusAssembler notes(List<Problem> notes) {
+    this.notes = notes;
     return this;
   }
 
@@ -135,6 +141,7 @@ public final class StatusAssembler {
         core.witnessed(),
         problems,
         List.copyOf(warnings),
+        notes,
         new NodeStatus.Permit(core.permit().held(), leaseMillis == -1 ? null : leaseMillis),
         core.view(),
         diagnosis.graces().stream().map(this::restart).toList(),

@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.membership.Problem;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Map;
@@ -243,7 +244,12 @@ public final class HttpEndpoint implements AutoCloseable {
     String path = exchange.getRequestURI().getPath();
     Headers request = exchange.getRequestHeaders();
     boolean probe = path.equals("/healthz") || path.equals("/readyz");
-    if (!probe && !guard.get().allows(exchange.getLocalAddress().getAddress(), request)) {
+    InetAddress local = exchange.getLocalAddress().getAddress();
+    InetAddress client = exchange.getRemoteAddress().getAddress();
+    if (!probe && !path.equals("/metrics") && !guard.get().showsStatusTo(client, local)) {
+      return Reply.text(403, HostGuard.METRICS_ONLY);
+    }
+    if (!probe && !guard.get().allows(local, request)) {
       return Reply.text(403, HostGuard.REFUSAL);
     }
     Reply file = PageFiles.find(path, request);

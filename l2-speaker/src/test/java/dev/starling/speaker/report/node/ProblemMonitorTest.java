@@ -30,8 +30,7 @@ class ProblemMonitorTest {
           throw new IllegalStateException("expected by the test");
         };
     var monitor =
-        new ProblemMonitor(
-            List.of(published(() -> many), published(failing), published(() -> List.of(LAST))));
+        monitor(List.of(published(() -> many), published(failing), published(() -> List.of(LAST))));
     monitor.poll(0);
     assertThat(monitor.current()).hasSize(ProblemMonitor.MAX_PER_SOURCE + 1).endsWith(LAST);
   }
@@ -39,7 +38,7 @@ class ProblemMonitorTest {
   @Test
   void aReaderDoesNotWaitForTheTimerToSeeANewProblem() {
     List<Problem> source = new ArrayList<>();
-    var monitor = new ProblemMonitor(List.of(published(() -> source)));
+    var monitor = monitor(List.of(published(() -> source)));
     var stopped = new SlowTimer(_ -> {});
     stopped.close();
     monitor.start(stopped);
@@ -60,7 +59,7 @@ class ProblemMonitorTest {
         };
     var ticks = new AtomicInteger();
     try (var timer = new SlowTimer(_ -> {});
-        var monitor = new ProblemMonitor(List.of(new ProblemSource(blocking, () -> false)))) {
+        var monitor = monitor(List.of(new ProblemSource(blocking, () -> false)))) {
       monitor.start(timer);
       timer.add(ticks::incrementAndGet);
       await().until(() -> ticks.get() > 0 && driver.hasQueuedThreads());
@@ -71,9 +70,20 @@ class ProblemMonitorTest {
   }
 
   @Test
+  void aNoteIsNoProblem() {
+    var note = new Problem("ping_not_answered", "", "No ping.", "None.");
+    var monitor = monitor(List.of(published(() -> List.of(note, LAST))));
+
+    monitor.poll(0);
+
+    assertThat(monitor.current()).containsExactly(LAST);
+    assertThat(monitor.notes()).containsExactly(note);
+  }
+
+  @Test
   void aProblemEndsWhenItsSourceDropsIt() {
     List<Problem> source = new ArrayList<>(List.of(LAST, LAST));
-    var monitor = new ProblemMonitor(List.of(published(() -> source)));
+    var monitor = monitor(List.of(published(() -> source)));
     monitor.poll(0);
     assertThat(monitor.current()).containsExactly(LAST);
     source.clear();
@@ -83,7 +93,7 @@ class ProblemMonitorTest {
 
   @Test
   void quietSourcesArePolledOnlyForTheAudit() {
-    var monitor = new ProblemMonitor(List.of(published(List::of)));
+    var monitor = monitor(List.of(published(List::of)));
     assertThat(monitor.isPollDue()).isTrue();
     monitor.poll(0);
     for (int tick = 0; tick < ProblemMonitor.QUIET_TICKS_MAX; tick++) {
@@ -95,7 +105,7 @@ class ProblemMonitorTest {
   @Test
   void aCauseIsPolledFromItsFirstTickUntilAPollHasSeenItsEnd() {
     var quiet = new AtomicBoolean(true);
-    var monitor = new ProblemMonitor(List.of(new ProblemSource(List::of, quiet::get)));
+    var monitor = monitor(List.of(new ProblemSource(List::of, quiet::get)));
     monitor.poll(0);
     quiet.set(false);
     assertThat(monitor.isPollDue()).isTrue();
@@ -110,12 +120,16 @@ class ProblemMonitorTest {
   void thePollsGoOnUntilTheLogHasToldEveryEnd() {
     List<Problem> source = new ArrayList<>();
     IntStream.range(0, 40).forEach(i -> source.add(new Problem("many", "n" + i, "Many.", "")));
-    var monitor = new ProblemMonitor(List.of(published(() -> source)));
+    var monitor = monitor(List.of(published(() -> source)));
     monitor.poll(0);
     source.clear();
     monitor.poll(1);
     assertThat(monitor.isPollDue()).isTrue();
     monitor.poll(TimeUnit.MINUTES.toNanos(2));
     assertThat(monitor.isPollDue()).isFalse();
+  }
+
+  private static ProblemMonitor monitor(List<ProblemSource> sources) {
+    return new ProblemMonitor(sources, problem -> problem.cause().equals("ping_not_answered"));
   }
 }

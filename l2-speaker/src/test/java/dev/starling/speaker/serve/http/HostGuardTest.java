@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HostGuardTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-  private static final HostGuard GUARD = new HostGuard("N1", List.of("lb.example.org"));
+  private static final HostGuard GUARD = new HostGuard("N1", List.of("lb.example.org"), false);
 
   private static Headers browser(String host) {
     return Headers.of("Host", host, "Accept-Language", "en");
@@ -70,6 +70,16 @@ class HostGuardTest {
     Headers request =
         Headers.of("Host", "other.example", "Accept-Language", "en", "Sec-Fetch-Mode", "cors");
     assertThat(GUARD.allows(LOOPBACK, request)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1, true", "::1, true", "192.0.2.1, true", "192.0.2.2, false"})
+  void withMetricsOnlyTheStatusStaysOnTheHost(String address, boolean shown) {
+    InetAddress open = InetAddress.ofLiteral("192.0.2.1");
+    InetAddress client = InetAddress.ofLiteral(address);
+
+    assertThat(new HostGuard("n1", List.of(), true).showsStatusTo(client, open)).isEqualTo(shown);
+    assertThat(GUARD.showsStatusTo(client, open)).isTrue();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.Division;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +41,16 @@ public record NodeReport(
     @Json.OmitNull @Nullable Routes routes,
     @Json.OmitNull @Nullable List<AssignmentStatus.Pool> pools,
     List<Problem> problems,
-    List<Problem> warnings) {
+    List<Problem> warnings,
+    @Json.OmitEmpty List<Problem> notes) {
 
   /** Stands in for the report of a node that has sent none. */
   public static final NodeReport NONE = Json.empty(NodeReport.class);
+
+  /** Returns all that may keep a feature from working, whether or not the verdict counts it. */
+  public Stream<Problem> obstacles() {
+    return Stream.of(problems, warnings, notes).flatMap(List::stream);
+  }
 
   /** A report as it is sent, with its number and the sender's wall clock. */
   public record Stamped(@Json.Inline NodeReport report, long sequence, long timeMillis) {}
@@ -130,6 +137,7 @@ public record NodeReport(
         null,
         null,
         problems,
-        warnings);
+        warnings,
+        notes);
   }
 }

@@ -80,7 +80,8 @@ public final class NodeReporter {
             ? List.of()
             : assignment.pools().stream().limit(POOLS_MAX).toList(),
         problems(status.problems()),
-        problems(warnings));
+        problems(warnings),
+        problems(status.notes()));
   }
 
   private static NodeReport.@Nullable Draining draining(List<Progress> own) {

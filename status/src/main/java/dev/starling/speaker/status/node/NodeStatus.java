@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The state of one speaker at one moment. {@link SpeakerStatus} explains the core's fields.
  *
  * @param warnings like problems, but they raise no alert
+ * @param notes what a feature that nobody has asked for cannot do here; never a finding
  * @param ips in order; in a speaker the list ranks an IP each time that it is read
  * @param balance the balanced IPs in order, also those that are only routed
  * @param bgp null without BGP and static BFD
@@ -37,6 +38,7 @@ public record NodeStatus(
     boolean witnessed,
     List<Problem> problems,
     @Json.OmitEmpty List<Problem> warnings,
+    @Json.OmitEmpty List<Problem> notes,
     Permit permit,
     @Nullable ViewStatus view,
     @Json.OmitEmpty List<Restart> restarts,

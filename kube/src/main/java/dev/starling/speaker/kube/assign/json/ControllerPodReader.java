@@ -44,11 +44,17 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
   public @Nullable ApiObject<ObjectName> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
     draft.metadata.read(json, draft::field);
-    // Any user can give a Pod MetalLB's labels, so only an administrator's namespaces count.
-    String namespace = draft.metadata.name().namespace();
-    boolean trusted = NAMESPACES.contains(namespace) || ownNamespaces.contains(namespace);
-    boolean competes = trusted && draft.isMetalLb() && draft.mayRun() && serves(draft);
+    boolean competes =
+        trusts(draft.metadata.name().namespace())
+            && draft.isMetalLb()
+            && draft.mayRun()
+            && serves(draft);
     return draft.metadata.with(competes ? draft.metadata.name() : null, Weight.OBJECT);
+  }
+
+  /** Any user can give an object MetalLB's labels, so only an administrator's namespaces count. */
+  public boolean trusts(String namespace) {
+    return NAMESPACES.contains(namespace) || ownNamespaces.contains(namespace);
   }
 
   private boolean serves(Draft pod) {
