@@ -14,6 +14,7 @@ import dev.starling.speaker.announce.link.FakeInterfaces;
 import dev.starling.speaker.announce.link.FakeOpener;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
+import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -49,8 +50,8 @@ class LoopTest {
 
   private final List<Throwable> broken = new ArrayList<>();
   private final ConcurrentLinkedQueue<Note> notes = new ConcurrentLinkedQueue<>();
-  private final MemberId self = MemberId.of("n1", 1);
-  private final MemberId other = MemberId.of("n2", 1);
+  private final MemberId self = Cast.member("n1");
+  private final MemberId other = Cast.member("n2");
   private final FakeOpener opener = new FakeOpener();
   private final SortedMap<String, List<InetAddress>> routes = new TreeMap<>();
   private final List<Owners> owners = new ArrayList<>();
@@ -187,7 +188,7 @@ class LoopTest {
     routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.80")));
     joinTwo();
     var draining = new Description(true, true, new TreeSet<>(List.of("eth0")));
-    var said = new PeerMessage.Described(2, new ViewId(self, 1), draining, true, new TreeSet<>());
+    var said = Cast.withFields(Cast.said(2, Cast.view(1, "n1"), draining));
     membership.receive(other, PeerMessage.encode(said), now);
     turns(queue.depth());
     notifications.close();
@@ -264,7 +265,7 @@ class LoopTest {
     // The lease lapses after the loop has looked at it, and is renewed before it looks again.
     beforeSend = () -> now += 20 * MILLI_NANOS;
     var draining = new Description(true, true, new TreeSet<>(List.of("eth0")));
-    var said = new PeerMessage.Described(2, new ViewId(self, 1), draining, true, new TreeSet<>());
+    var said = Cast.withFields(Cast.said(2, Cast.view(1, "n1"), draining));
     membership.receive(other, PeerMessage.encode(said), now);
     turns(1);
     assertThat(link.takeSent()).isEmpty();
@@ -373,7 +374,7 @@ class LoopTest {
     Description description = new Description(true, false, new TreeSet<>(List.of("eth0")));
     membership.receive(
         other,
-        PeerMessage.encode(new PeerMessage.Described(1, first, description, true, new TreeSet<>())),
+        PeerMessage.encode(Cast.withFields(Cast.said(1, Cast.view(1, "n1"), description))),
         now);
     for (int i = 0; i < 30; i++) {
       now += 50 * MILLI_NANOS;
@@ -391,6 +392,8 @@ class LoopTest {
     for (ScriptedMembership.Sent sent : membership.sent()) {
       if (sent.message() instanceof PeerMessage.Described described) {
         last = described.sequence();
+      } else if (sent.message() instanceof PeerMessage.Extended extended) {
+        last = extended.described().sequence();
       }
     }
     membership.receive(other, PeerMessage.encode(new PeerMessage.Applied(last)), now);

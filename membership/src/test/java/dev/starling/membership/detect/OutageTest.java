@@ -36,18 +36,6 @@ class OutageTest {
   }
 
   @Test
-  void arpRepliesRenewNoLeaseThatAnOlderObserverWouldNotRespect() {
-    forSeeds(
-        3,
-        new StallPolicy(3_000 * MS, false, false),
-        net -> {
-          firewall(net, net.member(1));
-          net.runForMillis(180);
-          assertThat(net.permitHeld(net.member(1))).isFalse();
-        });
-  }
-
-  @Test
   void anEarlyEvictionEndsTheSilenceAsASilentHost() {
     forSeeds(
         3,

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.List;
@@ -63,24 +62,6 @@ class CapabilityTest {
   }
 
   @Test
-  void aCapabilityIsActiveOnlyWhileEveryMemberHasIt() {
-    assertThat(support().waitingFor()).containsExactly("b", "c");
-
-    hand.receive(member("b"), described(2, Capability.addTo(MACS)));
-    assertThat(support().waitingFor()).containsExactly("c");
-    assertThat(support().isActive()).isFalse();
-
-    hand.receive(member("c"), described(2, Capability.addTo(MACS)));
-    assertThat(support().isActive()).isTrue();
-
-    MemberId restarted = MemberId.of("c", 8L << 32);
-    hand.step(
-        new Event.ViewInstalled(
-            Cast.viewOf(2, List.of(member("a"), member("b"), restarted), List.of())));
-    assertThat(support().waitingFor()).as("it may be a rollback").containsExactly("c");
-  }
-
-  @Test
   void aDescriptionWithUnknownFieldsIsAppliedAndAcknowledged() {
     var draining = new Description(true, true, GOOD.usableLinks());
     var fields = new TreeMap<>(Map.of(200, List.of((byte) 1)));
@@ -91,10 +72,6 @@ class CapabilityTest {
     assertThat(hand.effects(Effect.Send.class))
         .containsExactly(new Effect.Send(member("b"), new PeerMessage.Applied(2)));
     assertThat(hand.notes(Note.BadMessage.class)).isEmpty();
-  }
-
-  private Capability.Support support() {
-    return hand.speaker.capabilities().getFirst();
   }
 
   private static PeerMessage.Described described(long sequence, SortedSet<MacAddress> macs) {

@@ -8,13 +8,17 @@ import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.link.LinkPolicy;
+import dev.starling.speaker.core.wire.Capability;
+import dev.starling.speaker.core.wire.FieldCodec;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -55,7 +59,7 @@ public final class Cast {
 
   /** The first life on that node. */
   public static MemberId member(String node) {
-    return MemberId.of(node, 7L << 32);
+    return MemberId.of(node, Observers.incarnation(7L << 32, false));
   }
 
   public static List<MemberId> members(String... nodes) {
@@ -116,7 +120,19 @@ public final class Cast {
   }
 
   public static PeerMessage.Described said(long sequence, View view, Description description) {
-    return new PeerMessage.Described(sequence, view.id(), description, true, MACS);
+    return said(sequence, view, description, true);
+  }
+
+  static PeerMessage.Described said(
+      long sequence, View view, Description description, boolean established) {
+    return new PeerMessage.Described(
+        sequence, view.id(), description, established, Capability.addTo(MACS));
+  }
+
+  /** Adds the one field that every speaker sends: a report of no links. */
+  public static PeerMessage.Extended withFields(PeerMessage.Described said) {
+    return new PeerMessage.Extended(
+        said, new TreeMap<>(Map.of(FieldCodec.LINK_REPORTS, List.of((byte) 0))));
   }
 
   /** The link policy of a node whose one peer has the address 192.0.2.2. */

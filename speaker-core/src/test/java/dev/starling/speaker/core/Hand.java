@@ -29,7 +29,7 @@ public final class Hand {
   /** What is answered for now, as last published. */
   SortedMap<String, SortedSet<ServiceIp>> answers = new TreeMap<>();
 
-  private long told;
+  private PeerMessage.Described told = Cast.said(0, Cast.view(0, "a"), Description.UNKNOWN);
   private final SortedMap<MemberId, Long> sequences = new TreeMap<>();
 
   Hand(long startNanos) {
@@ -59,8 +59,10 @@ public final class Hand {
       if (effect instanceof Effect.Publish(var next)) {
         answers = next;
       }
-      if (effect instanceof Effect.Broadcast(PeerMessage.Described(long number, _, _, _, _))) {
-        told = number;
+      if (effect instanceof Effect.Broadcast(PeerMessage.Described said)) {
+        told = said;
+      } else if (effect instanceof Effect.Broadcast(PeerMessage.Extended(var said, _))) {
+        told = said;
       }
     }
     return last;
@@ -104,7 +106,7 @@ public final class Hand {
 
   List<Effect> describe(MemberId other, View view, Description description) {
     long sequence = sequences.merge(other, 1L, Long::sum);
-    return receive(other, Cast.said(sequence, view, description));
+    return receive(other, Cast.withFields(Cast.said(sequence, view, description)));
   }
 
   List<Effect> receive(MemberId from, PeerMessage message) {
@@ -113,13 +115,18 @@ public final class Hand {
 
   /** The number of the description that was broadcast last. */
   long told() {
-    return told;
+    return told.sequence();
+  }
+
+  /** The description that was broadcast last. */
+  Description described() {
+    return told.description();
   }
 
   /** Every other node's member confirms the description that was broadcast last. */
   public void confirmAll() {
     for (String node : List.of("b", "c", "d", "e")) {
-      receive(member(node), new PeerMessage.Applied(told));
+      receive(member(node), new PeerMessage.Applied(told()));
     }
   }
 

@@ -160,11 +160,8 @@ class SpeakerAddressTest {
   }
 
   private void step(Event event) {
-    for (Effect effect : hand.step(event)) {
-      if (effect instanceof Effect.Broadcast(PeerMessage.Described said)) {
-        lost = said.description().lostSubnets();
-      }
-    }
+    hand.step(event);
+    lost = hand.described().lostSubnets();
   }
 
   private List<ServiceIp> demoted() {

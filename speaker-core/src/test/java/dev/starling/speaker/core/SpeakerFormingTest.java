@@ -2,7 +2,6 @@ package dev.starling.speaker.core;
 
 import static dev.starling.speaker.core.Cast.ETH0;
 import static dev.starling.speaker.core.Cast.GOOD;
-import static dev.starling.speaker.core.Cast.MACS;
 import static dev.starling.speaker.core.Cast.MILLI_NANOS;
 import static dev.starling.speaker.core.Cast.ipOf;
 import static dev.starling.speaker.core.Cast.link;
@@ -65,8 +64,8 @@ class SpeakerFormingTest {
     hand.step(new Event.Configured(PLAN));
     hand.step(new Event.LinkSeen(link(ETH0, true, true)));
     hand.step(new Event.ViewInstalled(VIEW));
-    hand.receive(member("b"), new PeerMessage.Described(1, VIEW.id(), ofB, false, MACS));
-    hand.receive(member("c"), new PeerMessage.Described(1, VIEW.id(), GOOD, established, MACS));
+    hand.receive(member("b"), Cast.withFields(Cast.said(1, VIEW, ofB, false)));
+    hand.receive(member("c"), Cast.withFields(Cast.said(1, VIEW, GOOD, established)));
     hand.confirmAll();
     hand.after(Hand.SETTLE_NANOS / MILLI_NANOS);
     hand.confirmAll();

@@ -145,6 +145,7 @@ class SpeakerSuccessionTest {
     View torn = viewOf(3, members("a", "c", "d"), List.of(members("a", "c"), members("d")));
     one.step(new Event.ViewInstalled(torn));
     one.describeAll(torn);
+    one.confirmAll();
     one.runMillis(199);
     assertThat(one.answered()).doesNotContain(theirs);
     one.runMillis(1);

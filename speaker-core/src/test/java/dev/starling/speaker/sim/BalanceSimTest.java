@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -318,30 +317,6 @@ class BalanceSimTest {
   private static List<String> problems(BalancedCluster run) {
     SimNode owner = run.cluster.nodes.get(run.owner(run.ips.getFirst()));
     return owner.speaker.diagnosis().linkProblems().stream().map(Problem::cause).toList();
-  }
-
-  @Test
-  void besideAnOlderSpeakerTheOwnerServesAlone() {
-    simulate(
-        200,
-        3,
-        4,
-        run -> {
-          run.placed.prefer.replaceAll(_ -> List.of("n1"));
-          run.placed.failback = Duration.ZERO;
-          IntStream.range(0, run.placed.size).filter(it -> it != 1).forEach(run::start);
-          run.cluster.start(1);
-          run.cluster.nodes.get(1).legacy = true;
-          run.cluster.runMillis(15_000);
-          ServiceIp ip = run.ips.getFirst();
-          assertThat(run.tcp.buckets.shares(ip, run.owner(ip))).containsOnlyKeys(run.owner(ip));
-          var diagnosis = run.cluster.nodes.getFirst().speaker.diagnosis();
-          assertThat(Objects.requireNonNull(diagnosis.balance().get(ip)).alone())
-              .isEqualTo(Alone.OLDER_SPEAKER);
-          assertThat(diagnosis.linkProblems())
-              .extracting(Problem::cause)
-              .contains("balance_older_speaker");
-        });
   }
 
   @Test

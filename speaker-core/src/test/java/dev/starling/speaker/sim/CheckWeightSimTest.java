@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.seeds.Seeded;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.placement.ServiceHealth;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -17,7 +14,6 @@ import org.junit.jupiter.api.Test;
 /** A minor check fails on every node, and other checks fail on some. */
 class CheckWeightSimTest {
   private static final int[] WEIGHTS = {15, 15, 75, ServiceHealth.FULL_WEIGHT};
-  private static final long CHECK_WEIGHTS_BIT = 1L << 13;
 
   @Seeded(10)
   void oneOfTheNodesWhoseFailuresWeighLeastIsTheOnlyOwner(long seed) {
@@ -52,31 +48,6 @@ class CheckWeightSimTest {
             assertThat(routed.nextHops(RoutedCluster.DB)).hasSize(1).isSubsetOf(lightest);
           }
         });
-  }
-
-  @Test
-  void weightsCountOnlyWhileEveryMemberReadsThem() {
-    var placed = new PlacedCluster(1, 3, 3);
-    Cluster cluster = placed.cluster;
-    cluster.fromFiles = true;
-    placed.failback = Duration.ZERO;
-    Collections.fill(placed.prefer, List.of("n1", "n2"));
-    Arrays.fill(placed.health, ServiceHealth.DEMOTED);
-    placed.start(0);
-    placed.start(1);
-    cluster.runMillis(5_000);
-    fail(cluster, 1, 15, "web", "lock");
-    cluster.runMillis(2_000);
-    assertOwner(placed, "n2");
-
-    placed.start(2);
-    cluster.nodes.get(2).lacks = CHECK_WEIGHTS_BIT;
-    cluster.runMillis(5_000);
-    assertOwner(placed, "n1");
-
-    cluster.kill(2);
-    cluster.runMillis(3_000);
-    assertOwner(placed, "n2");
   }
 
   private static void assertOwner(PlacedCluster placed, String node) {

@@ -1,6 +1,5 @@
 package dev.starling.speaker.sim;
 
-import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
@@ -58,9 +57,6 @@ final class Cluster {
 
   /** Whether the speakers leave the number of observers to the view, as on Kubernetes. */
   boolean fewerObservers;
-
-  /** The nodes whose next process is of a version without quorum leases. */
-  final Set<Integer> older = new HashSet<>();
 
   /** Whether a view's number follows its coordinator's alone, as in JGroups, or all members'. */
   boolean consecutiveViews;
@@ -185,11 +181,7 @@ final class Cluster {
 
   private SimNode newLife(int index) {
     long drawn = random.nextLong();
-    // A cluster of five uses no mark, and its seeds stay valid without one.
-    boolean marked = (size > 5 || fewerObservers) && !older.contains(index);
-    MemberId id =
-        MemberId.of(
-            SimNode.nameOf(index), marked ? Observers.incarnation(drawn, fewerObservers) : drawn);
+    MemberId id = MemberId.of(SimNode.nameOf(index), Observers.incarnation(drawn, fewerObservers));
     var node =
         new SimNode(
             index,
@@ -405,37 +397,8 @@ final class Cluster {
     if (target == null || target == from) {
       return;
     }
-    if (target.legacy && !from.legacy && message instanceof PeerMessage.Extended) {
-      throw new AssertionError(from.name + " sends " + target.name + " what it cannot read");
-    }
-    PeerMessage copy = PeerMessage.parse(PeerMessage.encode(asSentBy(from, message)));
+    PeerMessage copy = PeerMessage.parse(PeerMessage.encode(message));
     wires.reliably(from, target, () -> arrive(from, target, copy, LOOKS_MAX));
-  }
-
-  private static PeerMessage asSentBy(SimNode node, PeerMessage message) {
-    return switch (message) {
-      case PeerMessage.Described said when node.legacy -> {
-        SortedSet<MacAddress> macs = new TreeSet<>(said.macs());
-        macs.removeIf(mac -> !mac.isUnicast());
-        yield new PeerMessage.Described(
-            said.sequence(), said.view(), said.description(), said.established(), macs);
-      }
-      case PeerMessage.Extended extended when node.legacy -> asSentBy(node, extended.described());
-      case PeerMessage.Described said when node.lacks != 0 -> {
-        SortedSet<MacAddress> macs = new TreeSet<>();
-        said.macs()
-            .forEach(
-                mac -> macs.add(mac.isUnicast() ? mac : new MacAddress(mac.value() & ~node.lacks)));
-        yield new PeerMessage.Described(
-            said.sequence(), said.view(), said.description(), said.established(), macs);
-      }
-      case PeerMessage.Extended(var said, var fields) when node.lacks != 0 ->
-          new PeerMessage.Extended((PeerMessage.Described) asSentBy(node, said), fields);
-      case PeerMessage.Relayed relayed when relayed.origin().equals(node.id) ->
-          new PeerMessage.Relayed(
-              node.id, relayed.destination(), asSentBy(node, relayed.message()));
-      default -> message;
-    };
   }
 
   /* What comes before its view is kept back until the view is there. */

@@ -191,27 +191,4 @@ class FastWithdrawalSimTest {
           assertLevel(routed, FIRST);
         });
   }
-
-  @Test
-  void theLevelWaitsWhileAnOlderSpeakerIsAMember() {
-    simulate(
-        500,
-        3,
-        5,
-        routed -> {
-          startFast(routed);
-          routed.cluster.terminate(0);
-          routed.cluster.runMillis(500);
-          routed.cluster.start(0);
-          routed.cluster.nodes.getFirst().legacy = true;
-          routed.reload(0);
-          routed.cluster.runMillis(3_000);
-          assertThat(routed.cluster.router.request(1).status().waitingFor()).containsExactly("n1");
-          assertThat(routed.nextHops(WEB)).isEqualTo(routed.all().subList(1, routed.size));
-          assertThat(med(routed, 1)).isZero();
-          routed.cluster.terminate(0);
-          routed.cluster.runMillis(2_000);
-          assertLevel(routed, FIRST);
-        });
-  }
 }

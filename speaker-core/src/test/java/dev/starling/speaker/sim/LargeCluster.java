@@ -175,20 +175,11 @@ final class LargeCluster {
     cluster.kill(index);
   }
 
-  /** Replaces the process on a node by one of the older or of this version. */
-  void replace(int index, boolean older) {
+  /** Replaces the process on a node. */
+  void replace(int index) {
     cluster.terminate(index);
     cluster.runMillis(300);
     cluster.kill(index);
-    startAs(index, older);
-  }
-
-  void startAs(int index, boolean older) {
-    if (older) {
-      cluster.older.add(index);
-    } else {
-      cluster.older.remove(index);
-    }
     cluster.start(index);
   }
 }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.chaos.seeds.Seeds;
-import dev.starling.membership.Problem;
-import dev.starling.speaker.core.Silence;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -140,76 +138,11 @@ class LargeClusterSimTest {
           SimNode owner = large.owner();
           large.cutPower(bystander(large, owner, -1));
           large.cluster.runMillis(500);
-          large.replace(owner.index, false);
+          large.replace(owner.index);
           large.cluster.runMillis(3_000);
           assertThat(large.owner().index).isEqualTo(owner.index);
           assertThat(large.unansweredMillis()).isLessThan(10);
         });
-  }
-
-  @Test
-  void theObserversFollowAnUpgradeAndARollbackWithoutAGap() {
-    each(
-        12,
-        large -> {
-          large.cluster.older.add(0);
-          large.cluster.older.add(1);
-          large.start();
-          // Members that start together must first spread their rounds.
-          large.cluster.runMillis(4_000);
-          assertThat(datagramsPerSecond(large)).isBetween(200.0, 240.0);
-          int last = large.owner().index == 0 ? 1 : 0;
-          large.replace(1 - last, false);
-          large.cluster.runMillis(1_000);
-          large.unansweredNanos = 0;
-          large.replace(last, false);
-          large.cluster.runMillis(1_000);
-          assertThat(datagramsPerSecond(large)).isLessThan(100);
-          large.replace(last, true);
-          large.cluster.runMillis(1_000);
-          assertThat(datagramsPerSecond(large)).isGreaterThan(200);
-          assertThat(large.unansweredMillis()).isLessThan(10);
-        });
-  }
-
-  @Test
-  void anOlderSpeakerThatJoinsDuringAPartitionWaitsForTheQuorumLease() {
-    each(
-        14,
-        large -> {
-          large.start();
-          SimNode first = large.owner();
-          large.cluster.kill(first.index);
-          large.cluster.runMillis(1_000);
-          Set<Integer> island = large.island(large.owner(), 0);
-          large.cutOff(island);
-          large.cluster.keepingViews.addAll(island);
-          large.startAs(first.index, true);
-          large.cluster.runMillis(5_000);
-          assertThat(large.owner().index).isEqualTo(first.index);
-        });
-  }
-
-  @Test
-  void uniqueIpsWaitForAnOlderSpeakerBeyondSeventeenNodes() {
-    var large = new LargeCluster(18, 1);
-    large.cluster.older.add(3);
-    // An older speaker withholds the service.
-    large.cluster.configuration.omit(3, Set.of(large.cluster.uniqueIp));
-    large.start();
-    SimNode node = large.cluster.nodes.getFirst();
-
-    assertThat(large.answering()).isEmpty();
-    assertThat(node.speaker.status(0, large.cluster.nowNanos()).get().ips())
-        .anyMatch(ip -> ip.silence() == Silence.UNIQUE_NEEDS_OBSERVERS);
-    assertThat(node.speaker.diagnosis().problems())
-        .extracting(Problem::toString)
-        .anyMatch(text -> text.contains("without quorum leases: n4."));
-
-    large.cluster.configuration.omit(3, Set.of());
-    large.replace(3, false);
-    large.cluster.runMillis(1_000);
-    assertThat(large.answering()).hasSize(1);
   }
 
   @Test

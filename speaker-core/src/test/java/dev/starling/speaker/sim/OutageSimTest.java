@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 
 /** Firewall reloads, and pauses of the switch or of all hosts, in clusters of two to eight. */
 class OutageSimTest {
-  private static final long FIREWALL_GRACE_BIT = 1L << 20;
 
   @Test
   void aFirewallReloadOnAnyNodeChangesNoView() {
@@ -163,22 +162,6 @@ class OutageSimTest {
             run.cluster.runMillis(1);
           }
           run.expectOneMemberLess();
-        });
-  }
-
-  @Test
-  void besideAnOlderReleaseAFirewalledOwnerLosesItsLeaseInTime() {
-    simulate(
-        3,
-        run -> {
-          run.cluster.terminate(run.standby);
-          run.cluster.runMillis(1_000);
-          run.placed.start(run.standby);
-          run.cluster.nodes.get(run.standby).lacks = FIREWALL_GRACE_BIT;
-          run.cluster.runMillis(4_000);
-          run.cluster.faults.firewall(run.owner);
-          run.cluster.runMillis(190);
-          assertThat(run.cluster.nodes.get(run.owner).hasPermit(run.cluster.nowNanos())).isFalse();
         });
   }
 

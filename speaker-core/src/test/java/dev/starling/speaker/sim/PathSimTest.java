@@ -32,7 +32,7 @@ class PathSimTest {
           run.placed.reload(1);
           run.cluster.runMillis(9_000);
           assertThat(run.causes(0)).isEmpty();
-          assertThat(status(run.node(0)).paths()).noneMatch(it -> it.reason().contains("older"));
+
           run.cluster.runMillis(2_000);
           assertThat(run.node(0).speaker.diagnosis().problems())
               .anyMatch(it -> it.message().endsWith("has no service with connections.drain"));

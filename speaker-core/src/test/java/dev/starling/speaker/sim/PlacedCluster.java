@@ -80,9 +80,6 @@ final class PlacedCluster {
   }
 
   private PlacementRules rules(SimNode node) {
-    if (node.legacy) {
-      return PlacementRules.NONE;
-    }
     var given = new Preference(prefer.get(node.index), failback);
     Preference own = asDefaults ? Preference.NONE : given;
     ServiceHealth untested = cluster.fromFiles ? ServiceHealth.DEMOTED : ServiceHealth.HEALTHY;

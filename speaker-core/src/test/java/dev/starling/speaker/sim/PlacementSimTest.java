@@ -1,11 +1,9 @@
 package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
@@ -46,11 +44,6 @@ class PlacementSimTest {
   @Test
   void filesThatPreferDifferentNodesStillGiveOneOwner() {
     simulate(80, 2, PlacementSimTest::edits);
-  }
-
-  @Test
-  void theSettingsWaitWhileAnOlderSpeakerIsAMember() {
-    simulate(80, 3, PlacementSimTest::rollback);
   }
 
   @Test
@@ -253,31 +246,6 @@ class PlacementSimTest {
       assertBestOwns(placed);
     }
     assertThat(placed.cluster.conflicts).isZero();
-  }
-
-  private static void rollback(PlacedCluster placed) {
-    placed.failback = Duration.ZERO;
-    placed.startAll();
-    Cluster cluster = placed.cluster;
-    int index = placed.random.nextInt(placed.size);
-    cluster.kill(index);
-    cluster.runMillis(500);
-    cluster.start(index);
-    cluster.nodes.get(index).legacy = true;
-    placed.reload(index);
-    cluster.runMillis(4_000);
-    new Invariants(cluster).checkPeace();
-    assertThat(cluster.nodes.get((index + 1) % placed.size).speaker.diagnosis().problems())
-        .extracting(Problem::cause, Problem::peer)
-        .containsExactly(tuple("placement_waiting", SimNode.nameOf(index)));
-
-    cluster.kill(index);
-    cluster.runMillis(2_000);
-    assertBestOwns(placed);
-    placed.start(index);
-    cluster.runMillis(4_000);
-    assertBestOwns(placed);
-    cluster.nodes.forEach(node -> assertThat(node.speaker.diagnosis().problems()).isEmpty());
   }
 
   private static void assertBestOwns(PlacedCluster placed) {

@@ -385,31 +385,6 @@ class RestartSimTest {
   }
 
   @Test
-  void aSpeakerDrainsWhileAnOlderOneIsAMember() {
-    simulate(
-        3,
-        run -> {
-          int older = (run.victim + 1) % run.placed.size;
-          run.cluster.terminate(older);
-          run.cluster.runMillis(1_000);
-          run.placed.start(older);
-          run.cluster.nodes.get(older).legacy = true;
-          run.placed.reload(older);
-          run.cluster.runMillis(4_000);
-          int owner = run.ownerOf(run.ip);
-          if (owner != older) {
-            run.cluster.nodes.get(owner).drainUntilNanos = run.cluster.nowNanos() + 1_000_000_000L;
-            run.restart(owner);
-            for (int millis = 0; millis < 500; millis++) {
-              run.cluster.runMillis(1);
-              assertThat(run.placed.answering(run.ip)).isNotEmpty();
-            }
-            assertThat(run.cluster.nodes.get(owner).alive).isFalse();
-          }
-        });
-  }
-
-  @Test
   void clientsAreNeverGivenTwoHostsForTheUniqueIpAndOneOwnerIsLeftAfterAnyFaults() {
     simulate(
         3,

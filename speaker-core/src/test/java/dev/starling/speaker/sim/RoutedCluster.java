@@ -114,9 +114,6 @@ final class RoutedCluster {
   }
 
   private BgpPlan plan(SimNode node) {
-    if (node.legacy) {
-      return BgpPlan.NONE;
-    }
     Neighbor router = Neighbor.plain("router", ServiceNetwork.ROUTER, 65000, 65001);
     var peer = new PeerCandidate(router, 65001, null, "settings", new TreeMap<>());
     Peering peering =

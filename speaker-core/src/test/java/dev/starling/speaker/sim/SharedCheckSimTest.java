@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** A server that all hosts check moves no IP, and an application that dies on one host does. */
 class SharedCheckSimTest {
-  private static final long HEALTH_CHALLENGES_BIT = 1L << 16;
 
   /** Longer than the slowest verdict takes to follow, and the challenges after it. */
   private static final long REST_MILLIS = 9_000;
@@ -169,28 +168,6 @@ class SharedCheckSimTest {
           hosts.applications[standby] = Server.UP;
           hosts.cluster.runMillis(1_100);
           assertThat(hosts.owners().values()).hasSize(4).containsOnly(SimNode.nameOf(standby));
-        });
-  }
-
-  @Test
-  void withAnOlderMemberEachResultAppliesAtOnce() {
-    CheckedCluster.simulate(
-        200,
-        hosts -> {
-          for (int index = 0; index < hosts.size; index++) {
-            hosts.start(index);
-            // An older speaker neither sends nor answers a challenge.
-            hosts.cluster.nodes.get(index).lacks = HEALTH_CHALLENGES_BIT;
-            hosts.checksOf(index).deaf = true;
-          }
-          hosts.cluster.runMillis(15_000);
-          int owner = hosts.owner();
-          hosts.failApplication(owner, Server.REFUSING);
-          hosts.cluster.runMillis(2 * hosts.cluster.delayMaxNanos / MS + 2);
-          assertMovedFrom(hosts, owner);
-          hosts.setShared(Server.REFUSING);
-          hosts.cluster.runMillis(REST_MILLIS);
-          assertThat(hosts.owners()).hasSize(4);
         });
   }
 

@@ -92,7 +92,7 @@ final class SimDetectors {
 
   /** A speaker opens its second socket a second after its start. */
   private boolean batches(SimNode node) {
-    return !node.legacy && !node.hostProbe && cluster.nowNanos() - node.startedNanos > 1_000 * MS;
+    return !node.hostProbe && cluster.nowNanos() - node.startedNanos > 1_000 * MS;
   }
 
   private void sendRoutine(SimNode from, MemberId to, Signal signal) {

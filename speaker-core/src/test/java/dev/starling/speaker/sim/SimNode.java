@@ -53,12 +53,6 @@ final class SimNode {
   /** The IPs that its link is configured for. */
   final SortedSet<ServiceIp> configured = new TreeSet<>();
 
-  /** Whether it sends its descriptions without capabilities, as the first release does. */
-  boolean legacy;
-
-  /** The bits of the capabilities that its descriptions lack. */
-  long lacks;
-
   /** The IPs for which it leaves the probes of peers unanswered. */
   SortedSet<ServiceIp> deferred = new TreeSet<>();
 

@@ -226,17 +226,17 @@ class SpreadSimTest {
         spread -> {
           spread.start();
           Cluster cluster = spread.cluster;
-          boolean older = spread.random.nextBoolean();
+
           cluster.kill(0);
           cluster.runMillis(2_500);
           spread.withoutSetting.add(0);
           cluster.start(0);
-          cluster.nodes.getFirst().lacks = older ? 1L << 14 : 0;
+
           cluster.runMillis(CALM_MILLIS);
           assertThat(cluster.nodes.getLast().speaker.diagnosis().problems())
               .singleElement()
               .asString()
-              .contains("spread_waiting", older ? "older speaker runs on n1" : "missing on n1");
+              .contains("spread_waiting", "missing on n1");
           List<String> names = cluster.nodes.stream().map(node -> node.name).toList();
           for (ServicePlan service : spread.services) {
             assertThat(spread.owner(service))

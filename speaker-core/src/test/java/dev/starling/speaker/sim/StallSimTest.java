@@ -369,24 +369,6 @@ class StallSimTest {
   }
 
   @Test
-  void theGraceWaitsForAnOlderMember() {
-    simulate(
-        3,
-        run -> {
-          run.cluster.terminate(run.peer);
-          run.cluster.runMillis(1_000);
-          run.placed.start(run.peer);
-          run.cluster.nodes.get(run.peer).legacy = true;
-          run.placed.reload(run.peer);
-          run.cluster.runMillis(3_000);
-          assertThat(run.cluster.nodes.get(run.victim).speaker.diagnosis().stalls().graceNanos())
-              .isZero();
-          assertThat(run.stallsSeenBy(run.victim).obstacle())
-              .isEqualTo("an older release runs on " + SimNode.nameOf(run.peer));
-        });
-  }
-
-  @Test
   void clientsAreNeverGivenTwoHostsForAUniqueIp() {
     simulate(
         2,

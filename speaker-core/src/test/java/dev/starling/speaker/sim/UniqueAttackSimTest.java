@@ -139,13 +139,13 @@ class UniqueAttackSimTest {
     int index = large.random.nextInt(large.size);
     SimNode node = cluster.nodes.get(index);
     if (!node.alive) {
-      large.startAs(index, large.random.nextInt(3) == 0);
+      large.cluster.start(index);
     } else {
       switch (large.random.nextInt(8)) {
         case 0 -> cluster.kill(index);
         case 1 -> cluster.pause(index, large.random.nextLong(100, 2_500));
         case 2 -> cluster.pause(target.index, large.random.nextLong(50, 2_500));
-        case 3 -> large.replace(index, large.random.nextBoolean());
+        case 3 -> large.replace(index);
         case 4 -> cluster.terminate(index);
         case 5 -> cluster.evictEarly(target);
         case 6 -> {
@@ -168,10 +168,8 @@ class UniqueAttackSimTest {
     cluster.resumeViews();
     cluster.runMillis(2_500);
     for (SimNode node : List.copyOf(cluster.nodes)) {
-      if (cluster.older.contains(node.index) && node.alive) {
-        large.replace(node.index, false);
-      } else if (!node.alive) {
-        large.startAs(node.index, false);
+      if (!node.alive) {
+        cluster.start(node.index);
       }
     }
     cluster.runMillis(3_000);

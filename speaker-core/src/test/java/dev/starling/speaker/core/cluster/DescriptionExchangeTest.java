@@ -4,7 +4,6 @@ import static dev.starling.speaker.core.Cast.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
-import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.Effect;
@@ -75,12 +74,11 @@ class DescriptionExchangeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"6, true, true", "6, false, false", "5, true, false"})
-  void inALargeViewAMarkedJoinerGetsFieldsAtOnce(int size, boolean marked, boolean expected) {
+  @CsvSource({"6, true", "5, false"})
+  void inALargeViewAJoinerGetsFieldsAtOnce(int size, boolean expected) {
     List<MemberId> members = new ArrayList<>(List.of(member("a")));
     for (int i = 1; i < size; i++) {
-      boolean old = !marked && i == 1;
-      members.add(MemberId.of("n" + i, old ? 1 : Observers.incarnation(1, false)));
+      members.add(member("n" + i));
     }
     memberTable.install(new View(Cast.view(2, "a").id(), members, List.of()));
 

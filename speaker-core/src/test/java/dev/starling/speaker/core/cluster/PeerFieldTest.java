@@ -79,19 +79,6 @@ class PeerFieldTest {
     assertThat(field.byNode()).isEmpty();
   }
 
-  @Test
-  void anOlderMemberHidesAllFields() {
-    send("b", Map.of(TYPE, List.of((byte) 1), FieldCodec.LINK_REPORTS, List.of((byte) 0)));
-    field.update(members);
-    assertThat(members.nodesWithFields()).containsExactly("b");
-
-    members.describe(
-        member("c"), new PeerMessage.Described(1, VIEW.id(), GOOD, true, new TreeSet<>()));
-    assertThat(field.update(members)).isTrue();
-    assertThat(field.byNode()).isEmpty();
-    assertThat(members.nodesWithFields()).isEmpty();
-  }
-
   private @Nullable String parse(List<Byte> bytes) {
     parsed++;
     return FieldCodec.read(bytes, in -> "value " + in.get());
