@@ -8,9 +8,9 @@ import java.util.SortedSet;
  * How many observers each member of a view has.
  *
  * <p>A lease rests on all members computing the same observers, so the number must follow from the
- * view alone. A member therefore encodes two facts in the low 32 bits of its incarnation: that it
- * supports quorum leases, and whether it accepts {@link #REDUCED} observers. Older speakers draw
- * those bits at random and never interpret them.
+ * view alone. A member therefore encodes in the low 32 bits of its incarnation whether it accepts
+ * {@link #REDUCED} observers. Release 0.3 serves no unique IP in a large view beside a member that
+ * has neither of the two marks.
  *
  * @param configured the setting {@code detection.observers}, or its default
  */
@@ -29,7 +29,7 @@ public record Observers(int configured) {
   private static final long REDUCIBLE = 0x5351_4C31L;
 
   /**
-   * Returns an incarnation that declares support for quorum leases.
+   * Returns an incarnation with the mark.
    *
    * @param reducible whether the operator left the number of observers to the speaker
    */
@@ -37,7 +37,10 @@ public record Observers(int configured) {
     return (random & ~MARK) | (reducible ? REDUCIBLE : FIXED);
   }
 
-  /** Whether {@code member} supports quorum leases. */
+  /**
+   * Whether {@code member} has a mark. One without it would drop heartbeats that carry sightings,
+   * and so leave the view before this speaker could stand aside.
+   */
   public static boolean relays(MemberId member) {
     return (member.incarnation() & MARK) == FIXED || isReducible(member);
   }

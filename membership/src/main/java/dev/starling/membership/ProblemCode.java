@@ -151,13 +151,7 @@ public enum ProblemCode {
   PLACEMENT_DIFFERS(Topic.SETTINGS, Severity.FAILURE),
   /** Repair the node's path to the API server. */
   PLAN_STALE(Topic.SPEAKER, Severity.FAILURE),
-  /** Upgrade the named speakers. */
-  UNIQUE_NEEDS_OBSERVERS(Topic.SPEAKER, Severity.FAILURE, Blame.NO_NODE),
-  PLACEMENT_WAITING(Topic.SPEAKER, Severity.WARNING, Blame.PEER),
-  /**
-   * Upgrade the named speakers, and give them [`spread:
-   * even`](../guides/placement.md#spread-the-ips-evenly).
-   */
+  /** Give all speakers [`spread: even`](../guides/placement.md#spread-the-ips-evenly). */
   SPREAD_WAITING(Topic.SETTINGS, Severity.WARNING, Blame.PEER),
   /** Add nodes, or remove `spread: even`. */
   SPREAD_TOO_LARGE(Topic.SPEAKER, Severity.WARNING),
@@ -245,8 +239,6 @@ public enum ProblemCode {
   CONNECTIONS_LIST_FULL(Topic.CONNECTIONS, Severity.WARNING),
 
   // Table: balance
-  /** Upgrade the named speaker. */
-  BALANCE_OLDER_SPEAKER(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
   /** Give all nodes the same `balance`. */
   BALANCE_NODE_IDLE(Topic.CONNECTIONS, Severity.WARNING, Blame.PEER),
   /** Give the node the default route or `gateway` that the others have on the IP's link. */
@@ -469,13 +461,12 @@ public enum ProblemCode {
       case ROUTES_DIFFER, PLACEMENT_DIFFERS, BALANCE_NODE_IDLE ->
           List.of(SETTINGS_REFUSED, SETTINGS_DIFFER);
       case CONNECTIONS_DRAIN_DIFFERS ->
-          List.of(SETTINGS_REFUSED, SETTINGS_DIFFER, BALANCE_OLDER_SPEAKER, BALANCE_NODE_IDLE);
+          List.of(SETTINGS_REFUSED, SETTINGS_DIFFER, BALANCE_NODE_IDLE);
       case CONNECTIONS_PATH_FAILED ->
           List.of(CONNECTIONS_OUTPUT_FILTERED, CONNECTIONS_RULES_REFUSED);
       case CONNECTIONS_OUTPUT_FILTERED -> List.of(CONNECTIONS_QDISC_FQ);
       case CONNECTIONS_PEER_UNABLE ->
           List.of(
-              BALANCE_OLDER_SPEAKER,
               BALANCE_NODE_IDLE,
               CONNECTIONS_NO_NET_ADMIN,
               CONNECTIONS_NO_NF_TABLES,

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each {@link Buckets} has a chain, which later writes reuse. A write points the hook at new
  * maps from IPs to those chains. The table is apart from the {@link ForwardingTable}, so that a
- * long write delays no claim, and so that an older release can still rewrite that one. It must load
- * again from the output of {@code nft list ruleset}.
+ * long write delays no claim. It must load again from the output of {@code nft list ruleset}.
  */
 public final class BalanceTable implements AutoCloseable {
   static final String PREFIX = "starling_balance-";

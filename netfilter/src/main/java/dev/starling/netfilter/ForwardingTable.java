@@ -44,9 +44,6 @@ public final class ForwardingTable implements AutoCloseable {
   private final String name;
   private final TableListing listing;
 
-  /** Older releases do not escape the cluster's name. */
-  private final TableListing former;
-
   /** The chain of each rule that this object has written. */
   private final Map<Family, List<String>> written = new EnumMap<>(Family.class);
 
@@ -57,7 +54,6 @@ public final class ForwardingTable implements AutoCloseable {
   public ForwardingTable(String cluster) {
     name = TableListing.nameOf(PREFIX, cluster);
     listing = new TableListing(netlink, name);
-    former = new TableListing(netlink, TableListing.shortened(PREFIX + cluster));
   }
 
   public String name() {
@@ -138,9 +134,6 @@ public final class ForwardingTable implements AutoCloseable {
       List<String> chains = listing.chainsOfRules(family);
       // Another program may have replaced the table already.
       written.put(family, chains.contains(chain) ? chains : List.of(chain));
-      if (lifetime.isPositive() && !former.equals(listing)) {
-        former.remove(family);
-      }
     }
   }
 
@@ -243,7 +236,6 @@ public final class ForwardingTable implements AutoCloseable {
   /** Deletes the table of a family, if it is there. */
   public void remove(Family family) throws IOException {
     listing.remove(family);
-    former.remove(family);
   }
 
   /** Leaves the table to the next speaker. */

@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Sessions {
   static final String CHAIN = "requests";
 
-  /**
-   * An older release leaves sets with this prefix alone. It could not delete them before their
-   * rules.
-   */
+  /** The next speaker finds the sets by this prefix, so it must stay. */
   static final String PREFIX = "__map_";
 
   /** The TTL with which a search ends. */

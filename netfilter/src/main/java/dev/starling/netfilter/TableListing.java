@@ -26,7 +26,7 @@ record TableListing(NetlinkChannel netlink, String name) {
                 .replaceAll(it -> "_" + Integer.toHexString(cluster.codePointAt(it.start()))));
   }
 
-  static String shortened(String name) {
+  private static String shortened(String name) {
     return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
   }
 

@@ -165,7 +165,7 @@ record StatusWiring(
             MembershipReport.of(
                 membership.status(),
                 membership.hostProbe(),
-                loop.capabilities(),
+                loop.outdatedNodes(),
                 diagnosis.stalls(),
                 System.nanoTime()))
         .bgp(BgpFields.of(bgp.report()))

@@ -40,7 +40,7 @@ import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
 import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.wire.Capability;
+import dev.starling.speaker.core.wire.Protocol;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.FramePermit;
@@ -298,7 +298,7 @@ final class FailoverWarmUp {
       Set<MacAddress> macs = member.equals(members.get(1)) ? Set.of(PEER_MAC) : Set.of();
       var plain =
           new PeerMessage.Described(
-              descriptions, id, description, true, Capability.addTo(new TreeSet<>(macs)));
+              descriptions, id, description, true, Protocol.CURRENT.addTo(new TreeSet<>(macs)));
       PeerMessage said = new PeerMessage.Extended(plain, membership.lastFields());
       events.messageReceived(member, PeerMessage.encode(said), now);
     }

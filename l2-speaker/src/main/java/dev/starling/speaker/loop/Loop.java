@@ -9,7 +9,6 @@ import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -65,7 +64,7 @@ public final class Loop {
   private volatile long lagNanos;
   private volatile long turnNanos;
   private volatile Supplier<SpeakerStatus> lastStatus;
-  private volatile List<Capability.Support> capabilities = List.of();
+  private volatile List<String> outdatedNodes = List.of();
   private volatile Diagnosis diagnosis = Diagnosis.NONE;
 
   /**
@@ -202,9 +201,9 @@ public final class Loop {
     return lastStatus.get();
   }
 
-  /** Returns the negotiated capabilities at the time of the last status. */
-  public List<Capability.Support> capabilities() {
-    return capabilities;
+  /** Returns {@link Speaker#outdatedNodes} at the time of the last status. */
+  public List<String> outdatedNodes() {
+    return outdatedNodes;
   }
 
   /** Returns what the core had found wrong at the last step. */
@@ -216,7 +215,7 @@ public final class Loop {
   public Supplier<SpeakerStatus> captureNow() {
     Supplier<SpeakerStatus> captured = core.status(permit.ofGroupNanos(), clock.getAsLong());
     lastStatus = captured;
-    capabilities = core.capabilities();
+    outdatedNodes = core.outdatedNodes();
     return captured;
   }
 

@@ -9,7 +9,6 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.PeerMessage;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -60,22 +59,8 @@ class WireProtocolTest {
   }
 
   @Test
-  void capabilitiesKeepTheirBitsAndFieldsTheirTypes() {
+  void fieldsKeepTheirTypes() {
     List<String> lines = new ArrayList<>();
-    for (int bit = 0; bit < 40; bit++) {
-      var described =
-          new PeerMessage.Described(
-              1,
-              new ViewId(MemberId.of("n1", 1), 1),
-              new Description(true, false, Examples.set("eth0"), new TreeSet<>()),
-              true,
-              new TreeSet<>(List.of(new MacAddress(0x530000000000L | (1L << bit)))));
-      for (Capability capability : Capability.values()) {
-        if (capability.isIn(described)) {
-          lines.add("bit " + bit + " is " + capability.word());
-        }
-      }
-    }
     lines.add("field " + FieldCodec.LINK_REPORTS + " has the link reports");
     lines.add("field " + FieldCodec.SERVICE_LIST + " has the service list");
     lines.add("field " + FieldCodec.STANDING + " has the standing");

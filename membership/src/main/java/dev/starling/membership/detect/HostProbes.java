@@ -87,8 +87,8 @@ final class HostProbes {
   }
 
   /**
-   * Whether every member has turned the host probe on. Older speakers cannot read its signals, and
-   * a member must consent to an eviction before the timeout.
+   * Whether every member has turned the host probe on. A member must consent to an eviction before
+   * the timeout.
    */
   private boolean isAgreed() {
     return enabled && offers.isComplete();

@@ -9,8 +9,7 @@ import java.util.Optional;
 /**
  * A diagnostic datagram for a peer that is absent, silent or misnamed. It is sealed like any other.
  * The bytes are two of 0xff, flags (1), port (2), and both names in UTF-8, each after its length
- * (1). Older speakers take the first two for another version of JGroups and ignore the datagram.
- * Further flags and bytes are ignored.
+ * (1). No datagram of JGroups starts with those two. Further flags and bytes are ignored.
  *
  * @param reply whether it is a reply; otherwise it requests one
  * @param silent whether the sender has recently received nothing from the receiver's cluster port

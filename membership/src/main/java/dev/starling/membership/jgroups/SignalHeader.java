@@ -44,7 +44,7 @@ public final class SignalHeader extends Header {
   private static final int PATIENT = 2;
   private static final int STRAINED = 4;
 
-  /** The sender reads routine heartbeats in batches. Older speakers ignore this bit. */
+  /** The sender reads routine heartbeats in batches. */
   private static final int BATCHES = 8;
 
   private byte type;

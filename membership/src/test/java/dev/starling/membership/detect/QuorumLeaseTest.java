@@ -84,7 +84,7 @@ class QuorumLeaseTest {
   }
 
   @Test
-  void oneOlderMemberRestoresTheConfiguredObservers() {
+  void oneMemberWithTheSettingRestoresTheConfiguredObservers() {
     List<MemberId> view = new ArrayList<>(DetectorNet.relaying(8, 5).members);
     var observers = new Observers(16);
     assertThat(observers.limit(view)).isEqualTo(4);
@@ -92,11 +92,6 @@ class QuorumLeaseTest {
 
     view.add(MemberId.of("configured", Observers.incarnation(7, false)));
     assertThat(observers.limit(view)).isEqualTo(16);
-    assertThat(view).allMatch(Observers::relays);
-
-    view.set(8, MemberId.of("older", 7));
-    assertThat(observers.limit(view)).isEqualTo(16);
-    assertThat(Observers.relays(view.getLast())).isFalse();
   }
 
   private static void demand(DetectorNet net, MemberId member) {

@@ -214,7 +214,7 @@ public final class Settings {
                   + " that is cut off may answer until the longest has passed.");
   static final Setting DETECTION_OBSERVERS =
       ROWS.row("detection.observers", Kind.INTEGER, 1, 16)
-          .byDefault("4", "`4`; with Kubernetes `16` while an older speaker is a member")
+          .byDefault("4", "`4`; with Kubernetes `16` while another member sets it")
           .needsRestart()
           .doc(
               "How many peers monitor each member. Use one value on all nodes. The policy"

@@ -62,7 +62,7 @@ public record SpeakerSettings(
    * The section {@code detection}.
    *
    * @param fewerObservers whether {@code observers} is the default of Kubernetes, which holds only
-   *     beside older speakers
+   *     beside a member that has the setting
    */
   public record Detection(
       Duration interval,

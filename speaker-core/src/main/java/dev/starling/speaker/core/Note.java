@@ -106,7 +106,4 @@ public sealed interface Note {
 
   /** The delay of {@link DampingBegan} has passed, or was lifted. */
   record DampingEnded(String service) implements Note {}
-
-  /** This speaker drains instead of a restart, because older speakers run on {@code nodes}. */
-  record GraceUnsupported(List<String> nodes) implements Note {}
 }

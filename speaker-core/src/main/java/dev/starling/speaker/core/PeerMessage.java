@@ -58,8 +58,7 @@ public sealed interface PeerMessage {
    * The sender's description number {@code sequence}, sent in {@code view}.
    *
    * @param established whether the group has finished forming
-   * @param macs the MAC addresses that the sender's claims come from, and its {@code Capability}
-   *     bits
+   * @param macs the MAC addresses that the sender's claims come from, and its {@code Protocol} bits
    */
   record Described(
       long sequence,
@@ -75,9 +74,8 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * A description with further fields. A speaker may send it only to members that have {@code
-   * Capability.EXTENSION_FIELDS}. A receiver skips the types that it does not know, and a relay
-   * passes them on.
+   * A description with further fields. A receiver skips the types that it does not know, and a
+   * relay passes them on.
    *
    * @param fields the values by type, from 0 to 255
    */

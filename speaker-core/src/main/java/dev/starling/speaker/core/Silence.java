@@ -50,10 +50,6 @@ public enum Silence {
   AWAITING_PEERS,
   /** This node is alone and cannot serve the IP properly, so a peer outside the view goes first. */
   AWAITING_HEALTHY_NODE,
-  /**
-   * The policy is {@code unique}, and an older member that joins or leaves changes the election.
-   */
-  RULES_CHANGING,
   /** The IP is new, and {@code spread: even} is about to choose its owner. */
   SPREADING,
   /** The IP is new, and the service proxy of this node has no rule for it yet. */

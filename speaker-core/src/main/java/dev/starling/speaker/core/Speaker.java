@@ -8,7 +8,6 @@ import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.pipeline.Inspector;
 import dev.starling.speaker.core.pipeline.Pipeline;
 import dev.starling.speaker.core.tenure.Reservation;
-import dev.starling.speaker.core.wire.Capability;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -143,8 +142,8 @@ public final class Speaker {
     return inspector.diagnosis();
   }
 
-  /** Returns, for each capability of this build, the members that lack it. */
-  public List<Capability.Support> capabilities() {
-    return inspector.capabilities();
+  /** Returns the nodes whose member is not known to speak the protocol of this build. */
+  public List<String> outdatedNodes() {
+    return inspector.outdatedNodes();
   }
 }

@@ -17,8 +17,8 @@ import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.Share;
 import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
+import dev.starling.speaker.core.wire.Protocol;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -181,7 +181,7 @@ public final class StepTimes {
   private void describe(String peer, boolean stable) {
     var said =
         new PeerMessage.Described(
-            ++sequence, view.id(), Cast.GOOD, true, Capability.addTo(new TreeSet<>()));
+            ++sequence, view.id(), Cast.GOOD, true, Protocol.CURRENT.addTo(new TreeSet<>()));
     List<Byte> standing =
         PeerStandings.field(stable, held(peer), even ? new Share(shareOf(peer)) : null);
     var fields = Map.of(FieldCodec.LINK_REPORTS, List.of((byte) 0), FieldCodec.STANDING, standing);

@@ -12,8 +12,8 @@ import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.link.LinkPolicy;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
+import dev.starling.speaker.core.wire.Protocol;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,7 +126,7 @@ public final class Cast {
   static PeerMessage.Described said(
       long sequence, View view, Description description, boolean established) {
     return new PeerMessage.Described(
-        sequence, view.id(), description, established, Capability.addTo(MACS));
+        sequence, view.id(), description, established, Protocol.CURRENT.addTo(MACS));
   }
 
   /** Adds the one field that every speaker sends: a report of no links. */

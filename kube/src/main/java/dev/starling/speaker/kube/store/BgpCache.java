@@ -10,9 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the objects for BGP in a file beside the cache file, which older speakers ignore. The
- * passwords are not encrypted with the cluster key, because a rotation would make the file
- * unreadable.
+ * Keeps the objects for BGP in a file beside the cache file. The passwords are not encrypted with
+ * the cluster key, because a rotation would make the file unreadable.
  */
 public final class BgpCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpCache.class);

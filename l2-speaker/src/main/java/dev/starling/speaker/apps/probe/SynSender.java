@@ -178,7 +178,7 @@ final class SynSender implements AutoCloseable {
       TcpFrame ack = frame(target.end(false), station, wave + 1, TcpFrame.ACK);
       TcpFrame control = frame(unused, station, wave, TcpFrame.ACK);
       // An egress policy may admit only the nodes' addresses, and so pass the path probes too. The
-      // two controls share a number, because older peers take the next one for a service probe.
+      // two controls share a number, because the peer takes the next one for a service probe.
       var node = new End(target.mac(), target.address(), PathPacket.PORT);
       var atNode = new TcpFrame(control.from(), node, control.sequence(), 0, TcpFrame.ACK);
       for (TcpFrame each : List.of(syn, ack, control, atNode)) {

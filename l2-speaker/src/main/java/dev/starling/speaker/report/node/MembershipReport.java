@@ -3,8 +3,9 @@ package dev.starling.speaker.report.node;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.stall.StallStatus;
-import dev.starling.speaker.core.wire.Capability;
+import dev.starling.speaker.core.wire.Protocol;
 import dev.starling.speaker.status.node.GroupStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,18 +14,27 @@ import java.util.TreeMap;
 /** Converts the state of the membership for the status. */
 public final class MembershipReport {
 
+  /** Every supported release has these features. Programs may look them up by name. */
+  private static final List<String> COMMON_FEATURES =
+      List.of(
+          ("extension-fields link-checks service-lists placement reports restart-grace"
+                  + " quorum-lease stale-plans stall-grace firewall-grace check-weights"
+                  + " health-challenges even-spread balance service-probes balance-sessions"
+                  + " network-hint")
+              .split(" ", -1));
+
   private MembershipReport() {}
 
   public static GroupStatus of(
       MembershipStatus status,
       HostProbeStatus<String> hostProbe,
-      List<Capability.Support> capabilities,
+      List<String> outdatedNodes,
       StallStatus stalls,
       long nowNanos) {
     Map<String, Long> drops = new TreeMap<>();
     status.drops().forEach((reason, n) -> drops.put(reason.name().toLowerCase(Locale.ROOT), n));
     return new GroupStatus(
-        capabilities.stream().map(MembershipReport::capability).toList(),
+        capabilities(outdatedNodes),
         status.cluster(),
         status.counts(),
         drops,
@@ -38,9 +48,12 @@ public final class MembershipReport {
         status.strained());
   }
 
-  private static GroupStatus.Capability capability(Capability.Support support) {
-    return new GroupStatus.Capability(
-        support.capability().word(), support.isActive(), support.waitingFor());
+  private static List<GroupStatus.Capability> capabilities(List<String> outdatedNodes) {
+    List<GroupStatus.Capability> all = new ArrayList<>();
+    COMMON_FEATURES.forEach(name -> all.add(new GroupStatus.Capability(name, true, List.of())));
+    String newest = "protocol-" + Protocol.CURRENT.release();
+    all.add(new GroupStatus.Capability(newest, outdatedNodes.isEmpty(), outdatedNodes));
+    return all;
   }
 
   private static GroupStatus.HostProbe hostProbe(HostProbeStatus<String> status) {

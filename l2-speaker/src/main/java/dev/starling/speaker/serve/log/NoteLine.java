@@ -80,7 +80,6 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.DampingEnded(String service) -> dampingEnded(service);
       case Note.GraceBegan began -> graceBegan(began);
       case Note.GraceEnded ended -> graceEnded(ended);
-      case Note.GraceUnsupported(List<String> nodes) -> graceUnsupported(nodes);
     };
   }
 
@@ -354,14 +353,6 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
         .with("reason", ended.reason())
         .with("ips", ended.ips())
         .says("the restart grace of " + ended.node() + " has ended: " + why);
-  }
-
-  private static NoteLine graceUnsupported(List<String> nodes) {
-    return new Draft("grace-unsupported", Level.WARN)
-        .with("nodes", nodes)
-        .says(
-            "handing the IPs over, because restartGrace needs a newer speaker on "
-                + String.join(", ", nodes));
   }
 
   private static String after(long millis) {

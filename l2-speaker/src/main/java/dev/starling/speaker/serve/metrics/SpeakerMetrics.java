@@ -82,7 +82,7 @@ public final class SpeakerMetrics {
       case Note.StallEnded ended -> StallMetrics.count(ended, counters);
       case Note.DampingBegan _ -> counters.add(DampingMetrics.IMPOSED, 1);
       case Note.SharesChanged _ -> {}
-      case Note.GraceBegan _, Note.StallBegan _, Note.GraceUnsupported _, Note.DampingEnded _ -> {}
+      case Note.GraceBegan _, Note.StallBegan _, Note.DampingEnded _ -> {}
     }
   }
 

@@ -334,7 +334,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     }
   }
 
-  /** A member of an older release, or with the feature off, gives no answer. */
+  /** A member with the feature off gives no answer. */
   private List<Testimony> ask(Action.Ask ask) {
     return peers.ask(HOST_QUESTION, ask.node(), ask.probers()::contains).values().stream()
         .map(Testimony::of)

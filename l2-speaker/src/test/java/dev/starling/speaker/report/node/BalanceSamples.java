@@ -43,7 +43,7 @@ public final class BalanceSamples {
             ServiceIp.of("10.0.0.80"),
             shared,
             ServiceIp.of("10.0.9.1"),
-            of("far", Map.of(), Map.of(), Alone.OLDER_SPEAKER)));
+            of("far", Map.of(), Map.of(), Alone.OWNER_UNABLE)));
   }
 
   public static String metrics(NodeStatus status) {

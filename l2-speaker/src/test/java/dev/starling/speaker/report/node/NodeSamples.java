@@ -24,7 +24,6 @@ import dev.starling.speaker.core.probe.ProbeStatus;
 import dev.starling.speaker.core.ring.ConnectionStatus;
 import dev.starling.speaker.core.stall.StallStatus;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.kube.KindStatus;
 import dev.starling.speaker.kube.KubeStatus;
 import dev.starling.speaker.kube.deadnode.rules.Guard;
@@ -84,8 +83,7 @@ public final class NodeSamples {
           Map.of("n2", HostProbeStatus.Kernel.ANSWERS, "n3", HostProbeStatus.Kernel.UNANSWERED),
           List.of(),
           new HostProbeStatus.Counts(40, 3, 2, 1));
-  private static final List<Capability.Support> CAPABILITIES =
-      List.of(new Capability.Support(Capability.EXTENSION_FIELDS, List.of("n3")));
+  private static final List<String> OUTDATED = List.of("n3");
   private static final Diagnosis DIAGNOSIS =
       new Diagnosis(
           new TreeMap<>(Map.of("eth0", new LinkEvidence(Reach.NONE, true, false, List.of()))),
@@ -155,8 +153,7 @@ public final class NodeSamples {
   /** Returns a speaker on a host, with checks, addresses, BGP, a restart and a stall. */
   public static NodeStatus host() {
     return common("realtime refused: why", List.of("starling.yaml:1:1: bad"))
-        .membership(
-            MembershipReport.of(MEMBERSHIP, HOST_PROBE, CAPABILITIES, DIAGNOSIS.stalls(), 0))
+        .membership(MembershipReport.of(MEMBERSHIP, HOST_PROBE, OUTDATED, DIAGNOSIS.stalls(), 0))
         .problems(PROBLEMS)
         .diagnosis(DIAGNOSIS)
         .addresses(ADDRESSES)
@@ -170,8 +167,7 @@ public final class NodeSamples {
   public static NodeStatus pod() {
     return common("normal", List.of())
         .membership(
-            MembershipReport.of(
-                MEMBERSHIP, HostProbeStatus.off(), CAPABILITIES, StallStatus.NONE, 0))
+            MembershipReport.of(MEMBERSHIP, HostProbeStatus.off(), OUTDATED, StallStatus.NONE, 0))
         .kubernetes(KubernetesReport.of(KUBE, WRITES, UNPLANNED, ""))
         .assignment(assignment(AllocatorSamples.troubled()))
         .warnings(AssignmentReport.warnings(Configs.extended(SETTINGS), SUBNETS, List.of()))

@@ -44,7 +44,6 @@ class NoteLineTest {
       WARN bad-message: a message of n2 cannot be read: TOO_SHORT
       WARN grace-began: the speaker of n2 has crashed; the node keeps its IPs for up to 30000 ms
       WARN grace-ended: the restart grace of n2 has ended: its host has stopped answering
-      WARN grace-unsupported: handing the IPs over, because restartGrace needs a newer speaker on n3
       INFO connection-drain-began: draining the open connections of 10.0.0.80 and 1 more
       INFO connection-drain-ended: the connection drain of 10.0.0.80 has ended with 4 open: expired
       INFO shares-changed: new flows to 10.0.0.80 and 1 more go to n1 25%, n2 75%
@@ -101,11 +100,11 @@ class NoteLineTest {
   @Test
   void changedSharesHaveTheirTextAndTheCodeOfAlone() {
     var alone =
-        BalanceSamples.of("web", Map.of("n1", 1), Map.of(), BalanceStatus.Alone.OLDER_SPEAKER);
+        BalanceSamples.of("web", Map.of("n1", 1), Map.of(), BalanceStatus.Alone.OWNER_UNABLE);
 
     assertThat(NoteLine.of(new Note.SharesChanged("10.0.0.80", 1, alone)).fields())
         .isEqualTo(
-            Map.of("ip", "10.0.0.80", "ips", 1, "shares", "n1 100%", "alone", "OLDER_SPEAKER"));
+            Map.of("ip", "10.0.0.80", "ips", 1, "shares", "n1 100%", "alone", "OWNER_UNABLE"));
   }
 
   @Test

@@ -59,8 +59,6 @@ public record BalanceStatus(
     CANNOT_FORWARD,
     /** The kernel refuses the rules that divide the flows. */
     RULES_REFUSED,
-    /** A member runs a release without {@code balance}. */
-    OLDER_SPEAKER,
     /** The owner is another node, which cannot forward packets or lacks the setting. */
     OWNER_UNABLE,
     /** No other node can serve; see {@link BalanceStatus#leftOut}. */

@@ -4,7 +4,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import java.util.Collections;
 import java.util.Map;
@@ -142,12 +141,9 @@ final class PeerReports {
     return lowest;
   }
 
-  /** Returns the members that send no MED, or keep the group from exchanging levels. */
+  /** Returns the members that send no MED. */
   SortedSet<String> blockers() {
     SortedSet<String> nodes = new TreeSet<>();
-    if (members.hasOlderMember()) {
-      nodes.addAll(members.nodesKnownToLack(Capability.SERVICE_LISTS));
-    }
     peers.forEach(
         (node, peer) -> {
           if (peer.report.blocksLevels()) {

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ public final class DescriptionExchange {
   private final MemberId self;
   private final MemberTable memberTable;
   private final LocalMemberState own;
-  private Predicate<MemberId> ackWithheld = _ -> false;
   private int relayTurn;
   private SortedMap<Integer, List<Byte>> sentFields = Collections.emptySortedMap();
   private long sentSequence = -1;
@@ -32,11 +30,6 @@ public final class DescriptionExchange {
     this.self = self;
     this.memberTable = memberTable;
     this.own = own;
-  }
-
-  /** Sets the members whose descriptions get no acknowledgement. Such a member repeats them. */
-  public void withholdFrom(Predicate<MemberId> members) {
-    ackWithheld = members;
   }
 
   /**
@@ -75,11 +68,9 @@ public final class DescriptionExchange {
 
   /**
    * Whether all peers have acknowledged a description with this value of the field {@code type}.
-   * Also true while a member runs a release without fields.
    */
   public boolean isAcknowledged(int type, @Nullable List<Byte> value) {
     return memberTable.others().isEmpty()
-        || memberTable.hasOlderMember()
         || (Objects.equals(value, sentFields.get(type)) && own.unacknowledged() == 0);
   }
 
@@ -132,7 +123,7 @@ public final class DescriptionExchange {
 
   private void acknowledge(
       MemberId origin, MemberId hop, PeerMessage.Described description, StepEffects out) {
-    if (memberTable.hasApplied(origin, description.sequence()) && !ackWithheld.test(origin)) {
+    if (memberTable.hasApplied(origin, description.sequence())) {
       send(origin, hop, new PeerMessage.Applied(description.sequence()), out);
     }
   }

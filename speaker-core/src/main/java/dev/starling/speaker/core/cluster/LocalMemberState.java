@@ -10,7 +10,7 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
+import dev.starling.speaker.core.wire.Protocol;
 import java.util.Collection;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -166,7 +166,8 @@ public final class LocalMemberState {
       ViewId view, boolean established, SortedSet<MacAddress> macs) {
     sentEstablished = established;
     sentMacs = macs;
-    return new PeerMessage.Described(sequence, view, wanted, established, Capability.addTo(macs));
+    return new PeerMessage.Described(
+        sequence, view, wanted, established, Protocol.CURRENT.addTo(macs));
   }
 
   /**

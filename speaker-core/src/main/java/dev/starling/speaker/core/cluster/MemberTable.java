@@ -4,13 +4,12 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.NodeFacts;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
-import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.PeerMessage;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
+import dev.starling.speaker.core.wire.Protocol;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +23,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +40,9 @@ public final class MemberTable {
   private static final SortedMap<Integer, List<Byte>> NO_FIELDS = Collections.emptySortedMap();
 
   /** Facts about the members that each step reads several times, cached for one revision. */
-  private record Summary(long revision, int confirmed, boolean anyOlder, boolean allUseFields) {}
+  private record Summary(long revision, int confirmed, boolean allUseFields) {}
+
+  private record Declared(MemberId member, Protocol protocol) {}
 
   private final MemberId self;
   private final String selfNode;
@@ -52,14 +52,14 @@ public final class MemberTable {
   private final Deque<ViewId> pastViews = new ArrayDeque<>();
   private final SortedMap<MemberId, SortedMap<Integer, List<Byte>>> fields = new TreeMap<>();
 
-  /** The last speaker of each expected node that has declared all capabilities, in any view. */
-  private final SortedMap<Long, MemberId> fullyCapable = new TreeMap<>();
+  /** The last speaker of each expected node that has described itself, in any view. */
+  private final SortedMap<Long, Declared> declared = new TreeMap<>();
 
   private List<MemberId> others = List.of();
   private int expectedMembers;
   private long revision;
   private long fieldsRevision;
-  private Summary summary = new Summary(-1, 0, false, false);
+  private Summary summary = new Summary(-1, 0, false);
   private @Nullable View view;
   private @Nullable MemberTable previous;
 
@@ -80,7 +80,7 @@ public final class MemberTable {
     nodes.clear();
     nodes.put(self.node(), selfNode);
     expected.forEach(node -> nodes.put(MemberId.hash(node), node));
-    fullyCapable.keySet().retainAll(nodes.keySet());
+    declared.keySet().retainAll(nodes.keySet());
     countExpected();
   }
 
@@ -125,11 +125,7 @@ public final class MemberTable {
   private Summary summary() {
     if (summary.revision != revision) {
       summary =
-          new Summary(
-              revision,
-              countConfirmed(),
-              others.stream().anyMatch(member -> knows(member) && !usesFields(member)),
-              others.stream().allMatch(it -> knows(it) ? usesFields(it) : takesFields(it)));
+          new Summary(revision, countConfirmed(), others.stream().allMatch(this::takesFields));
     }
     return summary;
   }
@@ -268,25 +264,15 @@ public final class MemberTable {
     }
     descriptions.put(member, message);
     revision++;
-    if (nodeOf(member) != null
-        && !isFullyCapable(member)
-        && Stream.of(Capability.values()).allMatch(it -> it.isIn(message))) {
-      fullyCapable.put(member.node(), member);
-    }
-    if (!outsider && !usesFields(member)) {
-      // While a member of an older release is present, no member sends extension fields. Drop the
-      // stored ones, which would be out of date when that member leaves.
-      fields.clear();
-    }
-    if (!usesFields(member) || (last != null && !last.macs().equals(message.macs()))) {
-      fieldsRevision++;
+    if (nodeOf(member) != null) {
+      declared.put(member.node(), new Declared(member, Protocol.of(message)));
     }
     return true;
   }
 
   /**
    * Stores a description with its extension fields. The fields outlast a later description without
-   * any, which a member sends while it does not know the capabilities of a new member.
+   * any, which a member sends while it does not know the protocol of a new member.
    */
   void describe(MemberId member, PeerMessage.Extended message) {
     if (describe(member, message.described()) && !message.fields().equals(fields.get(member))) {
@@ -295,10 +281,7 @@ public final class MemberTable {
     }
   }
 
-  /**
-   * Returns the other nodes whose extension fields have arrived; none while {@link
-   * #hasOlderMember}.
-   */
+  /** Returns the other nodes whose extension fields have arrived. */
   public Set<String> nodesWithFields() {
     // Any description with fields has the link reports, so that field stands for all.
     return field(FieldCodec.LINK_REPORTS).keySet();
@@ -312,7 +295,7 @@ public final class MemberTable {
   /** Returns one field of each other node, for {@link PeerField}. */
   SortedMap<String, List<Byte>> field(int type) {
     SortedMap<String, List<Byte>> byNode = new TreeMap<>();
-    for (MemberId member : hasOlderMember() ? List.<MemberId>of() : others()) {
+    for (MemberId member : others()) {
       String node = nodeOf(member);
       if (node != null && !node.equals(selfNode)) {
         // Of two members on one node the younger counts, as in facts().
@@ -322,51 +305,39 @@ public final class MemberTable {
     return byNode;
   }
 
-  /** Whether a member runs an older release that lacks some extension fields of descriptions. */
-  public boolean hasOlderMember() {
-    return summary().anyOlder;
-  }
-
   /**
-   * Whether every other member is known to send and use all fields of this build. That knowledge
-   * outlasts a merge, because peers would rank a speaker without fields as healthy and stable while
-   * one member is late.
+   * Whether every other member is known to speak a supported protocol. That knowledge outlasts a
+   * merge, because peers would rank a speaker without fields as healthy and stable while one member
+   * is late.
    */
   public boolean allUseFields() {
     return summary().allUseFields;
   }
 
-  /** Whether the fields of all peers have arrived, or none will because of an older member. */
+  /** Whether the fields of all peers have arrived. */
   public boolean hasAllFields() {
-    return fields.keySet().containsAll(others()) || hasOlderMember();
+    return fields.keySet().containsAll(others());
   }
 
-  /** Whether this member's fields have arrived, or none will because of an older member. */
+  /** Whether this member's fields have arrived. */
   public boolean hasFields(MemberId member) {
-    return fields.containsKey(member) || hasOlderMember();
+    return fields.containsKey(member);
   }
 
   /**
-   * Whether a member may get fields before it has described itself. In a large view, one round of
-   * descriptions without fields would double the cost of each join. Every release that marks its
-   * incarnation reads fields, but some misjudge early ones after a merge.
+   * Whether a member may get fields. In a large view it may before it has described itself, because
+   * one round of descriptions without fields would double the cost of each join.
    */
   private boolean takesFields(MemberId member) {
-    return isFullyCapable(member)
-        || (isLarge() && Observers.relays(member) && !mergeSequences.containsKey(member));
+    Protocol protocol = protocolOf(member);
+    return protocol == null
+        ? isLarge() && !mergeSequences.containsKey(member)
+        : protocol.isAtLeast(Protocol.OLDEST);
   }
 
   /** Whether messages between all members cost enough to make them late. */
   public boolean isLarge() {
     return others.size() > SMALL_VIEW_PEERS;
-  }
-
-  private boolean isFullyCapable(MemberId member) {
-    return member.equals(fullyCapable.get(member.node()));
-  }
-
-  private boolean usesFields(MemberId member) {
-    return supports(member, Capability.LINK_CHECKS) && supports(member, Capability.SERVICE_LISTS);
   }
 
   /** Returns the MAC addresses of the other members' links. */
@@ -375,7 +346,7 @@ public final class MemberTable {
     for (MemberId member : others()) {
       PeerMessage.Described last = descriptions.get(member);
       if (last != null) {
-        macs.put(nameOf(member), Capability.linksIn(last));
+        macs.put(nameOf(member), Protocol.linksIn(last));
       }
     }
     return macs;
@@ -435,28 +406,37 @@ public final class MemberTable {
     return descriptions.keySet().containsAll(others());
   }
 
-  /** Returns the other members that have not described themselves with {@code capability}. */
-  public List<String> nodesLacking(Capability capability) {
-    return others().stream()
-        .filter(member -> !supports(member, capability))
-        .map(this::nameOf)
-        .sorted()
-        .toList();
-  }
-
-  /** Returns the other members whose description has arrived and lacks {@code capability}. */
-  public List<String> nodesKnownToLack(Capability capability) {
-    return others().stream()
-        .filter(member -> knows(member) && !supports(member, capability))
-        .map(this::nameOf)
-        .sorted()
-        .toList();
-  }
-
-  /** Whether the member has described itself with {@code capability}. */
-  public boolean supports(MemberId member, Capability capability) {
+  /** Returns null until the member has described itself. The answer outlasts a merge. */
+  private @Nullable Protocol protocolOf(MemberId member) {
     PeerMessage.Described last = descriptions.get(member);
-    return last != null && capability.isIn(last);
+    if (last != null) {
+      return Protocol.of(last);
+    }
+    Declared earlier = declared.get(member.node());
+    return earlier != null && earlier.member.equals(member) ? earlier.protocol : null;
+  }
+
+  /** Whether the member is known to speak at least {@code protocol}. */
+  public boolean speaks(MemberId member, Protocol protocol) {
+    Protocol spoken = isSelf(member) ? Protocol.CURRENT : protocolOf(member);
+    return spoken != null && spoken.isAtLeast(protocol);
+  }
+
+  /**
+   * Whether every member is known to speak at least {@code protocol}. Each join makes this false
+   * until the new member's description arrives; see {@link #nodesBelow}.
+   */
+  public boolean allSpeak(Protocol protocol) {
+    return others.stream().allMatch(member -> speaks(member, protocol));
+  }
+
+  /** Returns the nodes whose member is known to speak an older protocol than this one, sorted. */
+  public List<String> nodesBelow(Protocol protocol) {
+    return others.stream()
+        .filter(member -> protocolOf(member) != null && !speaks(member, protocol))
+        .map(this::nameOf)
+        .sorted()
+        .toList();
   }
 
   /**

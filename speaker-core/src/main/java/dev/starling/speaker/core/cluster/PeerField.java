@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * One field of the peers' descriptions, decoded, as of the last {@link #update}. A reader therefore
  * still sees the value of a peer that has left, until it updates.
  *
- * <p>A peer's value stays the same object while its bytes are equal. No peer has a value while a
- * member {@linkplain MemberTable#hasOlderMember runs a build without fields}.
+ * <p>A peer's value stays the same object while its bytes are equal.
  */
 public final class PeerField<T> {
   private final int type;

@@ -4,8 +4,6 @@ import static dev.starling.speaker.core.time.Instants.NEVER;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
 import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Effect;
@@ -44,9 +42,7 @@ public final class UniqueGuard implements Part {
     FROZEN,
     /** They have no owner until a quorum has confirmed the view, and earlier leases have ended. */
     UNCONFIRMED,
-    /**
-     * They have no owner, because an older release or too few observers rule out a quorum lease.
-     */
+    /** They have no owner, because too few observers rule out a quorum lease. */
     UNSUPPORTED
   }
 
@@ -63,7 +59,6 @@ public final class UniqueGuard implements Part {
   private SortedSet<String> expected = new TreeSet<>();
   private Set<Long> voters = Set.of();
   private boolean hasUnique;
-  private List<String> olderNodes = List.of();
 
   /** Since when the {@link ViewChain} has ended before the current view; NEVER if it has not. */
   private long openSinceNanos = NEVER;
@@ -83,7 +78,7 @@ public final class UniqueGuard implements Part {
     this.members = members;
     this.timeoutNanos = timeoutNanos;
     this.observers = observers;
-    fewestObservers = Observers.relays(self) ? observers.limit(List.of(self)) : Integer.MAX_VALUE;
+    fewestObservers = observers.limit(List.of(self));
     chain = new ViewChain(self, observers);
   }
 
@@ -130,7 +125,6 @@ public final class UniqueGuard implements Part {
       // waits for the leases of all speakers outside the view.
       departures.clear();
     }
-    olderNodes = members.names(view.members().stream().filter(m -> !Observers.relays(m)).toList());
     openSinceNanos = openSinceNanos == NEVER ? nowNanos : openSinceNanos;
     quorumSinceNanos = NEVER;
   }
@@ -206,7 +200,7 @@ public final class UniqueGuard implements Part {
 
   private Verdict judge(long nowNanos) {
     boolean tooFew = fewestObservers < Math.min(peers(), Observers.RELAYING_MIN);
-    if (isSparse() && (!olderNodes.isEmpty() || tooFew)) {
+    if (isSparse() && tooFew) {
       return Verdict.UNSUPPORTED;
     }
     if (chain.confirmed() == null || outsidersEndNanos != NEVER) {
@@ -283,17 +277,6 @@ public final class UniqueGuard implements Part {
   }
 
   /**
-   * Whether to leave the descriptions of {@code member} unacknowledged. An older speaker does not
-   * wait for a quorum lease, but it claims no unique IP while an acknowledgement is overdue.
-   */
-  public boolean withholdsAckFrom(MemberId member) {
-    return hasUnique
-        && !Observers.relays(member)
-        && (!departures.isEmpty()
-            || (verdict == Verdict.UNCONFIRMED && chain.links().stream().anyMatch(this::isSparse)));
-  }
-
-  /**
    * Requests a quorum lease before this step answers for a unique IP, or cancels the request after
    * the last such IP is withdrawn. Adds an effect only if the request changes.
    */
@@ -315,20 +298,5 @@ public final class UniqueGuard implements Part {
         out.first(request);
       }
     }
-  }
-
-  /** Reports the nodes whose older release keeps the unique IPs out of service. */
-  @Override
-  public List<Problem> problems() {
-    if (verdict != Verdict.UNSUPPORTED || !hasUnique || olderNodes.isEmpty()) {
-      return List.of();
-    }
-    return List.of(
-        ProblemCode.UNIQUE_NEEDS_OBSERVERS.of(
-            "No node serves the IPs with the policy `unique`, because there are more peers than"
-                + " observers and these nodes run a release without quorum leases: "
-                + String.join(", ", new TreeSet<>(olderNodes))
-                + ".",
-            "Upgrade the speakers on these nodes."));
   }
 }

@@ -55,12 +55,9 @@ final class BalanceReports {
     return before == null || before.alone() != now.alone() || !before.groups().equals(now.groups());
   }
 
-  /** Follows a division, and the members that run an {@code older} release. */
-  void diagnose(Division division, List<String> older, long nowNanos) {
+  /** Follows a division. */
+  void diagnose(Division division, long nowNanos) {
     Set<Problem> found = new LinkedHashSet<>();
-    if (!division.statuses.isEmpty()) {
-      older.forEach(peer -> found.add(olderSpeaker(peer)));
-    }
     if (division.statuses.values().stream()
         .anyMatch(it -> it.alone() == BalanceStatus.Alone.FLOWS_TAKEN)) {
       found.add(FLOWS_TAKEN);
@@ -80,13 +77,6 @@ final class BalanceReports {
             deadlineNanos = Instants.earlier(deadlineNanos, from);
           }
         });
-  }
-
-  private static Problem olderSpeaker(String peer) {
-    return ProblemCode.BALANCE_OLDER_SPEAKER.about(
-        peer,
-        "the owners of balanced IPs serve alone, because " + peer + " runs an older release",
-        "upgrade the speaker of " + peer);
   }
 
   private static Problem clientsFail(Handshake example) {

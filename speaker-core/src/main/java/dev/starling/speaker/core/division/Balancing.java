@@ -22,7 +22,6 @@ import dev.starling.speaker.core.paths.PathTests;
 import dev.starling.speaker.core.ring.PeerHolders;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +69,6 @@ public final class Balancing {
   private KernelReport.ReturnRoutes routes = new KernelReport.ReturnRoutes(false, false);
   private @Nullable Map<ServiceIp, List<String>> links;
   private @Nullable Fitness fitness;
-  private List<String> older = List.of();
   private List<PathStatus.Path> tested = List.of();
   private Map<ServiceIp, BalanceStatus> statuses = Map.of();
   private @Nullable List<Byte> field;
@@ -175,12 +173,11 @@ public final class Balancing {
     }
     arriving = Set.copyOf(announced);
     offers.read(facts);
-    older = members.nodesKnownToLack(Capability.BALANCE);
+
     var now = new Fitness(node, support.forwards(), admission, table, facts, peers, offers);
     fitness = now;
     own.choose(
         ips.stream()
-            .filter(_ -> older.isEmpty())
             .filter(it -> table.rankings().containsKey(it.ip()) || announced.contains(it.ip()))
             .toList(),
         now,
@@ -284,16 +281,10 @@ public final class Balancing {
     failing.review(this::passesFlows, nowNanos);
     int groups = ips.stream().mapToInt(it -> it.balance().groups().size()).sum();
     Alone alone = !support.forwards() ? Alone.CANNOT_FORWARD : null;
-    alone = alone == null && !older.isEmpty() ? Alone.OLDER_SPEAKER : alone;
+
     alone =
         alone == null && admission.probes().dataPlane().keepsNewFlows() ? Alone.FLOWS_TAKEN : alone;
-    var able =
-        new Division.Own(
-            own.offered(),
-            routes,
-            alone,
-            BucketTable.bucketsFor(groups),
-            members.nodesKnownToLack(Capability.BALANCE_SESSIONS).isEmpty());
+    var able = new Division.Own(own.offered(), routes, alone, BucketTable.bucketsFor(groups));
     var division = new Division(able, known, paths, failing);
     for (KeptIp ip : ips) {
       division.add(ip, linksOf(ip), table.owners().get(ip.ip()));
@@ -316,7 +307,7 @@ public final class Balancing {
     if (requests.hasBegun()) {
       reports.log(statuses, out);
     }
-    reports.diagnose(division, older, nowNanos);
+    reports.diagnose(division, nowNanos);
     divideNanos = Instants.earlier(requests.inheritNanos(), reports.deadlineNanos());
     divideNanos = Instants.earlier(divideNanos, failing.deadlineNanos());
     fitness = ips.isEmpty() ? null : fitness;

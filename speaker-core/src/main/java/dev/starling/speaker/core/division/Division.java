@@ -37,14 +37,12 @@ final class Division {
    * @param offered the IPs for which it takes new flows
    * @param alone why it divides no flows at all; null if it does
    * @param buckets the size of its tables
-   * @param searches whether all members pass a search on
    */
   record Own(
       Set<ServiceIp> offered,
       KernelReport.ReturnRoutes routes,
       @Nullable Alone alone,
-      int buckets,
-      boolean searches) {}
+      int buckets) {}
 
   /** The nodes that get the flows of one link, each with its address unless it is this node. */
   private record Servers(
@@ -165,7 +163,7 @@ final class Division {
         });
     // A node that serves alone needs a table too, to record its sessions.
     if (!servers.isEmpty()) {
-      var search = own.searches ? search(servers, () -> untested(ip, group, link, all)) : null;
+      var search = search(servers, () -> untested(ip, group, link, all));
       var table = new BucketTable(link, group.byClient(), own.buckets, servers, search);
       Set<Target> targets = tables.computeIfAbsent(table, _ -> new HashSet<>());
       if (group.ports().isEmpty()) {

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  * {@code serving}. Keys (4 each) follow their number (2). The field has the sender as a holder, the
  * number of absent nodes (1), and for each its name, its age (4) and a holder.
  *
- * <p>An extension may follow, which older releases ignore: further absent nodes in the same form,
- * and then the ranks of the sender and of each absent node. They are a mode (1), and with {@link
- * #LISTED} one byte for each key in ascending order.
+ * <p>An extension follows if it fits: further absent nodes in the same form, and then the ranks of
+ * the sender and of each absent node. They are a mode (1), and with {@link #LISTED} one byte for
+ * each key in ascending order.
  *
  * @param ready whether the speaker has taken over what its predecessor on that host held
  * @param leaving whether the speaker is about to end
  * @param stopping whether that is a stop, which prolongs its addresses
  * @param absent the absent holders, for members that have joined since
- * @param ranks the {@code Ranks} above 0 by key; null for an older release
+ * @param ranks the {@code Ranks} above 0 by key; null if the extension did not fit
  */
 public record HolderReport(
     boolean forwards,

@@ -222,7 +222,7 @@ public final class LinkTable {
     }
     for (MacAddress port : bondPorts) {
       // Bond ports fill at most half of the list, which must also carry this speaker's
-      // capabilities.
+      // protocol.
       if (macs.size() < PeerMessage.LINKS_MAX / 2) {
         macs.add(port);
       }

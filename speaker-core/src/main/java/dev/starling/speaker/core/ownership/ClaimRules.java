@@ -9,7 +9,6 @@ import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.cluster.UniqueGuard;
-import dev.starling.speaker.core.placement.ClaimDelays;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
@@ -137,20 +136,13 @@ public final class ClaimRules implements ElectionPart {
     }
   }
 
-  /**
-   * Delays this node's new claims of unique IPs just after an older release has joined or left, and
-   * of IPs that it cannot serve properly just after it has lost its peers; see {@link ClaimDelays}.
-   */
-  record PlacementDelay(ClaimDelays.Delayed delayed) implements ClaimRule {
+  /** Just after this node has lost its peers, it claims no IP that it cannot serve properly. */
+  record PlacementDelay(SortedSet<ServiceIp> ips) implements ClaimRule {
     @Override
     public @Nullable Silence objection(Proposal proposal) {
-      if (!proposal.isLocalGain()) {
-        return null;
-      }
-      if (delayed.unique() && proposal.service().unique()) {
-        return Silence.RULES_CHANGING;
-      }
-      return delayed.ips().contains(proposal.ip()) ? Silence.AWAITING_HEALTHY_NODE : null;
+      return proposal.isLocalGain() && ips.contains(proposal.ip())
+          ? Silence.AWAITING_HEALTHY_NODE
+          : null;
     }
   }
 

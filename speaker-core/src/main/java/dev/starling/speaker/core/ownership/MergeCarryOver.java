@@ -63,7 +63,7 @@ public final class MergeCarryOver {
   /**
    * Refreshes the candidates against which this speaker ranks the IPs that it has kept through a
    * merge. Ends this carry-over once the speaker has settled or lost its lease, another speaker has
-   * replaced it, a member runs an older release, or the time limit has passed.
+   * replaced it, or the time limit has passed.
    */
   public void update(boolean leased, long nowNanos) {
     if (endNanos == Instants.NEVER) {
@@ -71,7 +71,6 @@ public final class MergeCarryOver {
     }
     if (!leased
         || own.effective().settled()
-        || members.hasOlderMember()
         || members.isReplaced()
         || Instants.hasCome(endNanos, nowNanos)) {
       begin(Set.of(), nowNanos);

@@ -21,7 +21,6 @@ import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
 import dev.starling.speaker.core.tenure.Evidence;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -333,7 +332,7 @@ public final class OwnershipReconciler implements ElectionPart {
             new TreeSet<>(members.names(members.members())),
             own.effective().settled() && members.isOldest(table.stale()),
             unreachable,
-            !members.nodesKnownToLack(Capability.NETWORK_HINT).isEmpty());
+            false);
     owners = next.equals(owners) ? owners : next;
   }
 

@@ -4,8 +4,7 @@
  *
  * <p>Beyond the head starts in docs/explanation/failover.md, an evicted owner that answers a lone
  * node at once gets 2 s. The owner gets 0.5 s when a third node's firewall opens after that node
- * has evicted its peers, and 5 s for a missed restart beside an older release. Once it has resumed
- * one IP, it has at least 0.5 s for the others.
+ * has evicted its peers. Once it has resumed one IP, it has at least 0.5 s for the others.
  *
  * <p>After a merge, the smaller side keeps its IPs for up to 0.4 s while it settles again. In a
  * pair one late peer delays that, so the owner keeps them for up to 3 s, but releases an IP that

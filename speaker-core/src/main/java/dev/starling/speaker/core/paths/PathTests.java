@@ -287,9 +287,7 @@ public final class PathTests {
     } else if (token == 0) {
       return "this host does not have its rules yet";
     } else if (peer.field == null || peer.report == null) {
-      return unable.mayBeOlder(peer.name)
-          ? "the peer runs an older release, lacks connections.drain, or is starting"
-          : "the peer has not reported a service with connections.drain";
+      return "the peer has not reported a service with connections.drain";
     } else if (peer.report.leaving()) {
       return "the peer's speaker is ending";
     } else if (!peer.report.forwards()) {

@@ -6,7 +6,6 @@ import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.kernel.HolderReport;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,11 +53,6 @@ public final class UnablePeers {
     return nextNanos;
   }
 
-  /** Whether the peer's release may lack drains, which have no capability of their own. */
-  boolean mayBeOlder(String peer) {
-    return members.nodesKnownToLack(Capability.BALANCE).contains(peer);
-  }
-
   private @Nullable Problem problemOf(MemberId member, @Nullable HolderReport report) {
     String peer = members.nameOf(member);
     String set = "set connections.drain on " + peer;
@@ -67,14 +61,7 @@ public final class UnablePeers {
           ? null
           : problem(peer, "does not forward packets", set + ", and run 'starling doctor' there");
     }
-    if (mayBeOlder(peer)) {
-      return problem(
-          peer,
-          "runs an older release or lacks the setting",
-          set + ", after an upgrade if need be");
-    }
-    // An older member may keep the others from sending their reports.
-    return members.hasFields(member) && !members.hasOlderMember()
+    return members.hasFields(member)
         ? problem(peer, "has no service with connections.drain", set)
         : null;
   }

@@ -79,7 +79,6 @@ final class Continuity implements ElectionPart, FieldSource {
   boolean awaitsAcknowledgements() {
     MemberTable members = local.members();
     return step.viewChange().view().isMerge()
-        && !members.hasOlderMember()
         && (!members.hasAllFields() || local.own().unacknowledged() > 0);
   }
 

@@ -12,13 +12,12 @@ import dev.starling.speaker.core.explain.StatusWriter;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.step.ViewChange;
 import dev.starling.speaker.core.tenure.Reservation;
-import dev.starling.speaker.core.wire.Capability;
+import dev.starling.speaker.core.wire.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the state of the parts between two steps, for the daemon and the status. */
@@ -104,7 +103,7 @@ public final class Inspector {
   /** Returns this speaker and the members that can send it their status reports. */
   private List<ElectionSnapshot.Reporter> reporters() {
     return members.members().stream()
-        .filter(each -> members.isSelf(each) || members.supports(each, Capability.REPORTS))
+        .filter(each -> members.speaks(each, Protocol.OLDEST))
         .map(each -> new ElectionSnapshot.Reporter(each, members.nameOf(each)))
         .toList();
   }
@@ -126,9 +125,11 @@ public final class Inspector {
         parts.probes.status());
   }
 
-  public List<Capability.Support> capabilities() {
-    return Stream.of(Capability.values())
-        .map(each -> new Capability.Support(each, members.nodesLacking(each)))
+  public List<String> outdatedNodes() {
+    return members.others().stream()
+        .filter(member -> !members.speaks(member, Protocol.CURRENT))
+        .map(members::nameOf)
+        .sorted()
         .toList();
   }
 }

@@ -90,7 +90,6 @@ final class Parts {
     var failovers = new FailoverTracker();
     quorums = new QuorumTracker(step, local);
     guard = new UniqueGuard(self, members, step.leaseNanos(), observers);
-    local.exchange().withholdFrom(guard::withholdsAckFrom);
     linkChecks = new LinkChecks(node, members, table);
     placement = new Placement(node, members, local.exchange());
     nodes = new NodeRecords(members, step.crashHints(), linkChecks::addressesOf);

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Why a Kubernetes node ranks after others for an IP, from the lightest reason to the heaviest. It
- * travels as the weight of a failing check, so that older releases elect by it too.
+ * travels as the weight of a failing check.
  */
 public enum ClusterDemotion {
   /** The Node is cordoned, so a reboot may follow. */

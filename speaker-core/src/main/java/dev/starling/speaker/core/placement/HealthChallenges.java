@@ -11,7 +11,6 @@ import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.placement.ChallengeField.Challenge;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges health challenges with the peers, for all services that have checks and an owner.
- * {@link HealthChange} has the rule. While a member lacks {@link Capability#HEALTH_CHALLENGES},
- * each result applies at once.
+ * {@link HealthChange} has the rule.
  */
 public final class HealthChallenges {
   private final ChallengeAnswers answers = new ChallengeAnswers();
@@ -142,8 +140,7 @@ public final class HealthChallenges {
       fields.byNode().values().forEach(field -> theirs.addAll(field.challenges()));
       answers.follow(theirs, this::serviceOf).forEach(run -> guard.send(run, nowNanos, out));
     }
-    boolean supported = !open || members.nodesKnownToLack(Capability.HEALTH_CHALLENGES).isEmpty();
-    advanceOwn(open && supported ? peers(members, standings) : List.of(), supported, nowNanos, out);
+    advanceOwn(open ? peers(members, standings) : List.of(), nowNanos, out);
   }
 
   /* Once each time that this speaker settles again, before it becomes a candidate. */
@@ -163,15 +160,11 @@ public final class HealthChallenges {
     }
   }
 
-  private void advanceOwn(
-      List<HealthChange.Peer> peers, boolean supported, long nowNanos, StepEffects out) {
+  private void advanceOwn(List<HealthChange.Peer> peers, long nowNanos, StepEffects out) {
     List<Challenge> next = new ArrayList<>();
     deadlineNanos = Instants.NEVER;
     delaysCandidacy = false;
     for (HealthChange change : changes.values()) {
-      if (!supported) {
-        change.confirm();
-      }
       Effect.RunChecks retry = change.advance(peers, owners, starting, nowNanos);
       if (retry != null) {
         guard.send(retry, nowNanos, out);

@@ -144,7 +144,7 @@ final class HealthChange {
   }
 
   /** Ends the challenge, so that the latest result applies to all IPs. */
-  void confirm() {
+  private void confirm() {
     confirmedLevel = level;
     confirmedFailing = failing;
     challenge = null;

@@ -43,7 +43,6 @@ final class LocalStanding {
   private boolean cutShort;
   private long recoveries;
   private boolean fromFile;
-  private boolean weighs = true;
 
   LocalStanding(String node, LocalRank rank) {
     this.node = node;
@@ -154,20 +153,6 @@ final class LocalStanding {
     return pausedNanos != Instants.NEVER;
   }
 
-  /** Sets whether all members read the weights of checks, and returns whether that is a change. */
-  boolean weigh(boolean supported) {
-    boolean changed = weighs != supported;
-    weighs = supported;
-    return changed;
-  }
-
-  /** Whether the weight of a failing check sets this node's rank, or would if all read it. */
-  boolean hasWeights() {
-    return ownServices.stream()
-        .mapToInt(service -> health.weight(service.name()))
-        .anyMatch(weight -> weight > 0 && weight < ServiceHealth.FULL_WEIGHT);
-  }
-
   Standing derive(Holds.Election election, int bytesMax, long nowNanos) {
     stableNanos = Instants.NEVER;
     List<Standing.Entry> entries = demotedEntries(election.owned(), nowNanos);
@@ -220,9 +205,7 @@ final class LocalStanding {
                   && (before == null || before.reason != demotion || before.incumbent);
           next.put(key, new Demoted(demotion, incumbent));
           int weight = demotion.weight(incumbent);
-          byBid
-              .computeIfAbsent(weighs ? bid.withWeight(weight) : bid, _ -> new TreeSet<>())
-              .addAll(service.ips());
+          byBid.computeIfAbsent(bid.withWeight(weight), _ -> new TreeSet<>()).addAll(service.ips());
         }
       }
     }
@@ -261,7 +244,7 @@ final class LocalStanding {
             && service.ips().stream().noneMatch(election.owned().or(election.inherited()));
     boolean waits = recoversInPause || damped.covers(service.name());
     Bid bid = bid(state, preference, waits, since, nowNanos);
-    bid = weighs ? bid.withWeight(health.weight(service.name())) : bid;
+    bid = bid.withWeight(health.weight(service.name()));
     ServiceIp leader = rule.leader();
     List<ServiceIp> ips = new ArrayList<>(service.ips());
     if (leader != null) {

@@ -14,7 +14,6 @@ import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.ArrayList;
@@ -30,11 +29,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Declares this node's standing to its peers, and collects theirs for the election. While a member
- * lacks {@link Capability#PLACEMENT}, this node declares nothing and ignores the shared rules, so
- * that all members elect as that member does.
- */
+/** Declares this node's standing to its peers, and collects theirs for the election. */
 public final class Placement implements Part, FieldSource {
 
   private static final Problem TOO_LARGE =
@@ -61,7 +56,6 @@ public final class Placement implements Part, FieldSource {
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
   private final Set<ServiceIp> owned = new HashSet<>();
   private Map<String, Holds.Peer> holders = Map.of();
-  private List<String> older = List.of();
   private Set<ServiceIp> inherited = Set.of();
   private Standings standings = Standings.NONE;
   private long membersRevision = -1;
@@ -212,7 +206,7 @@ public final class Placement implements Part, FieldSource {
     boolean comparisonIsStale = membersRevision != members.revision();
     if (comparisonIsStale) {
       membersRevision = members.revision();
-      readPeers(nowNanos);
+      readPeers();
     }
     if (ownIsStale
         || elected != owners
@@ -241,7 +235,7 @@ public final class Placement implements Part, FieldSource {
     if (shareIsNew) {
       shareIsNew = false;
       Standing whole = share == null ? derived : derived.with(share, room);
-      standingsAreStale |= own.replace(older.isEmpty() ? whole : Standing.NEUTRAL, nowNanos);
+      standingsAreStale |= own.replace(whole, nowNanos);
     }
     if (comparisonIsStale || Instants.hasCome(comparison.deadlineNanos(), nowNanos)) {
       comparison.update(differingPeers(), nowNanos);
@@ -253,7 +247,7 @@ public final class Placement implements Part, FieldSource {
   /** Returns the hosts whose files have other placement settings. */
   public SortedSet<String> differingPeers() {
     SortedSet<String> names = new TreeSet<>();
-    if (fromFile && older.isEmpty()) {
+    if (fromFile) {
       names.addAll(members.names(members.others()));
       names.retainAll(members.knownNodes());
       names.remove(node);
@@ -299,7 +293,7 @@ public final class Placement implements Part, FieldSource {
     inherited = ips;
   }
 
-  private void readPeers(long nowNanos) {
+  private void readPeers() {
     declared.update(members);
     SortedMap<String, Standing> next = new TreeMap<>(declared.byNode());
     List<Standing> settled = new ArrayList<>();
@@ -317,21 +311,11 @@ public final class Placement implements Part, FieldSource {
     // The rank of a departed node is irrelevant. It stays, so that a failover sorts few IPs.
     absent.retainAll(members.knownNodes());
     absent.forEach(name -> next.put(name, peers.getOrDefault(name, Standing.NEUTRAL).withoutIps()));
-    List<String> lacking = members.nodesKnownToLack(Capability.PLACEMENT);
-    if (lacking.isEmpty() != older.isEmpty() && (used || !peers.isEmpty())) {
-      delays.rulesSwitched(nowNanos);
-    }
-    if (local.weigh(members.nodesKnownToLack(Capability.CHECK_WEIGHTS).isEmpty())) {
-      ownIsStale = true;
-      if (local.hasWeights()) {
-        delays.rulesSwitched(nowNanos);
-      }
-    }
-    boolean changed = !next.equals(peers) || !lacking.equals(older);
+    boolean changed = !next.equals(peers);
     standingsAreStale |= changed;
     ownIsStale |= changed;
     peers = next;
-    older = lacking;
+
     readHolders();
   }
 
@@ -354,7 +338,7 @@ public final class Placement implements Part, FieldSource {
   }
 
   /** Returns the IPs that this node must not claim yet, although it may win them. */
-  public ClaimDelays.Delayed delayed() {
+  public SortedSet<ServiceIp> delayed() {
     return delays.delayed();
   }
 
@@ -362,8 +346,7 @@ public final class Placement implements Part, FieldSource {
   public Standings standings() {
     if (standingsAreStale) {
       standingsAreStale = false;
-      var rules = older.isEmpty() ? shared : Collections.<String, ServiceRule>emptySortedMap();
-      standings = new Standings(node, own.all(), peers, rules, fromFile);
+      standings = new Standings(node, own.all(), peers, shared, fromFile);
     }
     return standings;
   }
@@ -376,7 +359,7 @@ public final class Placement implements Part, FieldSource {
   @Override
   public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
     sink.accept(FieldCodec.STANDING, field());
-    sink.accept(FieldCodec.SENIORITY, older.isEmpty() ? local.holds.field() : null);
+    sink.accept(FieldCodec.SENIORITY, local.holds.field());
     sink.accept(FieldCodec.HEALTH_CHALLENGES, health.challenges.field());
   }
 
@@ -389,17 +372,6 @@ public final class Placement implements Part, FieldSource {
   /** Returns why the placement settings are not in full effect. */
   @Override
   public List<Problem> problems() {
-    if (used && !older.isEmpty()) {
-      return List.of(
-          ProblemCode.PLACEMENT_WAITING.about(
-              older.getFirst(),
-              "The election ignores "
-                  + (fromFile ? "checks, together" : "cordons, terminating Pods")
-                  + ", prefer and failback, because an older speaker runs on "
-                  + String.join(", ", older)
-                  + ".",
-              "Upgrade every speaker."));
-    }
     return local.isCutShort() ? List.of(TOO_LARGE) : comparison.problems();
   }
 

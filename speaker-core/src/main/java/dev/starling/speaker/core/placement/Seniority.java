@@ -22,7 +22,7 @@ import java.util.SortedMap;
  * @param generation a Lamport clock: a node that took IPs later has a higher one
  */
 record Seniority(int generation, Level usual, Map<ServiceIp, Level> exceptions) {
-  /** What a node declares by sending nothing. An older release holds only what it serves. */
+  /** What a node declares by sending nothing. */
   static final Seniority UNDECLARED = new Seniority(0, Level.CONFIRMED, Map.of());
 
   private static final List<Level> LEVELS = List.of(Level.values());

@@ -3,7 +3,6 @@ package dev.starling.speaker.core.probe;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +39,6 @@ final class Partners {
       revision = members.revision();
       ring =
           members.others().stream()
-              .filter(it -> members.supports(it, Capability.SERVICE_PROBES))
               .filter(
                   it -> members.descriptionOf(it).settled() && !remoteUntilNanos.containsKey(it))
               .filter(it -> !members.nameOf(it).equals(node))

@@ -15,7 +15,6 @@ import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.step.CrashHints;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -276,8 +275,7 @@ final class AbsentNodes {
         && last.settled()
         && !last.draining()
         && get(node) == null
-        && all().size() < RestartField.ABSENT_MAX
-        && table.nodesKnownToLack(Capability.RESTART_GRACE).isEmpty();
+        && all().size() < RestartField.ABSENT_MAX;
   }
 
   /** A starved or stalled peer declares a grace only when it has handled the view. */

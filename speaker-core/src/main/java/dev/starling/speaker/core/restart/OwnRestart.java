@@ -1,13 +1,9 @@
 package dev.starling.speaker.core.restart;
 
-import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.cluster.MemberTable;
-import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
-import java.util.List;
 
 /** This speaker's own grace, and the steps of its planned restart. */
 final class OwnRestart {
@@ -38,16 +34,12 @@ final class OwnRestart {
     return graceMillis == 0 || members.hasAllFields();
   }
 
-  /** Starts the restart, or a drain if the peers would not grant a grace. */
-  void request(long nowNanos, StepEffects out) {
+  /** Starts the restart, or a drain if this node has no grace. */
+  void request(long nowNanos) {
     if (isRestarting()) {
       return;
     }
-    List<String> older = members.nodesKnownToLack(Capability.RESTART_GRACE);
-    if (graceMillis == 0 || drain.isDraining() || drain.isLeaving() || !older.isEmpty()) {
-      if (graceMillis > 0 && !older.isEmpty()) {
-        out.note(new Note.GraceUnsupported(older));
-      }
+    if (graceMillis == 0 || drain.isDraining() || drain.isLeaving()) {
       drain.leave();
     } else {
       acknowledgedByNanos = nowNanos + Delays.DRAIN_NANOS;

@@ -130,7 +130,7 @@ public final class RestartGrace implements Part, FieldSource {
         missLimit =
             hostProbe ? HostMonitor.MISSES_MIN : HostMonitor.missesWithin(step.leaseNanos());
       }
-      case Event.RestartRequested _ -> own.request(nowNanos, out);
+      case Event.RestartRequested _ -> own.request(nowNanos);
       case Event.Restored(RestartState state) when !state.isExpired(nowNanos) -> {
         resumption.restore(state);
         absent.restore(state.peers(), nowNanos);

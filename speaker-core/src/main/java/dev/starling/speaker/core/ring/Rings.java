@@ -117,7 +117,7 @@ public final class Rings {
       }
     }
     members.removeIf(peers::isRejoining);
-    // An older release leads to the host that left last, and the list has that order.
+    // Without ranks a rule leads to the host that left last, and the list has that order.
     List<Place> byRank = places.stream().sorted(Place.OLDEST_FIRST.reversed()).toList();
     Place self = ranks.place(key, own, byRank);
     List<String> tails = names((ranked ? byRank : places).stream().filter(Place::away));

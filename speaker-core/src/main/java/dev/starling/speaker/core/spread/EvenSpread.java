@@ -19,7 +19,6 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -145,8 +144,7 @@ public final class EvenSpread implements Part {
     input = next;
     surveyed = null;
     busy = true;
-    List<String> older = members.nodesKnownToLack(Capability.EVEN_SPREAD);
-    if (rules.even() && older.isEmpty()) {
+    if (rules.even()) {
       boolean waited = declared == null || !lacking.isEmpty();
       readPeers(next.standings);
       if (!lacking.isEmpty()) {
@@ -158,9 +156,8 @@ public final class EvenSpread implements Part {
       owners = elected;
       follow(next, nowNanos);
     } else {
-      // An older member elects by the hash, so this node gives way before it acknowledges anything.
       owners = elected;
-      lacking = older;
+      lacking = List.of();
       suspend();
       local.retain(Set.of());
       local.release(ownership.table(), next.standings, false, nowNanos);
@@ -321,20 +318,7 @@ public final class EvenSpread implements Part {
   @Override
   public List<Problem> problems() {
     if (rules.even() && !lacking.isEmpty()) {
-      return declared == null
-          ? List.of(
-              waitingFor(
-                  lacking.getFirst(),
-                  "an older speaker runs on " + String.join(", ", lacking),
-                  "Upgrade every speaker."))
-          : lacking.stream()
-              .map(
-                  peer ->
-                      waitingFor(
-                          peer,
-                          "the setting is missing on " + peer,
-                          "Give all speakers the same spread."))
-              .toList();
+      return lacking.stream().map(EvenSpread::waitingFor).toList();
     }
     boolean cut =
         declared != null
@@ -343,9 +327,11 @@ public final class EvenSpread implements Part {
     return cut ? List.of(TOO_LARGE) : List.of();
   }
 
-  private static Problem waitingFor(String peer, String cause, String remedy) {
+  private static Problem waitingFor(String peer) {
     return ProblemCode.SPREAD_WAITING.about(
-        peer, "spread: even is not in effect, because " + cause + ".", remedy);
+        peer,
+        "spread: even is not in effect, because the setting is missing on " + peer + ".",
+        "Give all speakers the same spread.");
   }
 
   @Override

@@ -18,7 +18,6 @@ import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.List;
@@ -114,9 +113,7 @@ public final class StalePlans implements ElectionPart, FieldSource {
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
       peers.read(nowNanos);
-      namedStale =
-          !peers.matching(peer -> peer.grants().containsKey(hash)).isEmpty()
-              && members.nodesKnownToLack(Capability.STALE_PLANS).isEmpty();
+      namedStale = !peers.matching(peer -> peer.grants().containsKey(hash)).isEmpty();
     }
     boolean yields = contact.silentSeconds() > 0 && namedStale;
     if (report.yields()) {

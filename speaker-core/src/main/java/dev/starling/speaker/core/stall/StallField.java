@@ -3,7 +3,6 @@ package dev.starling.speaker.core.stall;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -13,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member's {@code detection.stallGrace} on the wire: milliseconds in two bytes; absent if off.
- * Four bytes of a node's hash follow for each observed host that the member cannot probe. Older
- * releases ignore those.
+ * Four bytes of a node's hash follow for each observed host that the member cannot probe.
  *
  * @param unprobed the low four bytes of those hashes
  */
@@ -57,7 +55,7 @@ record StallField(long graceNanos, List<Integer> unprobed) {
 
   /** Returns the shortest grace of all members, so that each one knows how long the others wait. */
   static long shortestNanos(long ownNanos, MemberTable members, PeerField<StallField> peers) {
-    if (ownNanos == 0 || !members.nodesKnownToLack(Capability.STALL_GRACE).isEmpty()) {
+    if (ownNanos == 0) {
       return 0;
     }
     return members.nodesWithFields().stream()
@@ -70,10 +68,6 @@ record StallField(long graceNanos, List<Integer> unprobed) {
     String off = "detection.stallGrace is off on ";
     if (ownNanos == 0) {
       return off + "this node";
-    }
-    var older = members.nodesKnownToLack(Capability.STALL_GRACE);
-    if (!older.isEmpty()) {
-      return "an older release runs on " + String.join(" ", older);
     }
     return members.nodesWithFields().stream()
         .filter(node -> peers.of(node).graceNanos == 0)

@@ -13,7 +13,6 @@ import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
 import java.util.Collections;
 import java.util.List;
@@ -78,9 +77,8 @@ final class StallTerms {
         graceNanos > 0
             ? probeObstacle()
             : StallField.obstacle(configuredNanos, members, peerFields);
-    boolean linkReplies = members.nodesKnownToLack(Capability.FIREWALL_GRACE).isEmpty();
     StallPolicy next =
-        graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease, linkReplies) : StallPolicy.OFF;
+        graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease, true) : StallPolicy.OFF;
     if (!next.equals(policy)) {
       policy = next;
       out.frame(new Effect.SetStallPolicy(next));

@@ -1,4 +1,4 @@
-/** The capabilities and the fields that extend a description on the wire. Pure. */
+/** The protocol of a release, and the fields that extend a description on the wire. Pure. */
 @NullMarked
 package dev.starling.speaker.core.wire;
 

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.View;
 import dev.starling.speaker.core.PeerMessage;
-import dev.starling.speaker.core.wire.Capability;
 import dev.starling.speaker.core.wire.FieldCodec;
+import dev.starling.speaker.core.wire.Protocol;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -87,7 +87,7 @@ class PeerFieldTest {
   private void send(String node, Map<Integer, List<Byte>> fields) {
     var described =
         new PeerMessage.Described(
-            ++sequence, VIEW.id(), GOOD, true, Capability.addTo(new TreeSet<>()));
+            ++sequence, VIEW.id(), GOOD, true, Protocol.CURRENT.addTo(new TreeSet<>()));
     members.describe(member(node), new PeerMessage.Extended(described, new TreeMap<>(fields)));
   }
 }

@@ -11,7 +11,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.cluster.UniqueGuard;
-import dev.starling.speaker.core.placement.ClaimDelays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,9 +46,8 @@ class ClaimRulesTest {
         .isEqualTo(Map.of(lock, Silence.UNIQUE_NEEDS_OBSERVERS));
     assertThat(objections(new ClaimRules.Fencing(true, false, setOf())))
         .isEqualTo(Map.of(lock, Silence.SUCCESSION));
-    assertThat(objections(delay(true, new TreeSet<>())))
-        .isEqualTo(Map.of(lock, Silence.RULES_CHANGING));
-    assertThat(objections(delay(false, all))).isEqualTo(ownIps(Silence.AWAITING_HEALTHY_NODE));
+    assertThat(objections(new ClaimRules.PlacementDelay(all)))
+        .isEqualTo(ownIps(Silence.AWAITING_HEALTHY_NODE));
     assertThat(objections(new ClaimRules.Spread(all))).isEqualTo(ownIps(Silence.SPREADING));
     assertThat(objections(new ClaimRules.Descriptions(false, QUORUM)))
         .isEqualTo(ownIps(Silence.AWAITING_PEERS));
@@ -70,7 +68,7 @@ class ClaimRulesTest {
             objections(
                 new ClaimRules.Guard(UniqueGuard.Verdict.FROZEN),
                 new ClaimRules.Fencing(true, false, setOf()),
-                delay(true, all),
+                new ClaimRules.PlacementDelay(all),
                 new ClaimRules.Spread(all),
                 new ClaimRules.Descriptions(false, QUORUM)))
         .isEmpty();
@@ -88,10 +86,6 @@ class ClaimRulesTest {
 
   private Map<ServiceIp, Silence> ownIps(Silence reason) {
     return Map.of(web, reason, lock, reason);
-  }
-
-  private static ClaimRule delay(boolean unique, SortedSet<ServiceIp> ips) {
-    return new ClaimRules.PlacementDelay(new ClaimDelays.Delayed(unique, ips));
   }
 
   private Ballot propose() {

@@ -63,8 +63,6 @@ public final class BalanceReasons {
           new Reason(
               "its kernel refuses the rules that divide the flows",
               "Read the problem in starling status there.");
-      case "OLDER_SPEAKER" ->
-          new Reason("a member runs a release without balance", "Upgrade every speaker.");
       case "OWNER_UNABLE" ->
           new Reason(
               "it cannot forward packets, or its settings lack balance",

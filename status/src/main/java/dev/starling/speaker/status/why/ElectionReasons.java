@@ -58,9 +58,8 @@ public final class ElectionReasons {
       case "CARD_LOST" -> CARD_LOST;
       case "UNIQUE_NEEDS_OBSERVERS" ->
           new Reason(
-              "its policy is unique, there are more peers than observers, and a speaker runs a"
-                  + " release without quorum leases",
-              "Upgrade the speakers that starling status names.");
+              "its policy is unique, and a speaker has too few observers",
+              "Set detection.observers to 3 or more.");
       case "YIELDING" ->
           new Reason(
               "the speaker is merging with a larger group",
@@ -109,10 +108,6 @@ public final class ElectionReasons {
           new Reason(
               "the node has lost its peers and is not healthy, so another node may claim first",
               "Ask again; the node claims the IP after 0.5 s if no other has.");
-      case "RULES_CHANGING" ->
-          new Reason(
-              "its policy is unique, and a speaker of an older release has just joined or left",
-              "Ask again; all speakers elect by the same rules after 1.25 s.");
       case "AWAITING_PROXY" ->
           new Reason(
               "it is new, and the service proxy has no rule for it yet",

@@ -138,8 +138,8 @@ public final class KubernetesReasons {
           new Reason("the advertisements name more than 63 interfaces", "Name fewer interfaces.");
       case "uniqueNeedsObservers" ->
           new Reason(
-              "its policy is unique, and a speaker has too few observers or an older release",
-              "Set detection.observers to 3 or more, and upgrade all speakers.");
+              "its policy is unique, and a speaker has too few observers",
+              "Set detection.observers to 3 or more.");
       default -> Reason.unknown(code);
     };
   }

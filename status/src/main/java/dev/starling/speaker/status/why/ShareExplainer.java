@@ -50,7 +50,7 @@ record ShareExplainer(String ip, String viewer, boolean inForce, Division divisi
     } else {
       sentences.add(BalanceReasons.aloneEntry(alone, viewer, division.nodes()).message());
       String who = division.nodes().isEmpty() ? viewer : Prose.list(division.nodes());
-      remedy.accept(alone.equals("OLDER_SPEAKER") ? "" : who, BalanceReasons.alone(alone));
+      remedy.accept(who, BalanceReasons.alone(alone));
     }
     Map<Reason, List<String>> groups = new LinkedHashMap<>();
     division

@@ -42,7 +42,6 @@ public record Suspect(String code, boolean routed) {
           "AWAITING_OWNER",
           "AWAITING_PEERS",
           "AWAITING_HEALTHY_NODE",
-          "RULES_CHANGING",
           "SPREADING",
           "AWAITING_PROXY",
           "YIELDING",

@@ -59,7 +59,7 @@ class OneFindingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"balance_node_idle", "balance_no_return_route", "balance_older_speaker"})
+  @ValueSource(strings = {"balance_node_idle", "balance_no_return_route"})
   void aMissingShareIsOneFindingAlsoIfTheNodeReportsItItself(String cause) {
     reports("n1", cause + " n2");
     assertThat(findings()).containsExactly(cause + "[n2]");

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
-import dev.starling.speaker.core.wire.Capability;
+import dev.starling.speaker.core.wire.Protocol;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The speaker is a. Its peers b and c begin as speakers that know no capabilities. */
-class CapabilityTest {
+/** The speaker is a. */
+class ProtocolTest {
   private static final View VIEW = Cast.view(1, "a", "b", "c");
   private static final ServiceIp IP = Cast.ipOf("b", "a", "c");
 
@@ -28,11 +28,11 @@ class CapabilityTest {
       Hand.settled(Cast.plan(setOf("a", "b", "c"), Cast.service(false, IP)), "a", "b", "c");
 
   @Test
-  void theCapabilitiesOfThisBuildAreOneMulticastAddress() {
-    assertThat(Capability.addTo(MACS))
+  void theProtocolOfThisBuildIsOneMulticastAddress() {
+    assertThat(Protocol.CURRENT.addTo(MACS))
         .extracting(MacAddress::toString)
         .containsExactly(Cast.MEMBERS_MAC, "53:00:08:f1:65:bf");
-    assertThat(Capability.addTo(MACS).last().isUnicast()).isFalse();
+    assertThat(Protocol.CURRENT.addTo(MACS).last().isUnicast()).isFalse();
   }
 
   @Test
@@ -42,23 +42,23 @@ class CapabilityTest {
       full.add(new MacAddress(0xfe00_0000_0000L + i));
     }
 
-    var message = described(1, Capability.addTo(full));
+    var message = described(1, Protocol.CURRENT.addTo(full));
 
     assertThat(PeerMessage.parse(PeerMessage.encode(message))).isEqualTo(message);
-    assertThat(Capability.EXTENSION_FIELDS.isIn(message)).isTrue();
+    assertThat(Protocol.of(message)).isEqualTo(Protocol.CURRENT);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "53:00:00:00:00:01, true",
-    "53:ff:ff:ff:ff:ff, true",
-    "53:ff:ff:ff:ff:fe, false",
-    "52:00:00:00:00:01, false"
+    "53:00:08:f1:65:bf, V0_3",
+    "53:00:00:f1:65:bf, EARLIER",
+    "53:ff:ff:ff:ff:fe, EARLIER",
+    "52:00:08:f1:65:bf, EARLIER"
   })
-  void unknownBitsAndOtherAddressesAreIgnored(String mac, boolean supported) {
+  void aReleaseHasAllOfItsBits(String mac, Protocol expected) {
     var macs = new TreeSet<>(List.of(MacAddress.parse(mac).orElseThrow()));
 
-    assertThat(Capability.EXTENSION_FIELDS.isIn(described(1, macs))).isEqualTo(supported);
+    assertThat(Protocol.of(described(1, macs))).isEqualTo(expected);
   }
 
   @Test
