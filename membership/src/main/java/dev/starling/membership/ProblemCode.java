@@ -151,6 +151,8 @@ public enum ProblemCode {
   PLACEMENT_DIFFERS(Topic.SETTINGS, Severity.FAILURE),
   /** Repair the node's path to the API server. */
   PLAN_STALE(Topic.SPEAKER, Severity.FAILURE),
+  /** [Upgrade or stop](../guides/upgrading.md#a-member-that-is-too-old) the named speaker. */
+  MEMBER_TOO_OLD(Topic.SPEAKER, Severity.FAILURE, Blame.PEER),
   /** Give all speakers [`spread: even`](../guides/placement.md#spread-the-ips-evenly). */
   SPREAD_WAITING(Topic.SETTINGS, Severity.WARNING, Blame.PEER),
   /** Add nodes, or remove `spread: even`. */
@@ -450,6 +452,7 @@ public enum ProblemCode {
       case NODE_ISOLATED -> List.of(BIND_LINK_DOWN, WITNESS_REPLACED);
       case NODE_STALLED -> List.of(BIND_LINK_DOWN, CPU_STARVED);
       case NODE_SETTLING -> List.of(CANNOT_BIND, SPEAKER_STUCK);
+      case NODE_DRAINING -> List.of(MEMBER_TOO_OLD);
       case NODE_YIELDING -> List.of(SPEAKER_STUCK);
       case LINK_DOWN -> List.of(BIND_LINK_DOWN, INTERFACE_MISSING);
       case LINK_SILENT, WITNESS_SILENT -> List.of(NODE_ISOLATED, WITNESS_REPLACED);

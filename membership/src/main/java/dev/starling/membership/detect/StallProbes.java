@@ -40,7 +40,7 @@ final class StallProbes {
   private long nextNumber = FIRST_NUMBER;
   private long lastSentNanos;
   private boolean awaitsReplies;
-  private boolean linkReplies;
+  private boolean hasGrace;
   private boolean tested;
   private Set<MemberId> withoutEcho = Set.of();
 
@@ -57,7 +57,7 @@ final class StallProbes {
   void policy(StallPolicy policy) {
     subjects.grace(policy.graceNanos());
     lease.policy(policy);
-    linkReplies = policy.linkReplies();
+    hasGrace = policy.hasGrace();
   }
 
   boolean awaitsReplies() {
@@ -151,13 +151,13 @@ final class StallProbes {
 
   /**
    * Records an ARP or NDP reply of {@code member}. Returns false if it is ignored: the member is
-   * not late, or only its echo replies count ({@link StallPolicy#linkReplies}).
+   * not late, or only its echo replies count, because the grace is off.
    */
   boolean repliedOnLink(MemberId member, long nowNanos) {
     subjects.outage.heard(nowNanos);
     Subject subject = subjects.get(member);
     KernelWatch watch = watches.get(member);
-    if (subject == null || watch == null || (subject.echoes && !linkReplies)) {
+    if (subject == null || watch == null || (subject.echoes && !hasGrace)) {
       return false;
     }
     watch.linksSilent = false;

@@ -36,7 +36,7 @@ class BatchedExchangeTest {
   void aMemberAtRestWakesOnceInEachInterval(int size) {
     for (long seed : Seeds.of(5)) {
       DetectorNet net = atRest(size, seed);
-      net.stallPolicy(new StallPolicy(3_000 * MS, false, true));
+      net.stallPolicy(new StallPolicy(3_000 * MS, false));
       net.knocks.clear();
       long before = net.ticks + net.wakeUps;
       net.runForMillis(20_000);

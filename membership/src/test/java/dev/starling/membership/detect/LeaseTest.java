@@ -42,7 +42,7 @@ class LeaseTest {
   @CsvSource({"false, 50, true", "true, 50, false", "false, 250, false"})
   void aLoneMemberKeepsItsLeaseForASlowJoinerUnlessItIsSealedOrPauses(
       boolean sealed, long tickMillis, boolean kept) {
-    lease.policy(new StallPolicy(3_000_000_000L, sealed, true));
+    lease.policy(new StallPolicy(3_000_000_000L, sealed));
     lease.observedBy(new TreeSet<>(), nowNanos);
     install();
     for (int tick = 0; tick < 10; tick++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Silence that is no failure of the silent member: a firewall, or an outage of the observer. */
 class OutageTest {
   private static final long MS = 1_000_000;
-  private static final StallPolicy GRACE = new StallPolicy(3_000 * MS, false, true);
+  private static final StallPolicy GRACE = new StallPolicy(3_000 * MS, false);
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 9})

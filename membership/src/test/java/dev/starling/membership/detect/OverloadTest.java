@@ -67,7 +67,7 @@ class OverloadTest {
 
   private void start(int size) {
     List<MemberId> view = IntStream.range(0, size).mapToObj(i -> MemberId.of("n" + i, 1)).toList();
-    detector.stallPolicy(new StallPolicy(3_000 * MS, false, true), nowNanos);
+    detector.stallPolicy(new StallPolicy(3_000 * MS, false), nowNanos);
     var _ = detector.viewInstalled(view, nowNanos);
     detector.viewTaken(view, nowNanos);
     var _ = run(20, true);

@@ -19,7 +19,6 @@ import java.util.TreeSet;
  * @param nodes the nodes that have a member in the view
  * @param leader whether this speaker has settled and is the oldest member whose plan is not stale
  * @param unreachable the IPs for which this node has no usable link
- * @param excludesOnHint whether a member's release excludes Nodes for NetworkUnavailable
  */
 public record Owners(
     SortedMap<ServiceIp, String> byIp,
@@ -27,22 +26,10 @@ public record Owners(
     Plan wanted,
     SortedSet<String> nodes,
     boolean leader,
-    Set<ServiceIp> unreachable,
-    boolean excludesOnHint) {
+    Set<ServiceIp> unreachable) {
   /** Copies the nodes. The collections of IPs are shared, and must not be modified. */
   public Owners {
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
-  }
-
-  /** For a group without older releases. */
-  public Owners(
-      SortedMap<ServiceIp, String> byIp,
-      SortedSet<ServiceIp> linkless,
-      Plan wanted,
-      SortedSet<String> nodes,
-      boolean leader,
-      Set<ServiceIp> unreachable) {
-    this(byIp, linkless, wanted, nodes, leader, unreachable, false);
   }
 
   /** For a node that has a link for each IP. */

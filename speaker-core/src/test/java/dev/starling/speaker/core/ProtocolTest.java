@@ -9,6 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
+import dev.starling.speaker.core.cluster.DescriptionExchange;
+import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.wire.Protocol;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +35,7 @@ class ProtocolTest {
   void theProtocolOfThisBuildIsOneMulticastAddress() {
     assertThat(Protocol.CURRENT.addTo(MACS))
         .extracting(MacAddress::toString)
-        .containsExactly(Cast.MEMBERS_MAC, "53:00:08:f1:65:bf");
+        .containsExactly(Cast.MEMBERS_MAC, "53:00:18:f1:65:bf");
     assertThat(Protocol.CURRENT.addTo(MACS).last().isUnicast()).isFalse();
   }
 
@@ -51,6 +55,8 @@ class ProtocolTest {
   @ParameterizedTest
   @CsvSource({
     "53:00:08:f1:65:bf, V0_3",
+    "53:00:18:f1:65:bf, V0_4",
+    "53:ff:ff:ff:ff:ff, V0_4",
     "53:00:00:f1:65:bf, EARLIER",
     "53:ff:ff:ff:ff:fe, EARLIER",
     "52:00:08:f1:65:bf, EARLIER"
@@ -72,6 +78,47 @@ class ProtocolTest {
     assertThat(hand.effects(Effect.Send.class))
         .containsExactly(new Effect.Send(member("b"), new PeerMessage.Applied(2)));
     assertThat(hand.notes(Note.BadMessage.class)).isEmpty();
+  }
+
+  @Test
+  void aMemberSpeaksWhatItHasDeclaredAlsoThroughAMerge() {
+    var members = new MemberTable(member("a"), "a");
+    members.expect(setOf("a", "b", "c"));
+    members.install(VIEW);
+    var exchange = new DescriptionExchange(member("a"), members, new LocalMemberState());
+    exchange.received(member("b"), described(1, Protocol.V0_4.addTo(MACS)), 0, new StepEffects());
+    assertThat(members.allSpeak(Protocol.V0_3)).as("c is unknown").isFalse();
+    assertThat(members.nodesBelow(Protocol.V0_4)).isEmpty();
+
+    exchange.received(member("c"), described(1, Protocol.V0_3.addTo(MACS)), 0, new StepEffects());
+    members.install(
+        Cast.viewOf(2, VIEW.members(), List.of(Cast.members("a", "b"), Cast.members("c"))));
+
+    assertThat(members.knows(member("c"))).isFalse();
+    assertThat(members.speaks(member("b"), Protocol.V0_4)).isTrue();
+    assertThat(members.allSpeak(Protocol.V0_3)).isTrue();
+    assertThat(members.allSpeak(Protocol.V0_4)).isFalse();
+    assertThat(members.nodesBelow(Protocol.V0_4)).containsExactly("c");
+  }
+
+  @Test
+  void aSpeakerReleasesAndDrainsBeforeItAcknowledgesAMemberThatIsTooOld() {
+    ServiceIp own = Cast.ipOf("a", "b", "c");
+    Hand owner =
+        Hand.settled(Cast.plan(setOf("a", "b", "c"), Cast.service(false, own)), "a", "b", "c");
+    assertThat(owner.answered()).containsExactly(own);
+
+    owner.receive(member("b"), described(9, MACS));
+
+    assertThat(owner.answered()).isEmpty();
+    assertThat(owner.described().draining()).isTrue();
+    assertThat(owner.last)
+        .containsSubsequence(
+            new Effect.Publish(new TreeMap<>()),
+            owner.effects(Effect.Broadcast.class).getFirst(),
+            new Effect.Send(member("b"), new PeerMessage.Applied(9)));
+    assertThat(owner.effects(Effect.Broadcast.class))
+        .allMatch(it -> it.message() instanceof PeerMessage.Described, "has no fields");
   }
 
   private static PeerMessage.Described described(long sequence, SortedSet<MacAddress> macs) {

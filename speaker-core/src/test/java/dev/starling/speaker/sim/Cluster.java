@@ -11,6 +11,7 @@ import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.restart.RestartState;
+import dev.starling.speaker.core.wire.Protocol;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -397,7 +398,8 @@ final class Cluster {
     if (target == null || target == from) {
       return;
     }
-    PeerMessage copy = PeerMessage.parse(PeerMessage.encode(message));
+    PeerMessage sent = from.protocol == Protocol.CURRENT ? message : from.declared(message);
+    PeerMessage copy = PeerMessage.parse(PeerMessage.encode(sent));
     wires.reliably(from, target, () -> arrive(from, target, copy, LOOKS_MAX));
   }
 

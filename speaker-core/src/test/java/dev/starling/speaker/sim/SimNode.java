@@ -9,7 +9,9 @@ import dev.starling.membership.detect.Detector;
 import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.Speaker;
+import dev.starling.speaker.core.wire.Protocol;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -68,6 +70,10 @@ final class SimNode {
   @Nullable View speakersView;
 
   private final Deque<Long> offerEndsNanos = new ArrayDeque<>();
+
+  /** The protocol that its descriptions declare. */
+  Protocol protocol = Protocol.CURRENT;
+
   boolean alive = true;
   boolean linkUp;
   boolean draining;
@@ -199,5 +205,26 @@ final class SimNode {
 
   boolean answers(ServiceIp ip, long nowNanos) {
     return isAwake(nowNanos) && published().contains(ip) && hasPermit(nowNanos);
+  }
+
+  /** Returns the message with {@link #protocol} in this speaker's own description. */
+  PeerMessage declared(PeerMessage message) {
+    return switch (message) {
+      case PeerMessage.Described said -> declared(said);
+      case PeerMessage.Extended(var said, var fields) ->
+          new PeerMessage.Extended(declared(said), fields);
+      case PeerMessage.Relayed relayed when relayed.origin().equals(id) ->
+          new PeerMessage.Relayed(id, relayed.destination(), declared(relayed.message()));
+      default -> message;
+    };
+  }
+
+  private PeerMessage.Described declared(PeerMessage.Described said) {
+    return new PeerMessage.Described(
+        said.sequence(),
+        said.view(),
+        said.description(),
+        said.established(),
+        protocol.addTo(Protocol.linksIn(said)));
   }
 }

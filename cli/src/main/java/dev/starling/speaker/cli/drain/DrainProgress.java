@@ -5,6 +5,7 @@ import static dev.starling.speaker.cli.drain.DrainResult.count;
 import dev.starling.speaker.cli.drain.DrainResult.Lost;
 import dev.starling.speaker.cli.drain.DrainResult.Move;
 import dev.starling.speaker.cli.drain.DrainResult.Outcome;
+import dev.starling.speaker.core.cluster.DrainState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -205,6 +206,7 @@ final class DrainProgress {
       case "starling drain" -> "Run 'starling undrain' on " + name + ".";
       case "DRAIN_ANNOTATION" -> "Run 'kubectl starling undrain " + name + "'.";
       case "CORDONED" -> "Run 'kubectl uncordon " + name + "'.";
+      case DrainState.MEMBER_TOO_OLD -> "Upgrade the speaker that 'starling status' names.";
       case "told to end" -> "The speaker of " + name + " is stopping.";
       default -> "For " + reason + ", see 'kubectl describe node " + name + "'.";
     };

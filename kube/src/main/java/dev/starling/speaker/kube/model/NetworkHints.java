@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The condition NetworkUnavailable, the only state that excludes a Node without an operator's wish.
- * It should merely rank the node last. Older speakers exclude the node, as MetalLB does, so the
- * {@link Resolver} must see the condition while one of them is a member.
+ * It merely ranks the node last. The {@link Resolver} would exclude the node, as MetalLB does, so
+ * it must not see the condition.
  */
 public final class NetworkHints {
   private static final String CONDITION = "NetworkUnavailable";

@@ -105,7 +105,6 @@ final class ClusterPlanner {
   private GatewayPlanner.Result gateways = GatewayPlanner.Result.NONE;
   private boolean begun;
   private boolean doubting;
-  private boolean excludesOnHint;
   private final UnplannedLog log;
   private volatile List<Unplanned> unplanned = List.of();
   private volatile Supplier<List<ClusterService>> services = List::of;
@@ -223,10 +222,6 @@ final class ClusterPlanner {
           Owners latest = elected.getAndSet(null);
           if (latest != null) {
             owners = latest;
-            if (excludesOnHint != latest.excludesOnHint()) {
-              excludesOnHint = !excludesOnHint;
-              plan();
-            }
             record();
           }
         });
@@ -409,7 +404,7 @@ final class ClusterPlanner {
 
   private BgpPlanner.Result resolve(
       Snapshot marked, PlanInputs inputs, KubernetesSection kubernetes, boolean admits) {
-    Snapshot known = excludesOnHint ? marked : NetworkHints.without(marked);
+    Snapshot known = NetworkHints.without(marked);
     BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
       Rules rules = inputs.rules();

@@ -174,22 +174,13 @@ class ClusterPlannerTest {
   }
 
   @Test
-  void networkUnavailableExcludesOnlyWhileAnOlderSpeakerIsAMember() {
+  void networkUnavailableExcludesNoNode() {
     planner.accept(withoutNetwork(Map.of()));
     Plan hinted = changes.getLast().plan();
     assertThat(hinted.drain()).isEmpty();
     assertThat(hinted.services().getFirst().why()).isEmpty();
     assertThat(changes.getLast().placement().networkUnavailable()).isTrue();
 
-    var nodes = hinted.expected();
-    planner.elected(
-        new Owners(new TreeMap<>(), new TreeSet<>(), hinted, nodes, true, Set.of(), true));
-    assertThat(changes.getLast().plan().drain()).isEqualTo("NETWORK_UNAVAILABLE");
-    assertThat(changes.getLast().plan().services().getFirst().why())
-        .containsEntry("n2", "NETWORK_UNAVAILABLE");
-
-    planner.elected(new Owners(new TreeMap<>(), new TreeSet<>(), hinted, nodes, true));
-    assertThat(changes.getLast().plan()).isEqualTo(hinted);
     planner.accept(
         withoutNetwork(Map.of("node.kubernetes.io/exclude-from-external-load-balancers", "")));
     assertThat(changes.getLast().plan().drain()).isEqualTo("EXCLUDE_LABEL");

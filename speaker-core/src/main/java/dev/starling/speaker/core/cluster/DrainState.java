@@ -8,6 +8,9 @@ import java.util.List;
 
 /** Tracks a drain, and decides when a terminating speaker leaves the group. */
 public final class DrainState {
+  /** The reason of a speaker that stands aside. */
+  public static final String MEMBER_TOO_OLD = "a member is too old";
+
   /**
    * How long a drained speaker stays in the group, so that a peer that will be alone can probe its
    * witness first.

@@ -137,6 +137,15 @@ public final class LocalMemberState {
     return true;
   }
 
+  /** Puts a drain into effect at once, without a wait for the successors. */
+  public void skipHandover() {
+    if (isHandingOver()) {
+      effective =
+          new Description(
+              effective.settled(), true, effective.usableLinks(), effective.lostSubnets());
+    }
+  }
+
   /** Makes this speaker unsettled in its own election until its description takes effect again. */
   public void startOver() {
     effective =

@@ -40,7 +40,7 @@ public final class MemberTable {
   private static final SortedMap<Integer, List<Byte>> NO_FIELDS = Collections.emptySortedMap();
 
   /** Facts about the members that each step reads several times, cached for one revision. */
-  private record Summary(long revision, int confirmed, boolean allUseFields) {}
+  private record Summary(long revision, int confirmed, boolean allUseFields, List<String> tooOld) {}
 
   private record Declared(MemberId member, Protocol protocol) {}
 
@@ -59,7 +59,7 @@ public final class MemberTable {
   private int expectedMembers;
   private long revision;
   private long fieldsRevision;
-  private Summary summary = new Summary(-1, 0, false);
+  private Summary summary = new Summary(-1, 0, false, List.of());
   private @Nullable View view;
   private @Nullable MemberTable previous;
 
@@ -125,7 +125,11 @@ public final class MemberTable {
   private Summary summary() {
     if (summary.revision != revision) {
       summary =
-          new Summary(revision, countConfirmed(), others.stream().allMatch(this::takesFields));
+          new Summary(
+              revision,
+              countConfirmed(),
+              others.stream().allMatch(this::takesFields),
+              nodesBelow(Protocol.OLDEST));
     }
     return summary;
   }
@@ -437,6 +441,11 @@ public final class MemberTable {
         .map(this::nameOf)
         .sorted()
         .toList();
+  }
+
+  /** Returns the nodes whose release this build does not support. */
+  public List<String> tooOld() {
+    return summary().tooOld;
   }
 
   /**

@@ -331,8 +331,7 @@ public final class OwnershipReconciler implements ElectionPart {
             Objects.requireNonNull(step.plan()),
             new TreeSet<>(members.names(members.members())),
             own.effective().settled() && members.isOldest(table.stale()),
-            unreachable,
-            false);
+            unreachable);
     owners = next.equals(owners) ? owners : next;
   }
 

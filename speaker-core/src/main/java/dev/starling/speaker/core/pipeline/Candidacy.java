@@ -1,8 +1,11 @@
 package dev.starling.speaker.core.pipeline;
 
+import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
@@ -16,12 +19,20 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
+import dev.starling.speaker.core.wire.Protocol;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** Decides how this speaker describes itself: whether it has settled, drains, and has links. */
+/**
+ * Decides how this speaker describes itself: whether it has settled, drains, and has links.
+ *
+ * <p>A member that is {@linkplain MemberTable#tooOld too old} may elect by other rules. This
+ * speaker then stands aside: it drains, because every release leaves a draining node out of its
+ * election.
+ */
 final class Candidacy implements Part {
 
   private final LinkTable links;
@@ -110,7 +121,7 @@ final class Candidacy implements Part {
             || quorum.hasQuorum();
     settling.metPeers(informed && !members.others().isEmpty());
     settling.update(informed && members.covers(step.expected()), connected, nowNanos);
-    local.drain().update(Objects.requireNonNull(step.plan()).drain(), nowNanos);
+    local.drain().update(drainReason(), nowNanos);
     var wanted =
         new Description(
             settling.isSettled() && !waits,
@@ -121,6 +132,36 @@ final class Candidacy implements Part {
     damping.describe(wanted, mayClaim, nowNanos, out);
     placement.describe(wanted, mayClaim, nowNanos);
     describer.describe(wanted, nowNanos, out);
+    if (!members.tooOld().isEmpty()) {
+      // This speaker cannot tell which successors the old member elects.
+      local.own().skipHandover();
+    }
+  }
+
+  private String drainReason() {
+    String planned = Objects.requireNonNull(step.plan()).drain();
+    if (members.tooOld().isEmpty()) {
+      return planned;
+    }
+    return (planned.isEmpty() ? "" : planned + ", ") + DrainState.MEMBER_TOO_OLD;
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return members.tooOld().stream().map(Candidacy::tooOld).toList();
+  }
+
+  private static Problem tooOld(String peer) {
+    String oldest = Protocol.OLDEST.release();
+    return ProblemCode.MEMBER_TOO_OLD.about(
+        peer,
+        peer
+            + " runs a release before "
+            + oldest
+            + ", so the speakers of release "
+            + Protocol.CURRENT.release()
+            + " serve no IP.",
+        "Upgrade the speaker on " + peer + " to " + oldest + ", or stop it.");
   }
 
   /**

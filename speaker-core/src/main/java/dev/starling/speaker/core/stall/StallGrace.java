@@ -317,7 +317,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   private void reportSilentLinks(SilentPeer peer, long nowNanos, StepEffects out) {
     boolean before = peer.linksSilent;
     peer.linksSilent =
-        !terms.policy().linkReplies()
+        !terms.policy().hasGrace()
             || peer.monitors.entrySet().stream()
                 .filter(on -> !linkChecks.heartbeatsUseOtherLink(peer.node, on.getKey()))
                 .allMatch(on -> on.getValue().hasMissed(2, step.listening().at(nowNanos)));

@@ -77,8 +77,7 @@ final class StallTerms {
         graceNanos > 0
             ? probeObstacle()
             : StallField.obstacle(configuredNanos, members, peerFields);
-    StallPolicy next =
-        graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease, true) : StallPolicy.OFF;
+    StallPolicy next = graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease) : StallPolicy.OFF;
     if (!next.equals(policy)) {
       policy = next;
       out.frame(new Effect.SetStallPolicy(next));

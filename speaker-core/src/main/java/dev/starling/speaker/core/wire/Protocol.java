@@ -18,12 +18,14 @@ public enum Protocol {
   EARLIER("earlier", 0),
 
   /** Release 0.3 turns a feature off for each of these bits that a member lacks. */
-  V0_3("0.3", 0x08f1_65bfL);
+  V0_3("0.3", 0x08f1_65bfL),
+
+  V0_4("0.4", V0_3.bits | (1L << 28));
 
   /** The protocol of this build. */
-  public static final Protocol CURRENT = V0_3;
+  public static final Protocol CURRENT = V0_4;
 
-  /** The oldest protocol that this build supports in a member. */
+  /** A speaker stands aside while a member speaks an older protocol than this one. */
   public static final Protocol OLDEST = V0_3;
 
   private static final int BITS = 40;
