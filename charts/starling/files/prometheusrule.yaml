@@ -165,7 +165,6 @@ spec:
             description: '`starling status` and the log of that speaker give the cause and the remedy.'
             runbook_url: docs/guides/alerts.md#starlingproblem
         - alert: StarlingLinkUnusable
-          # An older speaker has no starling_link_needed, and then every link counts.
           expr: starling_link_usable == 0 unless starling_link_needed == 0
           for: 1m
           labels:

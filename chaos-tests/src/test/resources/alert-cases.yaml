@@ -258,18 +258,6 @@ tests:
             exp_annotations: {summary: 'Link eth0 of n1 is not usable'}
       - {alertname: StarlingLinkUnusable, eval_time: 11m, exp_alerts: []}
 
-  - name: a link of an older speaker fails and vanishes
-    interval: 1m
-    input_series:
-      - {series: 'starling_link_usable{node="n1", link="eth0"}', values: 1x4 0x4 stale}
-    alert_rule_test:
-      - alertname: StarlingLinkUnusable
-        eval_time: 7m
-        exp_alerts:
-          - exp_labels: {severity: warning, node: n1, link: eth0}
-            exp_annotations: {summary: 'Link eth0 of n1 is not usable'}
-      - {alertname: StarlingLinkUnusable, eval_time: 11m, exp_alerts: []}
-
   - name: speakers are suspected repeatedly
     interval: 1m
     input_series:

@@ -437,7 +437,7 @@ class HostPackagesIT {
   @Test
   @Tag("long")
   @Order(18)
-  void thePackageLeavesAManualInstallationRunning() {
+  void thePackageLeavesTheArchiveRunning() {
     String pid = archive.unit("MainPID");
     assertThat(archive.run("dpkg --install /mnt/*.deb")).contains("still runs /opt/starling");
     archive.run("dpkg --purge starling");
@@ -448,10 +448,10 @@ class HostPackagesIT {
   @Test
   @Tag("long")
   @Order(19)
-  void theManualsStepsReplaceAManualInstallation() throws IOException {
+  void theManualsStepsReplaceTheArchive() throws IOException {
     String page = Files.readString(Needs.home().resolve("docs/guides/upgrading.md"));
     String steps =
-        page.substring(page.indexOf("### From a manual installation")).split("```", 3)[1];
+        page.substring(page.indexOf("### From the archive to the package")).split("```", 3)[1];
     archive.run("cd /mnt; " + steps.replace("apt install", "dpkg --install"));
     assertThat(archive.run("readlink /proc/$1/exe", archive.unit("MainPID")))
         .startsWith("/usr/lib/starling/");

@@ -14,6 +14,7 @@ import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.observe.EchoServer;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.RequestClient;
 import dev.starling.chaos.observe.TcpServer;
@@ -55,7 +56,10 @@ class RollingUpgradeIT extends ChaosCase {
 
   @Override
   protected LabSetup setup() {
-    return LabSetup.of(3, Needs.lab()).withObserver().withLauncher(Build.baseline().launcher());
+    return LabSetup.of(3, Needs.lab())
+        .withObserver()
+        .with(all -> all.with("restartGrace", "30s"))
+        .withLauncher(Build.baseline().launcher());
   }
 
   @AfterAll
@@ -76,6 +80,7 @@ class RollingUpgradeIT extends ChaosCase {
 
     roll(Build.current());
     roll(baseline);
+    restartUnderLoad(Build.current(), baseline);
 
     all.briefOverlap();
     assertNoProbeLostOutsideOutages(all.nanos());
@@ -87,60 +92,63 @@ class RollingUpgradeIT extends ChaosCase {
     String last = others(owner, heir).getFirst();
     replace(heir, build);
     cutTheOwnersPower();
-    assertNewCapabilitiesWaitFor(
-        upgrade ? heir : last, upgrade ? List.of(owner, last) : List.of(heir));
+    assertProtocolWaitsFor(upgrade ? heir : last, upgrade ? List.of(owner, last) : List.of(heir));
     replace(owner, build);
     replace(last, build);
     if (upgrade) {
       for (String node : nodes) {
-        assertNewCapabilitiesWaitFor(node, List.of());
+        assertProtocolWaitsFor(node, List.of());
       }
     }
   }
 
-  private void assertNewCapabilitiesWaitFor(String node, List<String> baselineNodes)
-      throws IOException {
-    JsonNode capabilities =
-        new ObjectMapper()
-            .readTree(Ledger.page(lab, node, "/status"))
-            .at("/membership/capabilities");
-    assertThat(capabilities.findValuesAsText("name")).contains("extension-fields");
-    for (JsonNode capability : capabilities) {
-      String name = capability.path("name").asText();
-      List<String> lacking = List.of();
-      assertThat(capability.path("active").asBoolean()).as(name).isEqualTo(lacking.isEmpty());
-      assertThat(capability.path("waitingFor").valueStream().map(JsonNode::asText))
-          .as(name)
-          .containsExactlyInAnyOrderElementsOf(lacking);
+  /** Restarts each speaker as the packages do. Its IPs stay, so no request may fail. */
+  private void restartUnderLoad(Build... builds) throws IOException {
+    long since = System.nanoTime();
+    var patient = new RequestClient.Style(20, 900, 3_000, 0);
+    List<String> ips = lab.plan().serviceIps();
+    try (var client = new RequestClient(lab.network().client(), ips, EchoServer.PORT, patient)) {
+      for (Build build : builds) {
+        for (String node : nodes) {
+          replace(node, build, Posix.SIGUSR1).oneOwner().onlyFrom(owner);
+        }
+      }
+      int ended = client.endedSince(since).size();
+      assertThat(client.since(since).subList(0, ended))
+          .as("requests that %s has served", owner)
+          .hasSizeGreaterThan(100)
+          .allMatch(each -> isAnsweredBy(owner, each));
     }
-    assertOverviewLacksReportsOf(node, List.of());
   }
 
-  /** The check of the logs after the next step shows that none of them was sent a request. */
-  private void assertOverviewLacksReportsOf(String node, List<String> baselineNodes)
-      throws IOException {
-    JsonNode cluster = new ObjectMapper().readTree(Ledger.page(lab, node, "/api/cluster"));
-    assertThat(cluster.at("/ips/announced").asInt()).isEqualTo(lab.plan().serviceIps().size());
-    assertThat(
-            cluster
-                .path("nodes")
-                .valueStream()
-                .filter(each -> !each.path("reports").asBoolean())
-                .map(each -> each.path("name").asText()))
+  private void assertProtocolWaitsFor(String node, List<String> baselineNodes) throws IOException {
+    var json = new ObjectMapper();
+    JsonNode status = json.readTree(Ledger.page(lab, node, "/status"));
+    assertThat(status.at("/membership/capabilities").findValues("waitingFor"))
+        .flatMap(waiting -> waiting.valueStream().map(JsonNode::asText).toList())
         .containsExactlyInAnyOrderElementsOf(baselineNodes);
+
+    JsonNode cluster = json.readTree(Ledger.page(lab, node, "/api/cluster"));
+    assertThat(cluster.at("/ips/announced").asInt()).isEqualTo(lab.plan().serviceIps().size());
+    assertThat(cluster.path("nodes")).allMatch(each -> each.path("reports").asBoolean());
   }
 
   private void replace(String node, Build build) throws IOException {
-    speaker(node).end(Posix.SIGTERM);
-    speaker(node).awaitEnd(EXIT_LIMIT);
-    speaker(node).startAgain(build.launcher());
-    Watch step = finishStep(nodes);
-    assertRuns(node, build);
+    Watch step = replace(node, build, Posix.SIGTERM);
     if (node.equals(owner)) {
       step.briefOverlap();
     } else {
       step.oneOwner().onlyFrom(owner);
     }
+  }
+
+  private Watch replace(String node, Build build, int signal) throws IOException {
+    speaker(node).end(signal);
+    speaker(node).awaitEnd(EXIT_LIMIT);
+    speaker(node).startAgain(build.launcher());
+    Watch step = finishStep(nodes);
+    assertRuns(node, build);
+    return step;
   }
 
   private void cutTheOwnersPower() {

@@ -9,7 +9,7 @@ import dev.starling.speaker.status.json.Json;
 import java.util.List;
 import java.util.Objects;
 
-/** One node's entry in {@code /api/cluster}. A speaker of an older release sends no report. */
+/** One node's entry in {@code /api/cluster}. */
 record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
   static NodeState read(SpeakerClient client, String node) {
     return in(client.get("/api/cluster", ClusterStatus.class), client, node);

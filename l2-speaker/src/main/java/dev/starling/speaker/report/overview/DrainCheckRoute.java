@@ -50,7 +50,7 @@ public final class DrainCheckRoute implements Route {
     String text =
         node.equals(self) ? answerPeer(node) : peers.ask(KIND, node, node::equals).get(node);
     return text == null
-        ? Reply.unavailable("that node is not a member, is late, or runs an older release")
+        ? Reply.unavailable("that node is not a member, or is late")
         : Reply.json(text.getBytes(StandardCharsets.UTF_8));
   }
 }
