@@ -50,7 +50,7 @@ public record BgpStatus(
   /** Whether the members lower their MED after a death. */
   public enum FastWithdrawal {
     OFF,
-    /** A member is too old, or announces routes without the setting. */
+    /** A member announces routes without the setting. */
     WAITING,
     ACTIVE
   }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.node.GroupStatus;
@@ -66,6 +67,11 @@ public record ClusterState(
     /** Whether only the label that kubeadm gives each control-plane node drains it. */
     boolean isHandingOver() {
       return Drain.parse(reported().why()).handingOver();
+    }
+
+    /** Whether the node drains only for a member that is too old, which has its own finding. */
+    boolean standsAside() {
+      return Drain.parse(reported().why()).reasons().equals(List.of(DrainState.MEMBER_TOO_OLD));
     }
 
     boolean isExcluded() {

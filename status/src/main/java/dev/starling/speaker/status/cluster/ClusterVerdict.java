@@ -271,7 +271,11 @@ final class ClusterVerdict {
     findings.addAbout(
         ProblemCode.NODE_DRAINING,
         named(
-            node -> node.state().equals("DRAINING") && !node.isExcluded() && !node.isHandingOver()),
+            node ->
+                node.state().equals("DRAINING")
+                    && !node.isExcluded()
+                    && !node.isHandingOver()
+                    && !node.standsAside()),
         "is drained.",
         "are drained.",
         "After the maintenance, run `starling undrain` there, or remove the cause that its status names.");

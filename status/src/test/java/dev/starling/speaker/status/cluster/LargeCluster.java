@@ -15,6 +15,7 @@ import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.core.wire.Protocol;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.BalancedIp;
 import dev.starling.speaker.status.node.ConnectionsStatus;
@@ -75,7 +76,11 @@ public final class LargeCluster {
     }
     var described =
         new PeerMessage.Described(
-            1, view, new Description(true, false, links), true, new TreeSet<>());
+            1,
+            view,
+            new Description(true, false, links),
+            true,
+            Protocol.CURRENT.addTo(new TreeSet<>()));
     members.stream()
         .skip(1)
         .forEach(member -> core.step(new Event.MessageReceived(member, described), now));

@@ -70,6 +70,23 @@ class OneFindingTest {
   }
 
   @Test
+  void aMemberThatIsTooOldIsTheOneFindingOfThoseThatStandAside() {
+    for (String node : List.of("n1", "n3")) {
+      cluster.report(
+          node,
+          Map.of(
+              "state",
+              "DRAINING",
+              "why",
+              "a member is too old; drained",
+              "problems",
+              problemsOf(node, "member_too_old n2")));
+    }
+
+    assertThat(findings()).containsExactly("member_too_old[n2]");
+  }
+
+  @Test
   void aNodeWithoutBalanceAlsoLacksItsDrain() {
     reports(
         "n1", "balance_node_idle n2", "connections_peer_unable n2", "connections_drain_differs n2");
