@@ -7,9 +7,6 @@ addresses: []
 pools: []
 #  - {name: reserved, addresses: [192.0.2.64/28], autoAssign: false}
 
-# An upgrade that would remove the last pool fails, unless this is true.
-allowNoPools: false
-
 # Assign IPs to Services. With false the speakers only announce what another controller assigns.
 assign: true
 

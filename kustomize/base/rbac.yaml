@@ -66,6 +66,11 @@ rules:
     resources: [daemonsets]
     resourceNames: [starling-speaker]
     verbs: [list, watch]
+  # The accepted configuration and the kept IPs, for a speaker that restarts.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [starling-accepted]
+    verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -238,16 +238,6 @@
 {{- end }}
 {{- end }}
 
-{{/* `helm upgrade --set` forgets the earlier values, and without pools every Service is unreachable. */}}
-{{- define "starling.checkUpgrade" -}}
-{{- if and .Release.IsUpgrade (not (or .Values.addresses .Values.pools .Values.allowNoPools)) }}
-  {{- $installed := dig "data" "starling.yaml" "{}" (lookup "v1" "ConfigMap" (include "starling.namespace" .) (include "starling.name" .)) | fromYaml }}
-  {{- if ($installed.kubernetes).pools }}
-    {{- fail "This upgrade would remove every pool, and their IPs would stop answering. Pass your values again, or add --reset-then-reuse-values. To remove the pools, set allowNoPools=true." }}
-  {{- end }}
-{{- end }}
-{{- end }}
-
 {{/* The speaker would refuse these settings too, but only in the rollout. */}}
 {{- define "starling.checkBackend" -}}
 {{- $settings := .Values.settings | default dict }}

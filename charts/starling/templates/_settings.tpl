@@ -44,7 +44,6 @@
 {{- include "starling.checkRotation" . }}
 {{- include "starling.checkGrace" . }}
 {{- include "starling.checkRelease" . }}
-{{- include "starling.checkUpgrade" . }}
 {{- $settings := deepCopy (.Values.settings | default dict) }}
 {{- $kubernetes := $settings.kubernetes | default dict }}
 {{- $_ := set $settings "kubernetes" $kubernetes }}

@@ -25,6 +25,7 @@ automountServiceAccountToken: false
 - {apiGroups: [metallb.io], resources: [servicel2statuses], verbs: [list, watch, create, patch, delete]}
 - {apiGroups: [metallb.io], resources: [servicel2statuses/status], verbs: [patch]}
 - {apiGroups: [apps], resources: [daemonsets], resourceNames: [%q], verbs: [list, watch]}
+- {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [starling-accepted], verbs: [get, create, patch]}
 ` $secret $pools (include "starling.speaker" .))) }}
 
 {{- if .Values.assign }}

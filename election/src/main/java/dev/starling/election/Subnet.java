@@ -1,5 +1,6 @@
 package dev.starling.election;
 
+import java.util.List;
 import java.util.SortedSet;
 
 /**
@@ -31,6 +32,22 @@ public record Subnet(ServiceIp first, int length) implements Comparable<Subnet> 
   /** Whether {@code ip} is one of them. Allocates nothing. */
   public boolean contains(ServiceIp ip) {
     return first.isIpv6() == ip.isIpv6() && first.commonPrefixLength(ip) >= length;
+  }
+
+  /**
+   * Returns the addresses that no host may have: the first, and in IPv4 the broadcast address. A
+   * subnet of two addresses has none (RFC 3021, RFC 6164).
+   */
+  public List<ServiceIp> unassignable() {
+    byte[] last = first.address().getAddress();
+    int bits = last.length * Byte.SIZE;
+    if (length >= bits - 1) {
+      return List.of();
+    }
+    for (int bit = length; bit < bits; bit++) {
+      last[bit / Byte.SIZE] |= (byte) (0x80 >> bit % Byte.SIZE);
+    }
+    return first.isIpv6() ? List.of(first) : List.of(first, ServiceIp.ofBytes(last));
   }
 
   /** Whether one of {@code ips}, which are in their natural order, is one of them. */

@@ -26,6 +26,7 @@ public final class Allocator {
   private Responsibility responsibility;
   private Role role = Role.NONE;
   private @Nullable Pools pools;
+  private String refusedPool = "";
   private @Nullable Namespaces namespaces;
   private @Nullable Set<ServiceIp> reserved;
   private boolean reconfigured;
@@ -61,6 +62,7 @@ public final class Allocator {
     switch (input) {
       case Input.RoleChanged(Role next) -> role = replaced(role, next);
       case Input.PoolsChanged(Pools next) -> pools = replaced(pools, next);
+      case Input.PoolRefused(String pool) -> refusedPool = replaced(refusedPool, pool);
       case Input.NamespacesChanged(var labels) ->
           namespaces = replaced(namespaces, new Namespaces(Map.copyOf(labels)));
       case Input.ReservedChanged(var next) -> reserved = replaced(reserved, Set.copyOf(next));
@@ -113,7 +115,7 @@ public final class Allocator {
   private void configure() {
     if (reconfigured && term != null && pools != null && namespaces != null && reserved != null) {
       reconfigured = false;
-      term.configure(role, responsibility, pools, namespaces, reserved);
+      term.configure(role, responsibility, pools, refusedPool, namespaces, reserved);
     }
   }
 

@@ -41,10 +41,13 @@ public sealed interface Input {
 
   record PoolsChanged(Pools pools) implements Input {}
 
+  /** A pool whose change the speakers refuse; empty for none, as it is until this input. */
+  record PoolRefused(String pool) implements Input {}
+
   /** The labels of all namespaces, by name. */
   record NamespacesChanged(Map<String, SortedMap<String, String>> labels) implements Input {}
 
-  /** The addresses of all nodes, and the gateways that this speaker knows. */
+  /** The addresses of all nodes, and the gateways and subnet addresses that this speaker knows. */
   record ReservedChanged(Set<ServiceIp> addresses) implements Input {}
 
   /** Whether kube-vip and Cilium still run, as {@link Responsibility#others}. */

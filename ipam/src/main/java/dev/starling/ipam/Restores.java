@@ -29,6 +29,11 @@ final class Restores {
   /** How long an IP waits for its Service. */
   static final Duration HOLD = Duration.ofMinutes(10);
 
+  /**
+   * How long the IP of a deleted Service is no last resort for others. A forced sync takes less.
+   */
+  static final Duration FIRM_HOLD = Duration.ofSeconds(30);
+
   /** How long a Service waits for its claim, if it records a pool but not its IPs. */
   static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -56,6 +61,7 @@ final class Restores {
   private final Map<ServiceKey, Arrival> arrivals = new HashMap<>();
   private final Set<ServiceKey> waiting = new TreeSet<>();
   private final Timers<Hold> holds = new Timers<>();
+  private final Timers<ServiceIp> firmHolds = new Timers<>();
 
   /** The holds that have ended; the latest last. */
   private final SequencedSet<Hold> ended = new LinkedHashSet<>();
@@ -113,6 +119,16 @@ final class Restores {
       recordEnd(new Hold(before.key(), ip));
     } else if (beginHold(Claim.Holder.of(before), ip) && inPool) {
       releases.record(ip, Claim.Holder.of(before));
+    }
+  }
+
+  /** Call it after {@link #released}. */
+  void deleted(Service service) {
+    for (ServiceIp ip : service.ips()) {
+      book.holds().makeFirm(service.key(), ip);
+      if (book.holds().has(service.key(), ip)) {
+        firmHolds.set(ip, clock.getAsLong() + FIRM_HOLD.toNanos());
+      }
     }
   }
 
@@ -236,6 +252,13 @@ final class Restores {
 
   void expire() {
     holds.fire(clock.getAsLong(), this::endHold);
+    firmHolds.fire(
+        clock.getAsLong(),
+        ip -> {
+          if (book.holds().loosen(ip)) {
+            agenda.addressesChanged();
+          }
+        });
   }
 
   void run(Calls calls, Api api) {
@@ -251,6 +274,7 @@ final class Restores {
   long deadlineNanos() {
     // A list that is overdue lacks room, and the reply or timer that makes room causes a poll.
     boolean later = wantsList() && nextListNanos - clock.getAsLong() > 0;
-    return Timers.earlier(holds.deadlineNanos(), later ? nextListNanos : Long.MAX_VALUE);
+    long hold = Timers.earlier(holds.deadlineNanos(), firmHolds.deadlineNanos());
+    return Timers.earlier(hold, later ? nextListNanos : Long.MAX_VALUE);
   }
 }

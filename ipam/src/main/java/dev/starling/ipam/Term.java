@@ -64,11 +64,13 @@ final class Term {
       Role role,
       Responsibility responsibility,
       Pools pools,
+      String refusedPool,
       Namespaces namespaces,
       Set<ServiceIp> reserved) {
     boolean leads = role == Role.LEADER;
-    boolean newPools = !pools.equals(rules.table().pools());
-    PoolTable table = newPools ? new PoolTable(pools) : rules.table();
+    boolean newPools =
+        !pools.equals(rules.table().pools()) || !refusedPool.equals(rules.table().refused());
+    PoolTable table = newPools ? new PoolTable(pools, refusedPool) : rules.table();
     rules = new Rules(responsibility, table, namespaces, book);
     book.reserve(reserved);
     if (newPools) {
@@ -137,6 +139,7 @@ final class Term {
     book.remove(key);
     if (old != null) {
       released(old, List.of());
+      restores.deleted(old);
     }
     reconciler.forget(key);
     restores.forget(key);

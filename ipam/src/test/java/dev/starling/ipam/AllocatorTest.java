@@ -96,7 +96,7 @@ class AllocatorTest {
         .hasSize(2);
 
     server.delete(all.getFirst().key());
-    run(0);
+    run(Restores.FIRM_HOLD.toMillis());
     assertThat(all.get(2).ips).isEqualTo(ips("10.0.0.2"));
     assertThat(causes()).isEmpty();
   }

@@ -92,6 +92,7 @@ class MemoryTest {
     server.pools(ranked(pool("a", "10.0.0.1"), 1), ranked(pool("b", "10.0.1.1"), priority));
     create(service("old"));
     delete("old");
+    run(Restores.FIRM_HOLD.toMillis());
     assertThat(create(service("new")).ips).isEqualTo(ips(priority == 1 ? "10.0.1.1" : "10.0.0.1"));
   }
 
@@ -136,12 +137,38 @@ class MemoryTest {
   }
 
   @Test
-  void aCorrectedRequestBringsTheIpBack() {
+  void aForcedSyncInAFullPoolCostsNoIp() {
+    server.pools(pool("lan", "10.0.0.1"));
+    create(service("ingress"));
+    Draft pending = create(service("pending"));
+    delete("ingress");
+    run(20_000);
+    assertThat(create(service("ingress")).ips).isEqualTo(ips("10.0.0.1"));
+    run(600_000);
+    assertThat(pending.ips).isEmpty();
+  }
+
+  @Test
+  void noServiceIsRenumberedWhileAPoolIsRefused() {
+    Draft web = create(service("web").holding("lan", "10.0.0.3"));
+    speaker.allocator.accept(new Input.PoolRefused("IPAddressPool rest"), now);
+    server.pools(pool("lan", "10.0.0.1"));
+    run(600_000);
+    assertThat(web.ips).isEqualTo(ips("10.0.0.3"));
+    assertThat(findings()).singleElement().asString().endsWith("IPAddressPool rest is refused");
+    speaker.allocator.accept(new Input.PoolRefused(""), now);
+    run(6_000);
+    assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
+  }
+
+  @Test
+  void aMisspeltRequestLeavesTheIp() {
     Draft web = create(service("web").holding("lan", "10.0.0.3"));
     edit(web.fromPool("lna"));
-    assertThat(web.ips).isEmpty();
-    edit(web.fromPool("lan"));
+    run(600_000);
     assertThat(web.ips).isEqualTo(ips("10.0.0.3"));
+    edit(web.fromPool("lan"));
+    assertThat(findings()).isEmpty();
   }
 
   @Test
@@ -193,6 +220,7 @@ class MemoryTest {
         .allMatch(text -> text.contains("kubectl -n default edit service old"));
     assertThat(server.notices).extracting(Notice::reason).contains("DeletionBlocked");
     delete("old");
+    run(request.isEmpty() ? Restores.FIRM_HOLD.toMillis() : 0);
     assertThat(next.ips).isEqualTo(ips("10.0.0.1"));
   }
 }

@@ -219,6 +219,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "apps.exec.Descendants", "the kernel's numbers of processes"),
           Map.entry(SPEAKER + "apps.exec.Output", "only shows the text"),
           Map.entry(SPEAKER + "apps.health.TlsClient", "hands over to Pem"),
+          Map.entry(
+              SPEAKER + "kube.accept.rules.AcceptedCodec", "hands over to the caches' codecs"),
           Map.entry(SPEAKER + "kube.ApiConnection", "hands over to ApiStatus"),
           Map.entry(SPEAKER + "kube.ApiRequests", "hands over to Replies and the readers"),
           Map.entry(SPEAKER + "kube.client.KubeconfigFile", "fabric8 and the JDK parse the file"),

@@ -242,8 +242,6 @@ final class HelmInstallIT {
   }
 
   private void upgrade() throws IOException, InterruptedException {
-    assertThat(attempt(UPGRADE + "--set httpPort=7474").error()).contains("remove every pool");
-
     String generation = run(GENERATION);
     run(KEEP + "--set 'addresses={%1$s90-%1$s120}'".formatted(SUBNET));
     assertThat(run(GENERATION)).as("a pool needs no rollout").isEqualTo(generation);

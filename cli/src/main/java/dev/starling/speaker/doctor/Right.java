@@ -58,6 +58,15 @@ public record Right(
             new Right(PATCH, "", "secrets", home, kube.secret(), "kubernetes." + purpose, false));
       }
     }
+    rights.add(
+        new Right(
+            List.of("get", "create", "patch"),
+            "coordination.k8s.io",
+            "leases",
+            home,
+            "starling-accepted",
+            "keeping IPs through a restart",
+            false));
     if (config.bgp().enabled()) {
       for (String kind : List.of("bgppeers", "bgpadvertisements", "bfdprofiles", "communities")) {
         rights.add(new Right(READ, METALLB, kind, metallb, "", "BGP", true));

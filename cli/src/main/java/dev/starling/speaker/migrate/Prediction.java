@@ -249,7 +249,7 @@ final class Prediction {
                   ClusterRules.bgp(config, kubernetes));
       for (ObjectName secret : result.secrets()) {
         objects.put(
-            BgpObjects.keyOf(secret), Trees.kept(List.of(SECRET), BgpObjectReader.ofSecrets(node)));
+            secret.secretKey(), Trees.kept(List.of(SECRET), BgpObjectReader.ofSecrets(node)));
       }
     } while (objects.size() > known);
     for (Rejection it : result.bgp().peering().rejected()) {

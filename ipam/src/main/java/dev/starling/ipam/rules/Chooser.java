@@ -75,10 +75,28 @@ final class Chooser {
       return new Decision.Wait();
     }
     if (!service.requestedPool().isEmpty()) {
-      return requestedPool();
+      return unlessFirmlyHeld(requestedPool());
     }
     Decision.Write write = withPreferred();
-    return write != null ? write : automatic();
+    return unlessFirmlyHeld(write != null ? write : automatic());
+  }
+
+  /** A forced sync deletes a Service and creates it again, and must not cost it its IP. */
+  private Decision unlessFirmlyHeld(Decision choice) {
+    for (ServiceIp ip :
+        choice instanceof Decision.Write write ? write.ips() : List.<ServiceIp>of()) {
+      if (isFirmlyHeld(ip)) {
+        return Refuse.failed(
+            Cause.NO_ADDRESS,
+            "%s waits a moment for the deleted Service %s to return"
+                .formatted(ip, book.holds().firmHolder(ip)));
+      }
+    }
+    return choice;
+  }
+
+  boolean isFirmlyHeld(ServiceIp ip) {
+    return book.holds().firmHolder(ip) != null && isHeldForAnother(ip);
   }
 
   /** Returns whether another Service's attempt is in the way. It will meet the claim and end. */
@@ -317,7 +335,7 @@ final class Chooser {
 
   private @Nullable String obstacle(ServiceIp ip) {
     if (book.isReserved(ip)) {
-      return ip + " is the address of a node or gateway";
+      return ip + " is the address of a node, a gateway or a subnet";
     }
     List<Service> others =
         book.users(ip).stream().filter(other -> !other.key().equals(service.key())).toList();
@@ -381,8 +399,8 @@ final class Chooser {
     String owners =
         joined(reserved, ", ")
             + (reserved.size() == 1
-                ? " is the address of a node or gateway"
-                : " are addresses of nodes or gateways");
+                ? " is the address of a node, a gateway or a subnet"
+                : " are addresses of nodes, gateways or subnets");
     if (!reserved.isEmpty() && reserved.size() >= pool.size(family)) {
       return "pool %s needs an %s address that no machine has: %s"
           .formatted(pool.name(), family, owners);

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The IPs that are remembered for a Service's name: it has given them up, or their claims name it.
@@ -25,6 +26,7 @@ public final class Holds {
   private final SequencedMap<ServiceIp, Set<ServiceKey>> byIp = new LinkedHashMap<>();
 
   private final Map<ServiceKey, SortedMap<ServiceIp, Long>> byService = new HashMap<>();
+  private final Map<ServiceIp, ServiceKey> firm = new HashMap<>();
   private final Consumer<ServiceIp> ended;
   private int size;
 
@@ -46,11 +48,29 @@ public final class Holds {
       return false;
     }
     size--;
+    firm.remove(ip, key);
     byIp.computeIfPresent(ip, (_, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
     byService.computeIfPresent(
         key, (_, ips) -> ips.remove(ip) != null && ips.isEmpty() ? null : ips);
     ended.accept(ip);
     return true;
+  }
+
+  /** Makes a hold firm: another Service then gets the IP only on request. */
+  public void makeFirm(ServiceKey key, ServiceIp ip) {
+    if (has(key, ip)) {
+      firm.put(ip, key);
+    }
+  }
+
+  /** Returns whether the hold was firm. */
+  public boolean loosen(ServiceIp ip) {
+    return firm.remove(ip) != null;
+  }
+
+  /** Returns the Service with a firm hold on {@code ip}, or null. */
+  @Nullable ServiceKey firmHolder(ServiceIp ip) {
+    return firm.get(ip);
   }
 
   /** Returns the IPs that are held for a Service, the latest first. */

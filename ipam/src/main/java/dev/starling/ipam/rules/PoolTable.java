@@ -16,11 +16,18 @@ import org.jspecify.annotations.Nullable;
 /** The pools with their faults. A faulty pool gives out nothing, and keeps what it has given. */
 public final class PoolTable {
   private final Pools pools;
+  private final String refused;
   private final Map<String, Pool> byName = new HashMap<>();
   private final SortedMap<String, String> faults = new TreeMap<>();
 
   public PoolTable(Pools pools) {
+    this(pools, "");
+  }
+
+  /** {@code refused} names a pool whose change {@code pools} lacks, or is empty. */
+  public PoolTable(Pools pools, String refused) {
     this.pools = pools;
+    this.refused = refused;
     for (Pool pool : pools.all()) {
       byName.put(pool.name(), pool);
       if (!pool.fault().isEmpty()) {
@@ -59,6 +66,10 @@ public final class PoolTable {
     return pools;
   }
 
+  public String refused() {
+    return refused;
+  }
+
   /** Returns what is wrong with each faulty pool, by name. */
   public SortedMap<String, String> faults() {
     return Collections.unmodifiableSortedMap(faults);
@@ -86,6 +97,9 @@ public final class PoolTable {
 
   /** Returns why the pools cannot justify taking an IP away, or null if they can. */
   @Nullable String doubt() {
+    if (!refused.isEmpty()) {
+      return "a change of " + refused + " is refused";
+    }
     if (byName.isEmpty()) {
       return "there is no pool";
     }

@@ -8,9 +8,13 @@ import dev.starling.ipam.model.ForeignMark;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.Decision.Refuse;
 import dev.starling.ipam.rules.Decision.Withdrawal;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,9 +68,7 @@ public record Rules(
     if (!mark.inStatus()) {
       return "";
     }
-    return (". Once that allocator is off, run: kubectl -n %s patch service %s --subresource=status"
-            + " --type=merge -p '{\"status\":{\"loadBalancer\":null}}'")
-        .formatted(service.key().namespace(), service.key().name());
+    return ". Once that allocator is off, run: " + service.key().clearCommand();
   }
 
   /** Returns the Warning about an external IP that the Service does not get, or else no action. */
@@ -84,7 +86,9 @@ public record Rules(
     return Sharing.conflict(service, other, responsibility) == null;
   }
 
-  /** A malformed request is no reason to take an IP away, but it protects from no other reason. */
+  /**
+   * A malformed request is no reason to take an IP away, but it protects no IP of another Service.
+   */
   private Decision malformed(Service service, String error) {
     if (service.ips().isEmpty()
         || book.tenure(service).inherited()
@@ -100,8 +104,9 @@ public record Rules(
     if (review.equals(new ExternalIps(this).trimmed(service, List.of()))) {
       return review;
     }
-    return review instanceof Decision.Write write && write.withdrawal() != null
-        ? new Decision.Write(List.of(), "", write.withdrawal())
+    Withdrawal conflict = lostConflict(service);
+    return conflict != null && table.doubt() == null
+        ? new Decision.Write(List.of(), "", conflict)
         : invalid(error);
   }
 
@@ -173,14 +178,7 @@ public record Rules(
     Pool pool = table.having(service.ips());
     Withdrawal withdrawal = ownCause(service, external.own(service, requested), requested, pool);
     if (withdrawal == null) {
-      var adoption = new Adoption(this);
-      withdrawal =
-          sharingConflict(
-              service,
-              other ->
-                  book.outranks(other, service)
-                      && responsibility.covers(other)
-                      && !adoption.isPending(other));
+      withdrawal = lostConflict(service);
     }
     if (withdrawal != null) {
       return replace(service, withdrawal, chooser.choose(requested));
@@ -199,6 +197,17 @@ public record Rules(
       return replace(service, new Withdrawal(exclusion, true, null), chooser.choose(requested));
     }
     return complete(service, pool, requested.isEmpty(), chooser);
+  }
+
+  /** Returns the conflict with a Service that has the better right to a shared IP, or null. */
+  private @Nullable Withdrawal lostConflict(Service service) {
+    var adoption = new Adoption(this);
+    return sharingConflict(
+        service,
+        other ->
+            book.outranks(other, service)
+                && responsibility.covers(other)
+                && !adoption.isPending(other));
   }
 
   /** Returns what the user has changed on the Service that its IPs do not fit, or null. */
@@ -259,8 +268,36 @@ public record Rules(
     return switch (choice) {
       case Decision.Write write -> new Decision.Write(write.ips(), write.pool(), withdrawal);
       case Decision.Wait wait -> wait;
-      case Decision.Refuse _, Decision.Leave _ -> new Decision.Write(List.of(), "", withdrawal);
+      case Decision.Refuse refusal -> withoutReplacement(service, withdrawal, refusal);
+      case Decision.Leave leave -> leave;
     };
+  }
+
+  /* An IP in use stays until the Service has another, unless a second Service needs it too. */
+  private Decision withoutReplacement(Service service, Withdrawal withdrawal, Refuse refusal) {
+    Withdrawal conflict = lostConflict(service);
+    if (conflict != null || isInExchange(service)) {
+      return new Decision.Write(List.of(), "", conflict != null ? conflict : withdrawal);
+    }
+    return kept(
+        "The Service keeps %s until it can get another IP, although %s. %s. %s"
+            .formatted(
+                service.ips(), withdrawal.why(), refusal.text(), service.key().releaseAdvice()));
+  }
+
+  /** Whether Services request each other's IPs in a ring, so that one must let go first. */
+  private boolean isInExchange(Service service) {
+    Set<ServiceKey> seen = new HashSet<>();
+    Service next = service;
+    while (next != null && seen.add(next.key())) {
+      List<ServiceIp> own = next.ips();
+      List<ServiceIp> wanted = RequestedIps.of(next).ips();
+      next =
+          Collections.disjoint(own, wanted) && table.having(wanted) != null
+              ? wanted.stream().flatMap(ip -> book.holders(ip).stream()).findFirst().orElse(null)
+              : null;
+    }
+    return next != null && next.key().equals(service.key());
   }
 
   /* A deleted pool can be created again, but a renumbered Service does not get its IP back. */
@@ -269,7 +306,7 @@ public record Rules(
       return kept(
           "The Service keeps "
               + service.ips()
-              + ", which is not announced: no pool has it."
+              + " although no pool has it."
               + " Extend a pool, or request an IP of one");
     }
     String pool = RequestedIps.quoted(service.recordedPool());
@@ -285,10 +322,11 @@ public record Rules(
     String remedy =
         having != null
             ? "Set the annotation " + annotation + " to " + having.name()
-            : "An IP outside all pools is not announced. "
-                + (replaced ? "Create an IPAddressPool with this IP" : "Restore the pool")
+            : (replaced ? "Create an IPAddressPool with this IP" : "Restore the pool")
                 + ", or request another pool with the annotation "
-                + annotation;
+                + annotation
+                + ". "
+                + service.key().releaseAdvice();
     return kept("The Service keeps " + service.ips() + " although " + cause + ". " + remedy);
   }
 
@@ -309,7 +347,7 @@ public record Rules(
             && prefersDualStack(service)
             && namespaces.exclusion(pool, service) == null;
     ServiceIp added = incomplete ? chooser.pick(pool, missing) : null;
-    if (added == null) {
+    if (added == null || chooser.isFirmlyHeld(added)) {
       added = new ExternalIps(this).next(service, chooser);
     }
     if (added != null) {

@@ -135,10 +135,10 @@ class AdoptionTest extends RulesCase {
   void anAcceptedServiceFollowsTheUsualRulesEvenIfItIsReplaced() {
     exists(web.holding("lan", "10.0.0.2").noted(Annotations.ORIGIN, "cilium 10.0.0.2"));
     assertThat(decide(web)).isEqualTo("leave");
-    pools(scoped(LAN, new Pool.Scope(0, Set.of("shop"), List.of(), List.of())));
-    assertThat(decide(web)).startsWith("[] since");
+    pools(scoped(LAN, new Pool.Scope(0, Set.of("shop"), List.of(), List.of())), DUAL);
+    assertThat(decide(web)).startsWith("dual [10.0.2.1] since");
     web.annotations.clear();
-    assertThat(decideAfterEdit(web)).startsWith("[] since");
+    assertThat(decideAfterEdit(web)).startsWith("dual [10.0.2.1] since");
   }
 
   @Test

@@ -36,12 +36,13 @@ class ChoiceTest extends RulesCase {
     book.reserve(Set.copyOf(ips("10.0.0.1", "10.0.9.1")));
     pools(pool("lan", "10.0.0.1"));
     assertThat(decide(web))
-        .endsWith("that no machine has: 10.0.0.1 is the address of a node or gateway");
+        .endsWith("that no machine has: 10.0.0.1 is the address of a node, a gateway or a subnet");
     pools(pool("lan", "10.0.0.1-10.0.0.2"));
     assertThat(decide(web)).isEqualTo("lan [10.0.0.2]");
     exists(service("a").holding("lan", "10.0.0.2"));
     assertThat(decide(web))
-        .endsWith("no free IPv4 address, and 10.0.0.1 is the address of a node or gateway");
+        .endsWith(
+            "no free IPv4 address, and 10.0.0.1 is the address of a node, a gateway or a subnet");
   }
 
   @Test
@@ -121,7 +122,8 @@ class ChoiceTest extends RulesCase {
     exists(
         service("a").sharing("k", 81).holding("", "10.0.0.2").with(s -> s.loadBalancerClass = "x"));
     assertThat(decide(web.sharing("k", 80))).isEqualTo("lan [10.0.0.3]");
-    assertThat(decide(web.requesting("10.0.0.1"))).endsWith("the address of a node or gateway");
+    assertThat(decide(web.requesting("10.0.0.1")))
+        .endsWith("the address of a node, a gateway or a subnet");
     assertThat(decide(web.requesting("10.0.0.2"))).endsWith("another allocator manages it");
     assertThat(decide(service("b").with(s -> s.loadBalancerClass = "x"))).isEqualTo("leave");
   }

@@ -54,24 +54,45 @@ class RetentionTest extends RulesCase {
   }
 
   @Test
-  void aMalformedRequestLeavesTheIpAndOneThatCannotBeMetTakesIt() {
+  void aRequestThatIsMalformedOrCannotBeMetLeavesTheIp() {
     assertThat(decide(web.requesting("10.0.0"))).startsWith("invalidRequest");
-    assertThat(decide(web.requesting("10.9.9.9"))).startsWith("[] since");
+    assertThat(decide(web.requesting("10.9.9.9")))
+        .startsWith("kept")
+        .contains("no pool has the requested", "To release the IP, run: kubectl");
+    assertThat(decide(web.requesting("").fromPool("lna")))
+        .startsWith("kept")
+        .contains("does not exist");
+    web.fromPool("");
     assertThat(decide(web.requesting("10.0.0.3"))).startsWith("lan [10.0.0.3] since");
   }
 
   @Test
-  void aMalformedRequestDoesNotProtectAnIpFromOtherCauses() {
+  void aBadRequestDoesNotProtectASharedIp() {
     exists(service("partner").sharing("k", 80).holding("lan", "10.0.0.2"));
     exists(web.sharing("k", 81).requesting("10.0.0"));
     assertThat(decide(web)).startsWith("invalidRequest");
 
     book.put(web.sharing("k", 80).build());
     assertThat(decide(web)).startsWith("[] since Service default/partner has 10.0.0.2");
+    book.put(web.requesting("10.9.9.9").build());
+    assertThat(decide(web)).startsWith("[] since Service default/partner has 10.0.0.2");
+  }
 
+  @Test
+  void anIpOutsideAFullPoolStaysUntilAnotherIsFree() {
+    exists(service("other").holding("lan", "10.0.0.1"));
     pools(pool("lan", "10.0.0.1"));
-    assertThat(decide(service("alone").holding("lan", "10.0.0.3").requesting("10.0.0")))
-        .isEqualTo("[] since pool lan does not have [10.0.0.3]");
+    assertThat(decide(web)).startsWith("kept").contains("pool lan has no free IPv4 address");
+  }
+
+  @Test
+  void servicesThatRequestEachOthersIpsExchangeThem() {
+    Draft other = service("other").holding("lan", "10.0.0.1");
+    exists(other);
+    exists(web.requesting("10.0.0.1"));
+    assertThat(decide(web)).startsWith("kept");
+    book.put(other.requesting("10.0.0.2").build());
+    assertThat(decide(other)).startsWith("[] since the Service requests");
   }
 
   @Test
@@ -80,7 +101,7 @@ class RetentionTest extends RulesCase {
     assertThat(decide(web)).as("MetalLB assigns then").isEqualTo("leave");
     assertThat(decide(service("new"))).endsWith("excludes namespace default");
     namespaces.put("team", new TreeMap<>(Map.of("t", "")));
-    assertThat(decide(web)).startsWith("[] since").endsWith("excludes namespace default");
+    assertThat(decide(web)).startsWith("kept").contains("excludes namespace default");
   }
 
   @Test

@@ -108,13 +108,12 @@ public final class BgpSource implements AutoCloseable {
     List<Watch> ended = new ArrayList<>();
     lock.lock();
     try {
-      Set<String> keys = names.stream().map(BgpObjects::keyOf).collect(Collectors.toSet());
+      Set<String> keys = names.stream().map(ObjectName::secretKey).collect(Collectors.toSet());
       if (closed || keys.equals(neededSecrets)) {
         return;
       }
       neededSecrets = keys;
-      names.forEach(
-          name -> secrets.computeIfAbsent(BgpObjects.keyOf(name), key -> open(key, name)));
+      names.forEach(name -> secrets.computeIfAbsent(name.secretKey(), key -> open(key, name)));
       for (String key : List.copyOf(secrets.keySet())) {
         if (!keys.contains(key)) {
           ended.add(secrets.remove(key));

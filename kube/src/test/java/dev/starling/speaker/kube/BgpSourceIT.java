@@ -78,7 +78,7 @@ class BgpSourceIT {
 
   @Test
   void aSecretIsWatchedByNameOnlyWhileItIsNeeded() {
-    String key = BgpObjects.keyOf(MD5);
+    String key = MD5.secretKey();
     start(BgpObjects.NONE);
     source.needSecrets(Set.of(MD5));
     await()

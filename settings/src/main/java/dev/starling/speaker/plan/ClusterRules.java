@@ -5,15 +5,21 @@ import dev.starling.speaker.config.CommandValues;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.PoolOptions;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
+import dev.starling.speaker.kube.model.AddressPool;
+import dev.starling.speaker.kube.model.AdvertisedPool;
 import dev.starling.speaker.kube.model.NodeRules;
 import dev.starling.speaker.kube.model.OwnPool;
 import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.plan.GatewayPlanner;
 import dev.starling.speaker.kube.plan.Self;
 import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
+import dev.starling.speaker.kube.plan.bgp.RouteRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Turns the settings into the inputs of the planners and the allocator. */
@@ -61,6 +67,31 @@ public final class ClusterRules {
               ""));
     }
     return specs;
+  }
+
+  /** Returns the pools of the settings as objects, which can outlast the settings. */
+  public static List<AdvertisedPool> advertisedPools(KubernetesSection kubernetes) {
+    return kubernetes.pools().stream().map(ClusterRules::advertised).toList();
+  }
+
+  private static AdvertisedPool advertised(KubernetesSection.Pool pool) {
+    var own = new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique());
+    AddressPool object = own.object(Rules.DEFAULTS.policyAnnotation());
+    SortedMap<String, String> annotations = new TreeMap<>(object.annotations());
+    if (!pool.gateways().isEmpty()) {
+      annotations.put(
+          Rules.GATEWAY_ANNOTATION,
+          pool.gateways().stream().map(ServiceIp::text).collect(Collectors.joining(",")));
+    }
+    ClusterSettings.Pool routes = pool.routes();
+    if (routes != null) {
+      annotations.put(BgpPlanner.OWNER_ONLY_ANNOTATION, String.valueOf(routes.ownerOnly()));
+    }
+    return new AdvertisedPool(
+        new AddressPool(pool.name(), object.labels(), annotations, pool.addresses()),
+        /* inSettings= */ true,
+        routes == null || routes.layer2() ? List.of(own.advertisement()) : List.of(),
+        routes == null ? List.of() : List.of(RouteRules.objectOf(pool.name(), routes)));
   }
 
   public static GatewayPlanner gateways(KubernetesSection kubernetes) {

@@ -20,6 +20,8 @@ enum Departure {
    * of the other family. MetalLB finds that the request does not match, and gives it no IP.
    */
   ONE_REQUESTED_IP_UNDER_PREFER,
+  /** A Service that can get no other IP keeps its own. MetalLB takes it away. */
+  IP_KEPT_WITHOUT_REPLACEMENT,
   /** Starling does not write to a Service that has stopped being a LoadBalancer. */
   ANNOTATION_STAYS_ON_OTHER_TYPE;
 
@@ -49,6 +51,16 @@ enum Departure {
               && ours.request().addresses().size() == 1
               && now.ips().containsAll(ours.request().addresses())
               && theirs.equals(Assignment.NONE);
+      case IP_KEPT_WITHOUT_REPLACEMENT ->
+          ours.service().kind() == Kind.MANAGED
+              && !old.ips().isEmpty()
+              && now.equals(old)
+              && theirs.equals(Assignment.NONE)
+              && now.ips().stream()
+                  .allMatch(
+                      ip ->
+                          ours.now().otherHolders(ip, ours.service().name()).isEmpty()
+                              || isPartners(ours, ip));
       case ANNOTATION_STAYS_ON_OTHER_TYPE ->
           ours.service().kind() == Kind.CLUSTER_IP
               && theirs.equals(Assignment.NONE)

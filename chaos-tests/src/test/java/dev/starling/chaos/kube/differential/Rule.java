@@ -33,7 +33,6 @@ enum Rule {
   EMPTY_CURRENT_PREFIX_WINS,
   SPEC_IP,
   CHANGED_REQUEST_MOVES,
-  UNMET_REQUEST_TAKES_IP,
   MALFORMED_REQUEST_KEEPS_IP,
   SHARED_WITH_CLUSTER,
   SHARED_WITH_LOCAL,
@@ -132,7 +131,6 @@ enum Rule {
               && !t.has().contains(request.ips().old());
       case SPEC_IP -> t.gainedRequestedIps() && !request.specIp().isEmpty();
       case CHANGED_REQUEST_MOVES -> edited && t.gained();
-      case UNMET_REQUEST_TAKES_IP -> edited && t.refused();
       case MALFORMED_REQUEST_KEEPS_IP -> edited && request.isMalformed() && !t.lost();
       default -> false;
     };

@@ -55,6 +55,8 @@ final class Tour {
 
   private void requests() {
     ServiceDraft c = service("c");
+    // The departure removes the Service, so the same request then comes from a new one.
+    put(c.with(specIp("10.1.0.255")));
     put(c.with(specIp("10.1.0.255")));
     put(c.with(specIp("10.3.1.1")));
     put(c.with(new Request(new Annotation("10.3.1.2", "10.3.1.3"), Annotation.NONE, "")));

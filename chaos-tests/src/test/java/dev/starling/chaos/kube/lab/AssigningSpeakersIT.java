@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Speakers that assign from the pools of their settings, on a segment with other hosts. */
 @Tag("kubernetes")
@@ -65,19 +67,23 @@ class AssigningSpeakersIT extends SpeakersCase {
     assertThat(awaitEvent("fixed", "AddressInUse")).contains(Plan.macOf(PRINTER));
   }
 
-  @Test
-  void anIpThatHasLeftItsPoolIsServedEvenByANewSpeaker() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"lan", "renamed"})
+  void anIpThatHasLeftItsPoolIsServedEvenByNewSpeakers(String pool) throws IOException {
     for (String node : lab.plan().nodes()) {
       Path file = lab.files().configuration(node);
       SpeakerSettings before = lab.files().settings(node);
       undo.add(() -> lab.files().configure(node, before));
-      String moved = Files.readString(file).replace(Workload.POOL, "[10.77.1.0/24]");
+      String moved =
+          Files.readString(file)
+              .replace(Workload.POOL, "[10.77.1.0/24]")
+              .replace("name: lan", "name: " + pool);
       lab.files().write(node, file.getFileName().toString(), moved);
     }
     awaitEvent("web", "IPKept");
     Steadiness.await(lab);
 
-    restart(List.of(owner), Posix.SIGTERM);
+    restart(lab.plan().nodes(), Posix.SIGTERM);
 
     Steadiness.await(lab);
   }

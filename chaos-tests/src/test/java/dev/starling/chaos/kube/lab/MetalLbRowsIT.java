@@ -9,9 +9,11 @@ import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Question;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,9 +169,12 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
-  void aPoolIsARangeOrAPrefixAndWhatIsOutsideIsNotAnnounced() {
+  void aPoolIsARangeOrAPrefixAndAnIpInUseOutlastsIt() {
     cluster.pool("[10.77.99.0/24]");
-    awaitSilence();
+    Supplier<String> events = () -> cluster.events("web").toString();
+    Patience.await("a Warning", LIMIT, () -> events.get().contains("IPKept"), events);
+    restart(lab.plan().nodes(), Posix.SIGTERM);
+    Steadiness.await(lab);
 
     cluster.pool("[10.77.0.128/25, 'fd77::/64']");
     Steadiness.await(lab);

@@ -8,12 +8,14 @@ import dev.starling.speaker.kube.KubeResource;
 import dev.starling.speaker.kube.KubeTimes;
 import dev.starling.speaker.kube.RefusedException;
 import dev.starling.speaker.kube.accept.rules.Configuration;
+import dev.starling.speaker.kube.accept.rules.IpsInUse;
 import dev.starling.speaker.kube.accept.rules.Refusal;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.JsonBody;
 import dev.starling.speaker.kube.inputs.Metadata;
 import dev.starling.speaker.kube.inputs.ObjectReader;
+import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Violation.ObjectKey;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
 import dev.starling.speaker.kube.writer.ApiRequest;
@@ -27,7 +29,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The requests for the stored configuration, and for Events about refusals. Each one blocks. */
+/**
+ * The requests for the stored configuration, and for Events about refusals and kept IPs. Each one
+ * blocks.
+ */
 public final class AcceptedLease {
   public static final String NAME = "starling-accepted";
   private static final String ANNOTATION = "starling.dev/accepted";
@@ -77,7 +82,8 @@ public final class AcceptedLease {
         JsonBody.of("name", NAME).with("annotations", JsonBody.of(ANNOTATION, text));
     JsonBody lease = JsonBody.ofKind("coordination.k8s.io/v1", "Lease").with("metadata", metadata);
     if (read == null) {
-      return send("POST", leases, "application/json", lease);
+      // Unlike a POST, an apply needs the right to create this one Lease only.
+      return send("PATCH", leases + "/" + NAME, "application/apply-patch+yaml", lease);
     }
     metadata.with("resourceVersion", read.version());
     return send("PATCH", leases + "/" + NAME, "application/merge-patch+json", lease);
@@ -96,21 +102,48 @@ public final class AcceptedLease {
     String namespace = "/namespaces/" + KubeResource.encode(metallbNamespace) + "/";
     Metadata found = find("/apis/" + group + namespace + resource, object.name());
     String uid = found == null ? "" : found.uid();
-    String identity = object + uid + (found == null ? 0 : found.generation()) + refusal.text();
-    long serial = UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)).getMostSignificantBits();
-    String name = JsonBody.cut(object.name(), EVENT_PREFIX_MAX) + "." + Long.toHexString(serial);
+    String identity = object + uid + (found == null ? 0 : found.generation());
     JsonBody involved =
         JsonBody.ofKind(group, object.kind())
             .with("name", object.name())
             .with("namespace", metallbNamespace)
             .with("uid", uid);
     String reason = object.kind().equals(Configuration.POOL) ? "InvalidPool" : "EditRefused";
+    post(
+        new ObjectName(metallbNamespace, object.name()),
+        involved,
+        identity,
+        reason,
+        refusal.text());
+  }
+
+  /** Posts a Warning on the Service, likewise once. */
+  public void post(IpsInUse.Entry kept) throws IOException {
+    ObjectName service = kept.service();
+    JsonBody involved =
+        JsonBody.ofKind("v1", "Service")
+            .with("name", service.name())
+            .with("namespace", service.namespace())
+            .with("uid", kept.uid());
+    post(service, involved, kept.uid(), "IPKept", kept.text() + ". " + kept.remedy());
+  }
+
+  private void post(
+      ObjectName object, JsonBody involved, String identity, String reason, String text)
+      throws IOException {
+    long serial =
+        UUID.nameUUIDFromBytes((identity + text).getBytes(UTF_8)).getMostSignificantBits();
+    String name = JsonBody.cut(object.name(), EVENT_PREFIX_MAX) + "." + Long.toHexString(serial);
     Instant now = Instant.now();
     JsonBody event =
-        JsonBody.event(JsonBody.of("name", name), involved, reason, "Warning", refusal.text(), node)
+        JsonBody.event(JsonBody.of("name", name), involved, reason, "Warning", text, node)
             .reportedBy(node)
             .occurred(1, now, now);
-    send("POST", "/api/v1" + namespace + "events", "application/json", event);
+    send(
+        "POST",
+        "/api/v1/namespaces/" + KubeResource.encode(object.namespace()) + "/events",
+        "application/json",
+        event);
   }
 
   /** Lists one object, because the speakers have no right to get it. */

@@ -10,8 +10,9 @@ import java.util.Set;
  *
  * @param written the pools that it reviewed
  * @param inForce the same pools without the refused changes
+ * @param refused a pool whose change is refused; empty for none
  */
-public record AcceptedPools(Set<PoolSpec> written, List<PoolSpec> inForce) {
+public record AcceptedPools(Set<PoolSpec> written, List<PoolSpec> inForce, String refused) {
   /** Whether the review was of exactly these pools. */
   boolean covers(Collection<PoolSpec> pools) {
     return pools.size() == written.size() && written.containsAll(pools);

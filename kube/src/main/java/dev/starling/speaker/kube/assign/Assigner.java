@@ -6,7 +6,6 @@ import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Call;
 import dev.starling.ipam.Input;
 import dev.starling.ipam.Role;
-import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.speaker.kube.ApiConnection;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs one speaker's {@link Allocator} on a thread of its own. It watches only while it has a role.
- * Only {@link #readClaims} blocks.
+ * No method blocks.
  */
 public final class Assigner implements AutoCloseable {
   static final String LOADING = "the allocator is listing the cluster's objects";
@@ -70,7 +69,7 @@ public final class Assigner implements AutoCloseable {
    * @param api stays open when this is closed
    * @param kinds returns the state of the watches behind {@link #setCluster}. It is read at {@link
    *     #kindsChanged}, and at least every 10 s
-   * @param gateways reads this node's gateways
+   * @param gateways reads this node's gateways, and the addresses that its subnets reserve
    * @param segment null to assign without a probe
    */
   public Assigner(
@@ -152,11 +151,6 @@ public final class Assigner implements AutoCloseable {
     return status;
   }
 
-  /** Lists the claims, with or without a role. Returns null if the API server fails. */
-  public @Nullable List<Claim> readClaims() {
-    return sender.apply(new Request.ListClaims()) instanceof Reply.Claims(var all) ? all : null;
-  }
-
   private void run() {
     try {
       while (true) {
@@ -214,6 +208,8 @@ public final class Assigner implements AutoCloseable {
       String clusterProblem = watches == null ? "" : ClusterFacts.problem(kinds.get());
       ClusterFacts facts = cluster;
       inputs.add(new Input.ExternalIpsAllowed(externalIps));
+      AcceptedPools accepted = facts == null ? null : facts.accepted();
+      inputs.add(new Input.PoolRefused(accepted == null ? "" : accepted.refused()));
       Watches open = watches;
       if (open != null && facts != null) {
         collectReserved(facts, inputs);

@@ -61,7 +61,7 @@ public record KubeService(
         name, uid, created, type, loadBalancerClass, externalTrafficPolicy, labels, all, ingress);
   }
 
-  boolean isLoadBalancer() {
+  public boolean isLoadBalancer() {
     return type.equals(LOAD_BALANCER);
   }
 

@@ -17,4 +17,9 @@ public record ObjectName(String namespace, String name) implements Comparable<Ob
   public String toString() {
     return namespace + "/" + name;
   }
+
+  /** Returns the key of the watch for the Secret of this name. */
+  public String secretKey() {
+    return "secrets/" + this;
+  }
 }

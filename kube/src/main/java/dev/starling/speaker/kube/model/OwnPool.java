@@ -1,6 +1,8 @@
 package dev.starling.speaker.kube.model;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A pool from the speaker's settings, for a cluster without IPAddressPools.
@@ -14,5 +16,16 @@ public record OwnPool(
   public OwnPool {
     addresses = List.copyOf(addresses);
     interfaces = List.copyOf(interfaces);
+  }
+
+  /** Returns this pool as an object, with its policy in {@code policyAnnotation}. */
+  public AddressPool object(String policyAnnotation) {
+    var policy = Map.of(policyAnnotation, unique ? Resolver.UNIQUE : Resolver.AVAILABLE);
+    return new AddressPool(name, new TreeMap<>(), new TreeMap<>(policy), addresses);
+  }
+
+  public Advertisement advertisement() {
+    List<LabelSelector> none = List.of();
+    return new Advertisement(name, List.of(name), none, none, none, interfaces, List.of());
   }
 }

@@ -67,10 +67,6 @@ public final class Pools {
     return null;
   }
 
-  public @Nullable Pool named(String name) {
-    return pools.stream().filter(pool -> pool.name().equals(name)).findFirst().orElse(null);
-  }
-
   private static List<AddressRange> rangesOf(AddressPool object, int max, Faults faults) {
     List<AddressRange> ranges = new ArrayList<>();
     for (String text : faults.limited(object.addresses(), max, Kind.POOL, object.name())) {

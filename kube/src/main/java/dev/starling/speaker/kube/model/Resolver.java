@@ -32,12 +32,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unlike MetalLB, the resolver ignores only the invalid part of an object, not the whole
  * configuration. It withholds unusable IPs, and those that an older Service has and does not share.
- * It passes each node's interfaces on, so that the core can skip a node that has none of them. It
- * also withholds a Service whose pool was deleted, so that running and restarted speakers agree.
+ * It passes each node's interfaces on, so that the core can skip a node that has none of them.
  */
 public final class Resolver {
-  private static final String UNIQUE = "unique";
-  private static final String AVAILABLE = "available";
+  static final String UNIQUE = "unique";
+  static final String AVAILABLE = "available";
 
   private final Rules rules;
   private final List<String> classes;
@@ -50,7 +49,8 @@ public final class Resolver {
   private final List<Peer> peers;
   private final SortedSet<ServiceIp> hosts = new TreeSet<>();
   private final Map<String, List<AppliedAdvertisement>> adsByPool = new HashMap<>();
-  private final Map<List<String>, ServiceScope> reachByAds = new HashMap<>();
+  private final Map<AdvertisedPool, List<AppliedAdvertisement>> adsByKept = new HashMap<>();
+  private final Map<List<Advertisement>, ServiceScope> reachByAds = new HashMap<>();
   private final Map<LocalReach, ServiceScope> localReaches = new HashMap<>();
   private final SortedMap<ServiceIp, KubeService> holders = new TreeMap<>();
   private final Set<ServiceIp> announcedIps = new HashSet<>();
@@ -80,6 +80,14 @@ public final class Resolver {
     for (Pool pool : pools.all()) {
       adsByPool.put(
           pool.name(), advertisements.stream().filter(ad -> ad.isFor(pool.object())).toList());
+    }
+    for (AdvertisedPool kept : rules.kept().values()) {
+      adsByKept.computeIfAbsent(
+          kept,
+          _ ->
+              kept.layer2().stream()
+                  .map(ad -> AppliedAdvertisement.of(ad, known, new Faults()))
+                  .toList());
     }
     endpoints = new Endpoints(snapshot.endpoints());
     peers = Peers.of(snapshot.speakers(), known, faults);
@@ -173,15 +181,8 @@ public final class Resolver {
     SortedMap<String, AddressPool> own = new TreeMap<>();
     SortedMap<String, Advertisement> ads = new TreeMap<>();
     for (OwnPool pool : rules.pools()) {
-      String name = pool.name();
-      SortedMap<String, String> annotations = new TreeMap<>();
-      annotations.put(rules.policyAnnotation(), pool.unique() ? UNIQUE : AVAILABLE);
-      own.put(
-          name, new AddressPool(name, Collections.emptySortedMap(), annotations, pool.addresses()));
-      List<LabelSelector> none = List.of();
-      ads.put(
-          name,
-          new Advertisement(name, List.of(name), none, none, none, pool.interfaces(), List.of()));
+      own.put(pool.name(), pool.object(rules.policyAnnotation()));
+      ads.put(pool.name(), pool.advertisement());
     }
     ads.keySet().removeIf(onLayer2.negate());
     return new MetalLb(own, ads);
@@ -216,8 +217,8 @@ public final class Resolver {
         ips.add(ip);
       }
     }
-    String retaining = RetainedIps.poolOf(service);
-    Pool pool = retaining == null ? pools.having(ips) : pools.named(retaining);
+    AdvertisedPool kept = rules.kept().get(name);
+    Pool pool = kept == null ? pools.having(ips) : new Pool(kept.pool(), List.of());
     if (pool == null) {
       return withheld(WithheldReason.IP_NOT_ALLOWED, listed(ips));
     }
@@ -226,19 +227,20 @@ public final class Resolver {
       refused = take(service, ips);
     }
     if (refused == null && admitted != null) {
-      admitted.add(new Admitted(service, ips, pool, isUnique(service, pool.object())));
+      admitted.add(new Admitted(service, ips, pool, isUnique(service, pool.object()), kept));
     }
-    return refused != null ? refused : verdictOn(service, ips, pool);
+    List<AppliedAdvertisement> ads =
+        kept == null ? adsByPool.get(pool.name()) : adsByKept.get(kept);
+    return refused != null ? refused : verdictOn(service, ips, pool, Objects.requireNonNull(ads));
   }
 
-  private Verdict verdictOn(KubeService service, List<ServiceIp> ips, Pool pool) {
+  private Verdict verdictOn(
+      KubeService service, List<ServiceIp> ips, Pool pool, List<AppliedAdvertisement> ofPool) {
     if (!endpoints.areServable(service.name())) {
       return withheld(WithheldReason.NO_SERVABLE_ENDPOINT, "");
     }
     List<AppliedAdvertisement> ads =
-        adsByPool.getOrDefault(pool.name(), List.of()).stream()
-            .filter(ad -> ad.services().matches(service.labels()))
-            .toList();
+        ofPool.stream().filter(ad -> ad.services().matches(service.labels())).toList();
     if (SharedIps.isAllowed(service)
         && ads.stream().anyMatch(ad -> !ad.services().unconstrained())) {
       return withheld(WithheldReason.SHARED_IP_WITH_SERVICE_SELECTOR, "");
@@ -261,13 +263,13 @@ public final class Resolver {
 
   /** Returns the Service's scope. Scopes are cached, because each has a map of all nodes. */
   private ServiceScope reachOf(KubeService service, List<AppliedAdvertisement> ads) {
-    List<String> names = ads.stream().map(ad -> ad.object().name()).toList();
-    ServiceScope reach = reachByAds.computeIfAbsent(names, _ -> ServiceScope.of(ads, nodes));
+    List<Advertisement> objects = ads.stream().map(AppliedAdvertisement::object).toList();
+    ServiceScope reach = reachByAds.computeIfAbsent(objects, _ -> ServiceScope.of(ads, nodes));
     if (!service.isLocal() || !reach.selectsNode()) {
       return reach;
     }
     SortedSet<String> local = endpoints.nodesOf(service.name());
-    return localReaches.computeIfAbsent(new LocalReach(names, local), _ -> reach.local(local));
+    return localReaches.computeIfAbsent(new LocalReach(objects, local), _ -> reach.local(local));
   }
 
   private boolean isUnique(KubeService service, AddressPool pool) {
@@ -315,7 +317,7 @@ public final class Resolver {
     return null;
   }
 
-  private record LocalReach(List<String> ads, SortedSet<String> nodes) {}
+  private record LocalReach(List<Advertisement> ads, SortedSet<String> nodes) {}
 
   private static String listed(List<ServiceIp> ips) {
     return ips.stream().map(ServiceIp::text).collect(Collectors.joining(", "));

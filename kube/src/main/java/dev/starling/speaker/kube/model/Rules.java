@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.model;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -13,9 +14,14 @@ import java.util.TreeSet;
  * @param policyAnnotation the annotation that sets the policy of a Service, or the default of a
  *     pool: {@code unique} silences a partition without a majority, {@code available} does not
  * @param pools the pools for a cluster without IPAddressPools, with distinct names
+ * @param kept the pools that announce the IPs of these Services, whatever the current pools say
  */
 public record Rules(
-    String loadBalancerClass, NodeRules nodes, String policyAnnotation, List<OwnPool> pools) {
+    String loadBalancerClass,
+    NodeRules nodes,
+    String policyAnnotation,
+    List<OwnPool> pools,
+    Map<ObjectName, AdvertisedPool> kept) {
   /** As MetalLB does by default. */
   public static final Rules DEFAULTS =
       new Rules("", NodeRules.DEFAULTS, "starling.dev/policy", List.of());
@@ -47,6 +53,12 @@ public record Rules(
 
   public Rules {
     pools = List.copyOf(pools);
+    kept = Map.copyOf(kept);
+  }
+
+  public Rules(
+      String loadBalancerClass, NodeRules nodes, String policyAnnotation, List<OwnPool> pools) {
+    this(loadBalancerClass, nodes, policyAnnotation, pools, Map.of());
   }
 
   /** Joins several classes into one {@link #loadBalancerClass}. No class contains a line break. */

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -64,7 +65,10 @@ public record GatewayPlanner(
     Map<ServiceIp, ServiceIp> gateways = new HashMap<>();
     Map<ServiceIp, Optional<ServiceIp>> annotated = new HashMap<>();
     for (Admitted each : services) {
-      List<ServiceIp> ofPool = pools.getOrDefault(each.pool().name(), List.of());
+      List<ServiceIp> ofPool =
+          each.kept() == null
+              ? pools.getOrDefault(each.pool().name(), List.of())
+              : ofKept(each.pool().object());
       each.ips().forEach(ip -> inFamily(ofPool, ip).ifPresent(it -> gateways.put(ip, it)));
       readService(each, annotated, values);
     }
@@ -73,6 +77,11 @@ public record GatewayPlanner(
     values.ignored.forEach(
         (name, it) -> faults.add(fault(ObjectFault.Kind.SERVICE + " " + name, it.text())));
     return new Result(gateways, faults, values.ignored);
+  }
+
+  private List<ServiceIp> ofKept(AddressPool pool) {
+    return Objects.requireNonNullElse(
+        AnnotationValues.parse(pool.annotations().get(GATEWAY), parser, _ -> {}), List.of());
   }
 
   private void readService(

@@ -3,7 +3,6 @@ package dev.starling.speaker.source.kubernetes;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
-import dev.starling.ipam.claims.Claim;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.link.AddressProbe;
@@ -11,10 +10,12 @@ import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.host.Gateways;
+import dev.starling.speaker.host.HostSubnets;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeSource;
 import dev.starling.speaker.kube.KubeTimes;
 import dev.starling.speaker.kube.accept.rules.Configuration;
+import dev.starling.speaker.kube.accept.rules.Refusal;
 import dev.starling.speaker.kube.assign.AcceptedPools;
 import dev.starling.speaker.kube.assign.AssignOptions;
 import dev.starling.speaker.kube.assign.Assigner;
@@ -29,13 +30,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the allocator its role, the pools of the settings and the facts of each live snapshot. */
 final class AssignFeed implements AutoCloseable {
   private final String node;
   private final long nodeHash;
-  private final Supplier<Set<ServiceIp>> gateways;
+  private final Supplier<Set<ServiceIp>> reserved;
   private List<PoolSpec> pools = List.of();
   private @Nullable ClusterFacts facts;
   private @Nullable AcceptedPools accepted;
@@ -47,8 +49,8 @@ final class AssignFeed implements AutoCloseable {
   private boolean leader;
   private @Nullable Assigner assigner;
 
-  AssignFeed(SpeakerSettings config, Supplier<Set<ServiceIp>> gateways) {
-    this.gateways = gateways;
+  AssignFeed(SpeakerSettings config, Supplier<Set<ServiceIp>> reserved) {
+    this.reserved = reserved;
     node = config.node();
     nodeHash = MemberId.hash(node);
     externalIps = allowsExternalIps(config);
@@ -59,10 +61,11 @@ final class AssignFeed implements AutoCloseable {
     return kubernetes != null && kubernetes.externalIps();
   }
 
-  static Set<ServiceIp> hostGateways() {
-    return Gateways.read().values().stream()
-        .flatMap(List::stream)
-        .map(ServiceIp::new)
+  /** Returns the gateways, and the network and broadcast addresses of this host's subnets. */
+  static Set<ServiceIp> hostReserved() {
+    return Stream.concat(
+            Gateways.read().values().stream().flatMap(List::stream).map(ServiceIp::new),
+            HostSubnets.all().stream().flatMap(subnet -> subnet.unassignable().stream()))
         .collect(Collectors.toSet());
   }
 
@@ -77,7 +80,7 @@ final class AssignFeed implements AutoCloseable {
             config.events(),
             KubeTimes.DEFAULTS);
     var started =
-        new Assigner(api, options, source::kindsOfSnapshot, gateways, AddressProbe::hostsUsing);
+        new Assigner(api, options, source::kindsOfSnapshot, reserved, AddressProbe::hostsUsing);
     source.onStatusChange(started::kindsChanged);
     synchronized (this) {
       assigner = started;
@@ -97,11 +100,21 @@ final class AssignFeed implements AutoCloseable {
   }
 
   /** Takes the pools of a live snapshot and of the settings: as written, and as accepted. */
-  synchronized void setPools(SpeakerSettings config, Configuration live, Configuration reviewed) {
-    if (!live.equals(written) || !reviewed.equals(inForce)) {
+  synchronized void setPools(
+      SpeakerSettings config, Configuration live, Configuration reviewed, List<Refusal> refusals) {
+    String refused =
+        refusals.stream()
+            .filter(Refusal::isOfPool)
+            .map(it -> it.object().toString())
+            .findFirst()
+            .orElse("");
+    if (!live.equals(written)
+        || !reviewed.equals(inForce)
+        || accepted == null
+        || !refused.equals(accepted.refused())) {
       written = live;
       inForce = reviewed;
-      accepted = new AcceptedPools(Set.copyOf(specs(live)), specs(reviewed));
+      accepted = new AcceptedPools(Set.copyOf(specs(live)), specs(reviewed), refused);
     }
     pools = new ArrayList<>();
     for (PoolSpec pool : ClusterRules.pools(config)) {
@@ -173,12 +186,6 @@ final class AssignFeed implements AutoCloseable {
         .filter(name -> !view.isEmpty() && MemberId.hash(name) == view.getFirst().node())
         .findFirst()
         .orElse("");
-  }
-
-  /** Lists the claims, and blocks meanwhile. Returns null if the API server does not answer. */
-  @Nullable List<Claim> readClaims() {
-    Assigner running = running();
-    return running == null ? null : running.readClaims();
   }
 
   AllocatorStatus status() {

@@ -194,7 +194,6 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
 
   /** Also assigns IPs. Call it before {@link #start}. */
   void enableAssign(AssignFeed feed) {
-    annotations.addAll(Retention.ANNOTATIONS);
     assign = feed;
   }
 

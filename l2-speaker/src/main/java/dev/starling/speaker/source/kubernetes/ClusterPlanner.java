@@ -90,7 +90,6 @@ final class ClusterPlanner {
   private volatile BgpObjects bgpObjects = BgpObjects.NONE;
   private @Nullable BgpObjects plannedObjects;
   private PlanInputs.Source review = PlanInputs::asWritten;
-  private @Nullable Retention retention;
   private @Nullable ProxyChecks proxyChecks;
   private Consumer<PingWorker.Wanted> pings = _ -> {};
   private Set<ObjectName> withoutLayer2 = Set.of();
@@ -150,14 +149,9 @@ final class ClusterPlanner {
     log = new UnplannedLog(clock, (level, line) -> LOG.atLevel(level).log(line));
   }
 
-  /** Plans without the refused edits. Call it before the first snapshot. */
+  /** Plans without the refused edits, and with the kept IPs. Call it before the first snapshot. */
   void enableReview(PlanInputs.Source enabled) {
     review = enabled;
-  }
-
-  /** Keeps IPs announced until they are renumbered. Call it before the first snapshot. */
-  void enableRetention(Retention enabled) {
-    retention = enabled;
   }
 
   /** Ranks this node by its cordon and its Pods. Call it before the first snapshot. */
@@ -310,7 +304,6 @@ final class ClusterPlanner {
 
   private void plan(PlanInputs inputs, KubernetesSection kubernetes) {
     Snapshot known = inputs.snapshot();
-    Snapshot marked = retention == null ? known : retention.mark(known, inputs.rules().pools());
     var keeper =
         new ConnectionPlanner(
             new ConnectionPlanner.Setting<>(config.connections().drain(), CommandValues::drain),
@@ -319,8 +312,12 @@ final class ClusterPlanner {
             CommandValues::hashesClient);
     boolean keeps = keeper.isNeeded(known);
     GatewayPlanner replies = ClusterRules.gateways(kubernetes);
-    boolean admits = keeps || config.serviceProbes() || replies.isNeeded(known);
-    BgpPlanner.Result result = resolve(marked, inputs, kubernetes, admits);
+    boolean admits =
+        keeps
+            || config.serviceProbes()
+            || replies.isNeeded(known)
+            || !inputs.rules().kept().isEmpty();
+    BgpPlanner.Result result = resolve(inputs, kubernetes, admits);
     gateways = replies.plan(known, result.admitted());
     connections =
         keeps
@@ -403,8 +400,8 @@ final class ClusterPlanner {
   }
 
   private BgpPlanner.Result resolve(
-      Snapshot marked, PlanInputs inputs, KubernetesSection kubernetes, boolean admits) {
-    Snapshot known = NetworkHints.without(marked);
+      PlanInputs inputs, KubernetesSection kubernetes, boolean admits) {
+    Snapshot known = NetworkHints.without(inputs.snapshot());
     BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
       Rules rules = inputs.rules();
@@ -441,7 +438,7 @@ final class ClusterPlanner {
     if (metalLb) {
       now = all + (own == 0 ? " count" : " count, and those of the settings do not");
     } else if (own == 0) {
-      now = all + " and none in the settings: no Service is announced";
+      now = all + " and none in the settings: no new IP is announced";
     } else {
       now = all + ": those of the settings count, " + own + " in all";
     }

@@ -9,8 +9,10 @@ import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.RefusedException;
 import dev.starling.speaker.kube.accept.AcceptedLease;
 import dev.starling.speaker.kube.accept.rules.Acceptance;
+import dev.starling.speaker.kube.accept.rules.Accepted;
 import dev.starling.speaker.kube.accept.rules.AcceptedCodec;
 import dev.starling.speaker.kube.accept.rules.Configuration;
+import dev.starling.speaker.kube.accept.rules.IpsInUse;
 import dev.starling.speaker.kube.accept.rules.Refusal;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.store.CacheWriter;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -28,14 +31,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives {@link Acceptance} the time and the stored copy, and reports its refusals. The speakers may
- * not watch Leases, so each reads the copy at its start, before a write, and while it refuses an
- * edit. Without a refusal the live objects decide alone.
+ * Gives {@link Acceptance} the time and the stored copy, and reports what it refuses and keeps. The
+ * speakers may not watch Leases, so each reads the copy at its start, before a write, when an IP
+ * outside its pools appears, and while it refuses or keeps anything.
  */
 final class EditGate implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EditGate.class);
@@ -51,12 +55,15 @@ final class EditGate implements AutoCloseable {
   private final Acceptance acceptance;
   private final @Nullable CacheWriter<String> file;
   private final CountDownLatch firstRead = new CountDownLatch(1);
-  private final Set<Refusal> posted = new HashSet<>();
+  private final Set<Object> posted = new HashSet<>();
   private volatile @Nullable AcceptedLease lease;
   private volatile @Nullable Snapshot live;
   private volatile List<Refusal> refusals = List.of();
+  private volatile List<IpsInUse.Entry> kept = List.of();
+  private volatile boolean unsure;
   private volatile String storeError = "";
-  private @Nullable Configuration offered;
+  private @Nullable Accepted offered;
+  private Set<String> unproven = Set.of();
   private boolean fresh;
   private boolean polling;
   private boolean timing;
@@ -125,8 +132,13 @@ final class EditGate implements AutoCloseable {
     fresh |= latest != null && Objects.equals(latest.metalLb(), snapshot.metalLb());
     Acceptance.Outcome outcome = acceptance.review(written, snapshot, fresh, clock.getAsLong());
     List<Refusal> reported = outcome.refusals().stream().limit(REPORTS_MAX).toList();
-    boolean news = !reported.equals(refusals);
+    IpsInUse.Result inUse = outcome.inUse();
+    // The speaker that has assigned an IP from a new pool may still be writing that pool.
+    unsure |= !unproven.containsAll(inUse.unproven());
+    boolean news = !reported.equals(refusals) || !unproven.containsAll(inUse.unproven());
     refusals = reported;
+    unproven = fresh ? inUse.unproven() : Set.of();
+    kept = inUse.entries().stream().filter(this::isReported).limit(REPORTS_MAX).toList();
     if (fresh && (news || !outcome.accepted().equals(offered))) {
       offered = outcome.accepted();
       thread.execute(this::exchange);
@@ -134,11 +146,17 @@ final class EditGate implements AutoCloseable {
         file.offer(AcceptedCodec.write(outcome.accepted()));
       }
     }
-    if (outcome.graceNanos() > 0 && !timing) {
+    if (inUse.graceNanos() > 0 && !timing) {
       timing = true;
-      thread.schedule(this::endGrace, TimeUnit.NANOSECONDS.toMillis(outcome.graceNanos()) + 1);
+      thread.schedule(this::endGrace, TimeUnit.NANOSECONDS.toMillis(inUse.graceNanos()) + 1);
     }
     return new Passed(outcome, fresh);
+  }
+
+  /** The allocator reports the IPs that no pool has. */
+  private boolean isReported(IpsInUse.Entry entry) {
+    return entry.cause() != IpsInUse.Cause.GRACE
+        && !(config.assign() && entry.cause() == IpsInUse.Cause.NO_POOL);
   }
 
   private synchronized void endGrace() {
@@ -164,19 +182,28 @@ final class EditGate implements AutoCloseable {
       storeError = why;
     }
     firstRead.countDown();
-    List<Refusal> now = refusals;
+    List<Object> now = findings();
     posted.retainAll(now);
-    if (!polling && (again || !now.isEmpty())) {
+    if (!polling && (again || unsure || !now.isEmpty() || isUnsettled())) {
       polling = true;
+      unsure = false;
       thread.schedule(() -> poll(open, now), POLL_MILLIS);
     }
+  }
+
+  private List<Object> findings() {
+    return Stream.<Object>concat(refusals.stream(), kept.stream()).toList();
+  }
+
+  private synchronized boolean isUnsettled() {
+    return acceptance.isUnsettled();
   }
 
   /** Returns false if another speaker has written in between. */
   private boolean readAndWrite(AcceptedLease open) throws IOException {
     AcceptedLease.Read read = open.read();
-    Configuration stored = read == null ? null : decode(read.text());
-    Configuration unstored;
+    Accepted stored = read == null ? null : decode(read.text());
+    Accepted unstored;
     synchronized (this) {
       if (stored == null) {
         acceptance.setStored(null);
@@ -184,7 +211,7 @@ final class EditGate implements AutoCloseable {
         offered = null;
         replan.run();
       }
-      unstored = offered == null ? null : acceptance.unstored();
+      unstored = offered == null ? null : acceptance.unstored(clock.getAsLong());
     }
     if (unstored == null) {
       return true;
@@ -199,7 +226,7 @@ final class EditGate implements AutoCloseable {
   }
 
   /** Returns null for a damaged copy, which the next write replaces. */
-  private static @Nullable Configuration decode(String text) throws IOException {
+  private static @Nullable Accepted decode(String text) throws IOException {
     try {
       return AcceptedCodec.read(text);
     } catch (IOException e) {
@@ -210,15 +237,19 @@ final class EditGate implements AutoCloseable {
     }
   }
 
-  /** A refusal gets its Event only if it lasts, since one apply passes through invalid states. */
-  private void poll(AcceptedLease open, List<Refusal> earlier) {
+  /** A finding gets its Event only if it lasts, since one apply passes through invalid states. */
+  private void poll(AcceptedLease open, List<Object> earlier) {
     polling = false;
     exchange();
     try {
-      for (Refusal each : config.events() ? earlier : List.<Refusal>of()) {
-        boolean isObject = !each.object().kind().equals(Configuration.OWN_POOL);
-        if (isObject && refusals.contains(each) && !posted.contains(each)) {
-          open.post(each);
+      for (Object each : config.events() ? earlier : List.of()) {
+        if (findings().contains(each) && !posted.contains(each)) {
+          if (each instanceof IpsInUse.Entry entry) {
+            open.post(entry);
+          } else if (each instanceof Refusal refusal
+              && !refusal.object().kind().equals(Configuration.OWN_POOL)) {
+            open.post(refusal);
+          }
           posted.add(each);
         }
       }
@@ -227,18 +258,22 @@ final class EditGate implements AutoCloseable {
     }
   }
 
-  /** Returns one problem for each refusal. */
+  /** Returns one problem for each refusal and each kept Service. */
   List<Problem> problems() {
     String error = storeError;
-    String remedy =
+    String urgency =
         error.isEmpty()
-            ? "Correct or undo the change."
-            : "Correct the change before a speaker restarts, because the Lease %s fails: %s."
+            ? ""
+            : " Do so before a speaker restarts, because the Lease %s fails: %s."
                 .formatted(AcceptedLease.NAME, error);
-    return refusals.stream()
-        .map(it -> "A change of %s is refused: %s.".formatted(it.object(), it.text()))
-        .map(message -> ProblemCode.EDIT_REFUSED.of(message, remedy))
-        .toList();
+    List<Problem> problems = new ArrayList<>();
+    for (Refusal each : refusals) {
+      String message = "A change of %s is refused: %s.".formatted(each.object(), each.text());
+      problems.add(ProblemCode.EDIT_REFUSED.of(message, "Correct or undo the change." + urgency));
+    }
+    kept.forEach(
+        it -> problems.add(ProblemCode.IP_KEPT.of(it.text() + ".", it.remedy() + "." + urgency)));
+    return problems;
   }
 
   @Override

@@ -61,7 +61,6 @@ public final class KubernetesPlanSource implements PlanSource {
   private final ProxyChecks proxyChecks;
   private final PingWorker pings = new PingWorker();
   private final @Nullable AssignFeed assign;
-  private @Nullable Retention retention;
   private volatile @Nullable EditGate gate;
   private volatile @Nullable ClusterConnection connection;
   private volatile boolean uninstalled;
@@ -73,7 +72,7 @@ public final class KubernetesPlanSource implements PlanSource {
       SpeakerSettings config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
     first = config;
     this.fatalErrors = fatalErrors;
-    assign = config.assigns() ? new AssignFeed(config, AssignFeed::hostGateways) : null;
+    assign = config.assigns() ? new AssignFeed(config, AssignFeed::hostReserved) : null;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
     var addressWatch =
@@ -117,14 +116,11 @@ public final class KubernetesPlanSource implements PlanSource {
     }
     if (assign != null) {
       opened.enableAssign(assign);
-      retention = new Retention(assign::readClaims, planner::replan, System::nanoTime, fatalErrors);
-      planner.enableRetention(retention);
-      // Only an installation that assigns may write Leases. The others have MetalLB's webhook.
-      var edits = new EditGate(kubernetes, planner::replan, System::nanoTime, fatalErrors);
-      gate = edits;
-      opened.enableGate(edits);
-      planner.enableReview(PlanInputs.reviewedBy(edits, assign));
     }
+    var edits = new EditGate(kubernetes, planner::replan, System::nanoTime, fatalErrors);
+    gate = edits;
+    opened.enableGate(edits);
+    planner.enableReview(PlanInputs.reviewedBy(edits, assign));
     if (deadNodes != null) {
       opened.enableDeadNodes(deadNodes);
     }
@@ -332,9 +328,6 @@ public final class KubernetesPlanSource implements PlanSource {
     proxyChecks.close();
     planning.close();
     Optional.ofNullable(gate).ifPresent(EditGate::close);
-    if (retention != null) {
-      retention.close();
-    }
     ClusterConnection open = connection;
     if (open != null) {
       open.close();

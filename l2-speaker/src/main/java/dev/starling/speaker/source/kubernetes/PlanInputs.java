@@ -13,6 +13,7 @@ import dev.starling.speaker.plan.ClusterRules;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one plan is made from.
@@ -32,25 +33,26 @@ record PlanInputs(Snapshot snapshot, BgpObjects bgp, Rules rules, List<Rejection
   }
 
   /** Returns a source that leaves refused changes out, and gives the allocator the same pools. */
-  static Source reviewedBy(EditGate gate, AssignFeed assign) {
+  static Source reviewedBy(EditGate gate, @Nullable AssignFeed assign) {
     return (config, snapshot, bgp) -> {
       KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
       Rules rules = ClusterRules.rules(kubernetes);
-      Configuration written = Configuration.of(snapshot.metalLb(), bgp, rules.pools());
+      Configuration written =
+          Configuration.of(snapshot.metalLb(), bgp, ClusterRules.advertisedPools(kubernetes));
       EditGate.Passed passed = gate.review(written, snapshot);
-      Configuration accepted = passed.outcome().accepted();
-      if (passed.fresh()) {
-        assign.setPools(config, written, accepted);
+      Configuration accepted = passed.outcome().accepted().configuration();
+      if (assign != null && passed.fresh()) {
+        assign.setPools(config, written, accepted, passed.outcome().refusals());
       }
-      Configuration announced = passed.outcome().announced();
       return new PlanInputs(
-          announced.applyTo(snapshot),
-          announced.applyTo(bgp),
+          accepted.applyTo(snapshot),
+          accepted.applyTo(bgp),
           new Rules(
               rules.loadBalancerClass(),
               rules.nodes(),
               rules.policyAnnotation(),
-              accepted.applyTo(rules.pools())),
+              accepted.applyTo(rules.pools()),
+              passed.outcome().keptPools()),
           rejections(passed.outcome().refusals(), kubernetes.metallbNamespace()));
     };
   }

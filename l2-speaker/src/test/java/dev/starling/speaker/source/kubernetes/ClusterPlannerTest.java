@@ -230,7 +230,7 @@ class ClusterPlannerTest {
               "INFO no IPAddressPool" + in + ": those of the settings count, 1 in all",
               "WARN the IPAddressPools" + in + " count, and those of the settings do not",
               "INFO the IPAddressPools" + in + " count",
-              "WARN no IPAddressPool" + in + " and none in the settings: no Service is announced");
+              "WARN no IPAddressPool" + in + " and none in the settings: no new IP is announced");
     }
   }
 

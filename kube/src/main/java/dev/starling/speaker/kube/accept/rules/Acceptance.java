@@ -1,45 +1,59 @@
 package dev.starling.speaker.kube.accept.rules;
 
-import dev.starling.election.ServiceIp;
-import dev.starling.speaker.kube.model.AddressPool;
-import dev.starling.speaker.kube.model.Faults;
+import dev.starling.speaker.kube.model.AdvertisedPool;
 import dev.starling.speaker.kube.model.KubeNode;
-import dev.starling.speaker.kube.model.Pools;
+import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
-import dev.starling.speaker.kube.model.Violation.ObjectKey;
+import dev.starling.speaker.kube.model.bgp.BgpKind;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One speaker's accepted configuration, which the speakers share through a Lease. A speaker that
- * finds the Lease changed adopts its content, and validates the live objects against that. Not
- * thread-safe.
+ * One speaker's accepted configuration and kept IPs, which the speakers share through a Lease. A
+ * speaker that finds the Lease changed adopts its content, and validates the live objects against
+ * that. Not thread-safe.
  */
 public final class Acceptance {
-  /** How long announcements outlast a pool in use, so that its successor can be created. */
-  public static final Duration RENAME_GRACE = Duration.ofSeconds(5);
+  /** The kubelets bring a changed ConfigMap to their nodes within about two minutes. */
+  public static final Duration SETTINGS_LAG = Duration.ofMinutes(3);
+
+  private static final Set<String> ANNOUNCING =
+      Set.of(
+          Configuration.OWN_POOL,
+          Configuration.POOL,
+          Configuration.LAYER2,
+          BgpKind.ADVERTISEMENT.title());
 
   private final String namespace;
-  private Configuration accepted = Configuration.NONE;
-  private @Nullable Configuration stored;
-  private @Nullable Configuration announced;
-  private @Nullable Long graceEndNanos;
+  private final IpsInUse inUse = new IpsInUse();
+  private Accepted accepted = Accepted.NONE;
+  private @Nullable Accepted stored;
   private @Nullable Reviewed last;
 
-  /**
-   * The outcome of a review.
-   *
-   * @param announced differs from {@code accepted} only during the grace for a rename
-   * @param graceNanos what is left of that grace; 0 outside it
-   */
-  public record Outcome(
-      Configuration accepted, Configuration announced, List<Refusal> refusals, long graceNanos) {}
+  /** The pools of this speaker's settings when the Lease last had the same. */
+  private @Nullable List<AdvertisedPool> storedOwn;
+
+  private @Nullable Long supersededNanos;
+
+  /** The outcome of a review. */
+  public record Outcome(Accepted accepted, List<Refusal> refusals, IpsInUse.Result inUse) {
+    /** Returns the pool that announces each Service whose IPs are kept. */
+    public Map<ObjectName, AdvertisedPool> keptPools() {
+      return inUse.entries().stream()
+          .collect(Collectors.toMap(IpsInUse.Entry::service, it -> it.kept().pool()));
+    }
+  }
 
   private record Reviewed(
-      Configuration live, List<SortedMap<String, String>> nodes, Review.Result result) {}
+      Configuration live,
+      List<SortedMap<String, String>> nodes,
+      Review.Result result,
+      PoolsInForce pools) {}
 
   /** {@code namespace} is MetalLB's. */
   public Acceptance(String namespace) {
@@ -55,63 +69,79 @@ public final class Acceptance {
     var nodes = snapshot.nodes().values().stream().map(KubeNode::labels).toList();
     Reviewed now = last;
     if (now == null || !now.live.equals(live) || !now.nodes.equals(nodes)) {
-      Configuration before = AcceptedCodec.withPasswords(accepted, live);
-      now = new Reviewed(live, nodes, Review.of(before, live, namespace, nodes));
+      Configuration before = AcceptedCodec.withPasswords(accepted.configuration(), live);
+      Review.Result result = Review.of(before, live, namespace, nodes);
+      now = new Reviewed(live, nodes, result, new PoolsInForce(result.accepted()));
       last = now;
     }
-    Configuration next = now.result.accepted();
+    List<Refusal> refusals = now.result.refusals();
+    boolean awaitsSuccessor =
+        refusals.stream()
+            .anyMatch(
+                it ->
+                    it.change() == Refusal.Change.CREATION
+                        && ANNOUNCING.contains(it.object().kind()));
+    IpsInUse.Result kept =
+        inUse.apply(now.pools, snapshot.services().values(), awaitsSuccessor, fresh, nowNanos);
+    var next = new Accepted(now.result.accepted(), IpsInUse.byUid(kept.entries()));
     if (fresh) {
       accepted = next;
     }
-    Configuration held = announced;
-    if (graceEndNanos == null && held != null && losesPoolInUse(held, next, snapshot)) {
-      graceEndNanos = nowNanos + RENAME_GRACE.toNanos();
-    }
-    long left = graceEndNanos == null ? 0 : graceEndNanos - nowNanos;
-    if (held != null && left > 0) {
-      return new Outcome(next, held.completedBy(next), now.result.refusals(), left);
-    }
-    graceEndNanos = null;
-    announced = fresh ? next : null;
-    return new Outcome(next, next, now.result.refusals(), 0);
-  }
-
-  private static boolean losesPoolInUse(Configuration old, Configuration next, Snapshot snapshot) {
-    List<AddressPool> gone =
-        old.pools().stream()
-            .filter(
-                pool -> !next.objects().containsKey(new ObjectKey(Configuration.POOL, pool.name())))
-            .toList();
-    if (gone.isEmpty()) {
-      return false;
-    }
-    var pools = new Pools(gone, new Faults());
-    return snapshot.services().values().stream()
-        .flatMap(service -> service.ingress().stream())
-        .map(ServiceIp::parse)
-        .filter(Objects::nonNull)
-        .anyMatch(ip -> pools.having(List.of(ip)) != null);
+    return new Outcome(next, refusals, kept);
   }
 
   /** Takes the stored copy as it was read. Returns whether a new review is due. */
-  public boolean adopt(Configuration copy) {
+  public boolean adopt(Accepted copy) {
     if (copy.equals(stored)) {
       return false;
     }
     stored = copy;
-    accepted = AcceptedCodec.withPasswords(copy, accepted);
+    inUse.adopt(copy);
+    accepted =
+        new Accepted(
+            AcceptedCodec.withPasswords(copy.configuration(), accepted.configuration()),
+            copy.kept());
     last = null;
     return true;
   }
 
   /** Records that {@code copy} is stored; null if there is no stored copy. */
-  public void setStored(@Nullable Configuration copy) {
+  public void setStored(@Nullable Accepted copy) {
     stored = copy;
+    if (copy != null) {
+      inUse.adopt(copy);
+      storedOwn = copy.configuration().ownPools();
+    }
   }
 
-  /** Returns the copy to store, or null if the stored one is current. */
-  public @Nullable Configuration unstored() {
-    Configuration copy = AcceptedCodec.withoutPasswords(accepted);
-    return last == null || copy.kinds().isEmpty() || copy.equals(stored) ? null : copy;
+  /** Returns the copy to store, or null if the stored one is current or newer. */
+  public @Nullable Accepted unstored(long nowNanos) {
+    Configuration own = AcceptedCodec.withoutPasswords(accepted.configuration());
+    if (last == null || own.kinds().isEmpty() || awaitsSettings(own.ownPools(), nowNanos)) {
+      return null;
+    }
+    var copy = new Accepted(own, accepted.kept());
+    return copy.equals(stored) ? null : copy;
+  }
+
+  /** Whether the stored copy must be read again later, although nothing changes here. */
+  public boolean isUnsettled() {
+    return supersededNanos != null || !accepted.kept().isEmpty();
+  }
+
+  /** Whether another speaker has stored a change of the settings that has not arrived here yet. */
+  private boolean awaitsSettings(List<AdvertisedPool> own, long nowNanos) {
+    boolean same = stored == null || stored.configuration().ownPools().equals(own);
+    if (stored != null && same) {
+      storedOwn = own;
+    }
+    if (same || !own.equals(storedOwn)) {
+      supersededNanos = null;
+      return false;
+    }
+    if (supersededNanos == null) {
+      supersededNanos = nowNanos;
+    }
+    return nowNanos - supersededNanos < SETTINGS_LAG.toNanos();
   }
 }

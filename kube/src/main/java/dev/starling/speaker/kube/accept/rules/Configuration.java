@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube.accept.rules;
 
 import dev.starling.speaker.kube.model.AddressPool;
+import dev.starling.speaker.kube.model.AdvertisedPool;
 import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.OwnPool;
 import dev.starling.speaker.kube.model.Snapshot;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * One version of each pool, advertisement and BGP object.
  *
  * @param kinds those that are known, even if they have no object
- * @param objects an {@link AddressPool} for both kinds of pools, an {@link Advertisement} or a
- *     {@link BgpObject}
+ * @param objects an {@link AddressPool}, an {@link AdvertisedPool} of the settings, an {@link
+ *     Advertisement} or a {@link BgpObject}
  */
 public record Configuration(Set<String> kinds, SortedMap<ObjectKey, Object> objects) {
   public static final String POOL = "IPAddressPool";
@@ -42,12 +43,9 @@ public record Configuration(Set<String> kinds, SortedMap<ObjectKey, Object> obje
 
   /** Returns the objects as the user wrote them. */
   public static Configuration of(
-      Snapshot.@Nullable MetalLb metalLb, BgpObjects bgp, List<OwnPool> own) {
-    SortedMap<String, String> none = Collections.emptySortedMap();
-    List<AddressPool> ofSettings =
-        own.stream().map(it -> new AddressPool(it.name(), none, none, it.addresses())).toList();
+      Snapshot.@Nullable MetalLb metalLb, BgpObjects bgp, List<AdvertisedPool> own) {
     Configuration all =
-        NONE.with(OWN_POOL, ofSettings, AddressPool::name)
+        NONE.with(OWN_POOL, own, AdvertisedPool::name)
             .with(POOL, metalLb == null ? List.of() : metalLb.pools().values(), AddressPool::name);
     // A snapshot without pools has no advertisements, although they may exist.
     if (metalLb != null) {
@@ -81,13 +79,6 @@ public record Configuration(Set<String> kinds, SortedMap<ObjectKey, Object> obje
     return new Configuration(known, next);
   }
 
-  /** Replaces one object, or removes it. */
-  Configuration with(ObjectKey key, @Nullable Object object) {
-    SortedMap<ObjectKey, Object> next = new TreeMap<>(objects);
-    next.compute(key, (_, _) -> object);
-    return new Configuration(kinds, next);
-  }
-
   /** Returns the objects of a kind, by name. */
   public <T> List<T> all(String kind, Class<T> type) {
     return objects.entrySet().stream()
@@ -98,6 +89,10 @@ public record Configuration(Set<String> kinds, SortedMap<ObjectKey, Object> obje
 
   public List<AddressPool> pools() {
     return all(POOL, AddressPool.class);
+  }
+
+  List<AdvertisedPool> ownPools() {
+    return all(OWN_POOL, AdvertisedPool.class);
   }
 
   List<BgpObject> all(BgpKind kind) {
@@ -132,8 +127,8 @@ public record Configuration(Set<String> kinds, SortedMap<ObjectKey, Object> obje
 
   /** Returns the accepted addresses of a pool of the settings; null if the pool is refused. */
   public @Nullable List<String> addressesOf(String ownPool) {
-    return objects.get(new ObjectKey(OWN_POOL, ownPool)) instanceof AddressPool pool
-        ? pool.addresses()
+    return objects.get(new ObjectKey(OWN_POOL, ownPool)) instanceof AdvertisedPool own
+        ? own.pool().addresses()
         : null;
   }
 

@@ -5,6 +5,7 @@ import dev.starling.speaker.kube.assign.json.PoolSpecReader;
 import dev.starling.speaker.kube.assign.json.PoolValidator;
 import dev.starling.speaker.kube.model.AddressPool;
 import dev.starling.speaker.kube.model.AddressRange;
+import dev.starling.speaker.kube.model.AdvertisedPool;
 import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.AppliedAdvertisement;
 import dev.starling.speaker.kube.model.Faults;
@@ -31,7 +32,10 @@ final class PoolChecks {
   private PoolChecks() {}
 
   static List<Violation> ofPools(String kind, Configuration all) {
-    List<AddressPool> pools = all.all(kind, AddressPool.class);
+    List<AddressPool> pools =
+        kind.equals(Configuration.POOL)
+            ? all.pools()
+            : all.ownPools().stream().map(AdvertisedPool::pool).toList();
     List<Violation> found = new ArrayList<>();
     for (AddressPool pool : pools) {
       var key = new ObjectKey(kind, pool.name());
@@ -53,7 +57,7 @@ final class PoolChecks {
   }
 
   /** Each range that overlaps another is part of at least one violation. */
-  static List<Violation> overlaps(String kind, List<AddressPool> pools) {
+  private static List<Violation> overlaps(String kind, List<AddressPool> pools) {
     List<Owned> sorted = new ArrayList<>();
     for (Pools.Pool pool : new Pools(pools, new Faults()).all()) {
       pool.ranges()

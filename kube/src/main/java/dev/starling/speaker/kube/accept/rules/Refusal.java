@@ -26,6 +26,10 @@ public record Refusal(ObjectKey object, Change change, String reason, String det
     detail = ApiStatus.oneLine(detail);
   }
 
+  public boolean isOfPool() {
+    return object.kind().equals(Configuration.POOL) || object.kind().equals(Configuration.OWN_POOL);
+  }
+
   /** Returns the cause and the effect. */
   public String text() {
     return detail + "; " + change.effect;

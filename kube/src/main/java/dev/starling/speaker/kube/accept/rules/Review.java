@@ -1,17 +1,14 @@
 package dev.starling.speaker.kube.accept.rules;
 
-import dev.starling.speaker.kube.model.AddressPool;
-import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.Faults;
 import dev.starling.speaker.kube.model.Pools;
 import dev.starling.speaker.kube.model.Violation;
 import dev.starling.speaker.kube.model.Violation.ObjectKey;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
-import dev.starling.speaker.kube.model.bgp.BgpObject;
 import dev.starling.speaker.kube.plan.bgp.BgpChecks;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -24,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Accepts each change of the configuration that takes part in no violation, as an admission webhook
- * would. Only changes are checked: the first objects of a kind are accepted as they are, so that an
+ * Accepts each change of the configuration that adds no violation, as an admission webhook would.
+ * Only changes are checked: the first objects of a kind are accepted as they are, so that an
  * upgrade stops nothing that runs.
  *
  * <p>Pools and L2Advertisements never depend on BGP objects, which some speakers do not read.
@@ -61,29 +58,12 @@ public final class Review {
       String namespace,
       List<SortedMap<String, String>> nodes) {
     var review = new Review(before, live);
-    review.followOwnRename();
     for (String kind : List.of(Configuration.OWN_POOL, Configuration.POOL)) {
       review.settle(Set.of(kind), trial -> PoolChecks.ofPools(kind, trial));
     }
-    review.settle(Set.of(Configuration.LAYER2), review::checkLayer2);
+    review.settle(Set.of(Configuration.LAYER2), PoolChecks::ofAdvertisements);
     review.settle(BGP_KINDS, trial -> review.checkBgp(trial, namespace, nodes));
     return new Result(review.accepted, List.copyOf(review.refusals.values()));
-  }
-
-  /** One edit of the settings may rename a pool and mistype its addresses. */
-  private void followOwnRename() {
-    List<ObjectKey> changed = List.copyOf(changes(Set.of(Configuration.OWN_POOL)));
-    List<ObjectKey> gone =
-        changed.stream().filter(it -> !written.objects().containsKey(it)).toList();
-    List<ObjectKey> added =
-        changed.stream().filter(it -> !accepted.objects().containsKey(it)).toList();
-    if (gone.size() == 1
-        && added.size() == 1
-        && accepted.objects().get(gone.getFirst()) instanceof AddressPool old) {
-      ObjectKey key = added.getFirst();
-      var renamed = new AddressPool(key.name(), old.labels(), old.annotations(), old.addresses());
-      accepted = accepted.with(gone.getFirst(), null).with(key, renamed);
-    }
   }
 
   private SortedSet<ObjectKey> changes(Set<String> kinds) {
@@ -94,13 +74,14 @@ public final class Review {
   }
 
   private void settle(Set<String> kinds, Function<Configuration, List<Violation>> check) {
+    Set<Violation> old = new HashSet<>(check.apply(accepted));
     for (int pass = 0; pass < PASSES_MAX; pass++) {
       refusals.keySet().removeIf(key -> kinds.contains(key.kind()));
       // All changes are tried together, so that two pools can exchange their ranges.
       SortedSet<ObjectKey> trying = changes(kinds);
       while (!trying.isEmpty()) {
         Configuration trial = applying(trying);
-        if (!refuse(check.apply(trial), trying)) {
+        if (!refuse(check.apply(trial).stream().filter(it -> !old.contains(it)).toList(), trying)) {
           accepted = trial;
           break;
         }
@@ -152,63 +133,9 @@ public final class Review {
     return written.objects().containsKey(key) ? Refusal.Change.EDIT : Refusal.Change.DELETION;
   }
 
-  private List<Violation> checkLayer2(Configuration trial) {
-    List<Violation> found = new ArrayList<>(PoolChecks.ofAdvertisements(trial));
-    found.addAll(earlyRenames(Configuration.LAYER2, trial));
-    return found;
-  }
-
   private List<Violation> checkBgp(
       Configuration trial, String namespace, List<SortedMap<String, String>> nodes) {
     List<Pools.Pool> pools = new Pools(trial.pools(), new Faults()).all();
-    List<Violation> found =
-        new ArrayList<>(
-            BgpChecks.of(trial::all, accepted.all(BgpKind.COMMUNITY), namespace, pools, nodes));
-    found.addAll(earlyRenames(BgpKind.ADVERTISEMENT.title(), trial));
-    return found;
-  }
-
-  /**
-   * A renamed pool is refused until the old one is deleted. Finds the advertisements that would
-   * leave the old pool for the new one before that.
-   */
-  private List<Violation> earlyRenames(String kind, Configuration trial) {
-    List<Violation> found = new ArrayList<>();
-    for (Refusal refusal : refusals.values()) {
-      String name = refusal.object().name();
-      if (refusal.change() == Refusal.Change.CREATION
-          && refusal.object().kind().equals(Configuration.POOL)
-          && written.objects().get(refusal.object()) instanceof AddressPool successor
-          && !naming(written, kind, name).isEmpty()) {
-        for (AddressPool old : accepted.pools()) {
-          if (overlap(old, successor) && naming(trial, kind, old.name()).isEmpty()) {
-            String detail = "the pool %s cannot replace %s yet".formatted(name, old.name());
-            naming(accepted, kind, old.name())
-                .forEach(key -> found.add(new Violation(List.of(key), "missingReference", detail)));
-          }
-        }
-      }
-    }
-    return found;
-  }
-
-  private static boolean overlap(AddressPool one, AddressPool other) {
-    return PoolChecks.overlaps(Configuration.POOL, List.of(one, other)).stream()
-        .anyMatch(violation -> violation.objects().size() == 2);
-  }
-
-  private static List<ObjectKey> naming(Configuration all, String kind, String pool) {
-    return all.objects().keySet().stream()
-        .filter(key -> key.kind().equals(kind))
-        .filter(
-            key ->
-                switch (all.objects().get(key)) {
-                  case Advertisement ad -> ad.pools().contains(pool);
-                  case BgpObject ad ->
-                      ad.spec().get("ipAddressPools") instanceof List<?> names
-                          && names.contains(pool);
-                  case null, default -> false;
-                })
-        .toList();
+    return BgpChecks.of(trial::all, accepted.all(BgpKind.COMMUNITY), namespace, pools, nodes);
   }
 }

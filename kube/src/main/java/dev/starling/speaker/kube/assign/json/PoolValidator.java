@@ -80,7 +80,6 @@ public final class PoolValidator {
   }
 
   private Pool.Scope scope(PoolSpec.Allocation allocation) {
-    require(allocation.priority() >= 0, "its priority is negative");
     Set<String> namespaces = new HashSet<>();
     for (String namespace : allocation.namespaces()) {
       require(namespaces.add(namespace), "it lists the namespace " + quote(namespace) + " twice");

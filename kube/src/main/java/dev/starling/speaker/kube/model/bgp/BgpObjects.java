@@ -1,14 +1,13 @@
 package dev.starling.speaker.kube.model.bgp;
 
-import dev.starling.speaker.kube.model.ObjectName;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is known of the objects for BGP. Each watch has a key: {@link BgpKind#resource}, or {@link
- * #keyOf} for one Secret.
+ * What is known of the objects for BGP. Each watch has a key: {@link BgpKind#resource}, or {@code
+ * ObjectName.secretKey} for one Secret.
  *
  * @param known the objects of each watch; a watch that has no answer yet is missing
  * @param errors why a watch is missing, if it has failed
@@ -20,10 +19,6 @@ public record BgpObjects(
   public BgpObjects {
     known = Collections.unmodifiableSortedMap(new TreeMap<>(known));
     errors = Collections.unmodifiableSortedMap(new TreeMap<>(errors));
-  }
-
-  public static String keyOf(ObjectName secret) {
-    return "secrets/" + secret;
   }
 
   /** Returns the objects of a kind, the oldest first. */

@@ -11,15 +11,6 @@ import org.jspecify.annotations.Nullable;
 final class Aggregation {
   private Aggregation() {}
 
-  /** Returns the rule if it fits the pool. */
-  static RouteRule checked(RouteRule rule, Pools.Pool pool) {
-    String misfit = misfit(rule, pool);
-    if (misfit != null) {
-      throw new InvalidObjectException("aggregationTooShort", misfit);
-    }
-    return rule;
-  }
-
   /** Returns why the rule does not fit, or null. As in MetalLB, each range must hold one prefix. */
   static @Nullable String misfit(RouteRule rule, Pools.Pool pool) {
     Advertisement advertisement =

@@ -36,8 +36,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds BGP to the plan of one node. It remembers the last valid version of each object, so it
- * serves one speaker and one thread. The plan for layer 2 passes through unchanged.
+ * Adds BGP to the plan of one node. It remembers its last plan and peers, so it serves one speaker
+ * and one thread. The plan for layer 2 passes through unchanged.
  *
  * <p>Speakers with and without BGP therefore elect the same owners.
  */
@@ -45,10 +45,8 @@ public final class BgpPlanner {
   /** The annotation of a Service or an IPAddressPool that lets only the owner announce. */
   public static final String OWNER_ONLY_ANNOTATION = "starling.dev/bgp-owner-only";
 
-  private final ObjectPeers objectPeers = new ObjectPeers();
-  private final LastValid<List<PeerCandidate>> nodePeers = new LastValid<>();
+  private final LastPeers lastPeers = new LastPeers();
   private final Passwords passwords = new Passwords();
-  private final RouteRules rules = new RouteRules();
   private @Nullable KubeNode ownNode;
   private BgpPlan last = BgpPlan.NONE;
 
@@ -116,6 +114,7 @@ public final class BgpPlanner {
             self,
             pool -> !ownPools.containsKey(pool) || ownPools.get(pool).layer2());
     var peerNames = new PeerNames(round, setup);
+    var rules = new RouteRules(round);
     var routes =
         new ServiceRoutes(
             snapshot,
@@ -123,9 +122,10 @@ public final class BgpPlanner {
             round,
             self,
             snapshot.metalLb() == null
-                ? rules.ofSettings(round, admissions.pools(), ownPools, peerNames)
+                ? rules.ofSettings(admissions.pools(), ownPools, peerNames)
                 : rules.ofObjects(
-                    round, admissions.pools(), snapshot.metalLb().pools().keySet(), peerNames),
+                    admissions.pools(), snapshot.metalLb().pools().keySet(), peerNames),
+            rules::ofKept,
             pool -> ownPools.containsKey(pool) && ownPools.get(pool).ownerOnly());
     BgpSettings settings = setup.bgp();
     Peering peering =
@@ -154,7 +154,7 @@ public final class BgpPlanner {
   private boolean isPartial(BgpObjects objects) {
     return !Stream.concat(
             Stream.of(BgpKind.values()).map(BgpKind::resource),
-            passwords.needed().stream().map(BgpObjects::keyOf))
+            passwords.needed().stream().map(ObjectName::secretKey))
         .allMatch(objects.known().keySet()::contains);
   }
 
@@ -177,14 +177,14 @@ public final class BgpPlanner {
         all.add(each.peer());
       }
     }
-    all.addAll(objectPeers.of(round, passwords));
-    nodePeers.advance();
+    lastPeers.advance();
+    all.addAll(ObjectPeers.of(round, passwords, lastPeers));
     List<ClusterSettings.Discovery> discoveries = setup.cluster().discoveries();
     for (int i = 0; node != null && i < discoveries.size(); i++) {
       String entry = discoveries.size() == 1 ? "" : " (autodiscovery[" + i + "])";
       all.addAll(
           new NodePeers(discoveries.get(i), node, "Node " + node.name() + entry)
-              .find(setup.namespace(), passwords, nodePeers, round.rejections()));
+              .find(setup.namespace(), passwords, lastPeers, round.rejections()));
     }
     return all;
   }

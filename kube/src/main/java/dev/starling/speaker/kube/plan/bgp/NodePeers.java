@@ -56,10 +56,7 @@ final class NodePeers {
    * if a field is invalid.
    */
   List<PeerCandidate> find(
-      String namespace,
-      Passwords passwords,
-      LastValid<List<PeerCandidate>> memory,
-      Rejections rejections) {
+      String namespace, Passwords passwords, LastPeers memory, Rejections rejections) {
     List<String> missing =
         Stream.of("address", "as", "localAs")
             .filter(field -> !values.containsKey(field) && !discovery.defaults().containsKey(field))
@@ -83,8 +80,7 @@ final class NodePeers {
             + " "
             + new TreeMap<>(discovery.fromAnnotations())
             + origin;
-    return Objects.requireNonNullElse(
-        memory.get(key, () -> validated(namespace, passwords), origin, rejections), List.of());
+    return memory.get(key, () -> validated(namespace, passwords), origin, rejections);
   }
 
   private List<PeerCandidate> validated(String namespace, Passwords passwords) {

@@ -5,6 +5,7 @@ import dev.starling.speaker.kube.model.LabelSelector;
 import dev.starling.speaker.kube.model.SelectorList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /** Converts the node selectors of the settings. */
 final class NodeSelectors {
@@ -15,6 +16,16 @@ final class NodeSelectors {
         new LabelSelector(
             Collections.emptySortedMap(), terms.stream().map(NodeSelectors::requirement).toList());
     return terms.isEmpty() ? RouteRule.ALL : new SelectorList(false, List.of(selector));
+  }
+
+  /** Returns the same selector as the field {@code nodeSelectors} of an object has it. */
+  static List<Object> specOf(List<ClusterSettings.LabelTerm> terms) {
+    var expressions =
+        terms.stream()
+            .map(NodeSelectors::requirement)
+            .map(it -> Map.of("key", it.key(), "operator", it.operator(), "values", it.values()))
+            .toList();
+    return terms.isEmpty() ? List.of() : List.of(Map.of("matchExpressions", expressions));
   }
 
   private static LabelSelector.Requirement requirement(ClusterSettings.LabelTerm term) {

@@ -16,58 +16,45 @@ final class ObjectPeers {
   private static final int MILLIS_MIN = 10;
   private static final int MILLIS_MAX = 60_000;
 
-  private final LastValid<PeerSpec.Profile> profiles = new LastValid<>();
-  private final LastValid<Selected> peers = new LastValid<>();
-
-  private record Selected(SelectorList nodes, PeerCandidate peer) {}
+  private ObjectPeers() {}
 
   /** Returns the peers, the oldest first. */
-  List<PeerCandidate> of(Round round, Passwords passwords) {
+  static List<PeerCandidate> of(Round round, Passwords passwords, LastPeers memory) {
     Map<String, PeerSpec.Profile> byName = profiles(round);
-    peers.advance();
     List<PeerCandidate> found = new ArrayList<>();
     for (BgpObject object : round.objects().of(BgpKind.PEER)) {
       if (isForOtherNodes(object, round)) {
         continue;
       }
       String origin = round.titleOf(BgpKind.PEER, object);
-      Selected selected =
-          peers.get(
-              Round.keyOf(object),
+      // An object that is deleted and created again does not inherit the session.
+      found.addAll(
+          memory.get(
+              origin + " " + object.uid(),
               () ->
-                  new Selected(
-                      Spec.of(object).selectors("nodeSelectors"),
+                  List.of(
                       new PeerSpec(object, round.namespace(), origin)
                           .candidate(byName, passwords::ofPeer)),
               origin,
-              round.rejections());
-      if (selected != null && selected.nodes.matches(round.labels())) {
-        found.add(selected.peer);
-      }
+              round.rejections()));
     }
     return found;
   }
 
   /** Whether the BGPPeer selects only other nodes, so that its spec and Secret are skipped. */
   private static boolean isForOtherNodes(BgpObject object, Round round) {
-    try {
-      return !Spec.of(object).selectors("nodeSelectors").matches(round.labels());
-    } catch (InvalidObjectException _) {
-      return false;
-    }
+    SelectorList nodes =
+        round.convert(BgpKind.PEER, object, spec -> spec.selectors("nodeSelectors"));
+    return nodes == null || !nodes.matches(round.labels());
   }
 
-  private Map<String, PeerSpec.Profile> profiles(Round round) {
-    profiles.advance();
+  private static Map<String, PeerSpec.Profile> profiles(Round round) {
     Map<String, PeerSpec.Profile> byName = new HashMap<>();
     for (BgpObject object : round.objects().of(BgpKind.BFD_PROFILE)) {
       Set<String> fields = object.spec().keySet();
       PeerSpec.Profile profile =
           round.convert(
-              profiles,
-              BgpKind.BFD_PROFILE,
-              object,
-              spec -> new PeerSpec.Profile(profile(spec), fields));
+              BgpKind.BFD_PROFILE, object, spec -> new PeerSpec.Profile(profile(spec), fields));
       if (profile != null) {
         byName.put(object.name(), profile);
       }

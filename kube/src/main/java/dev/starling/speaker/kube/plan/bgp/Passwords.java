@@ -87,8 +87,8 @@ final class Passwords {
   }
 
   private Spec specOf(ObjectName secret) {
-    List<BgpObject> found = objects.known().get(BgpObjects.keyOf(secret));
-    String error = objects.errors().get(BgpObjects.keyOf(secret));
+    List<BgpObject> found = objects.known().get(secret.secretKey());
+    String error = objects.errors().get(secret.secretKey());
     if (found == null) {
       throw error == null
           ? new PendingSecretException()

@@ -194,9 +194,7 @@ final class PeerSpec {
     if (!SECRET_NAME.matcher(secretName).matches()) {
       throw invalid(reference.pathOf("name"), "is not a valid Secret name");
     }
-    if (reference.has("namespace") && !reference.text("namespace").equals(namespace)) {
-      throw invalid(reference.pathOf("namespace"), "must be the BGPPeer's own, " + namespace);
-    }
+    // As in MetalLB, the Secret is in the BGPPeer's namespace, whichever the reference names.
     var secret = new ObjectName(namespace, secretName);
     sources.put("password", "Secret " + secret);
     return passwords.apply(secret);

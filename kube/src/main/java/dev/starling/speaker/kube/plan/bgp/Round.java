@@ -16,11 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param node this node's Node as last known; null if it was never seen
  */
 record Round(BgpObjects objects, String namespace, @Nullable KubeNode node, Rejections rejections) {
-  /** An object that is deleted and created again does not inherit a last valid version. */
-  static String keyOf(BgpObject object) {
-    return object.name() + " " + object.uid();
-  }
-
   SortedMap<String, String> labels() {
     return node == null ? Collections.emptySortedMap() : node.labels();
   }
@@ -29,10 +24,13 @@ record Round(BgpObjects objects, String namespace, @Nullable KubeNode node, Reje
     return kind.title() + " " + namespace + "/" + object.name();
   }
 
-  /** Returns the converted spec; for an invalid one the last valid result, or null. */
-  <T> @Nullable T convert(
-      LastValid<T> memory, BgpKind kind, BgpObject object, Function<Spec, T> converter) {
-    return memory.get(
-        keyOf(object), () -> converter.apply(Spec.of(object)), titleOf(kind, object), rejections);
+  /** Returns the converted spec. Reports an invalid one, and returns null. */
+  <T> @Nullable T convert(BgpKind kind, BgpObject object, Function<Spec, T> converter) {
+    try {
+      return converter.apply(Spec.of(object));
+    } catch (InvalidObjectException e) {
+      rejections.fault(titleOf(kind, object), e.reason(), e.detail());
+      return null;
+    }
   }
 }

@@ -17,4 +17,15 @@ record RouteRule(
     SelectorList services,
     @Nullable Advertisement advertisement) {
   static final SelectorList ALL = new SelectorList(true, List.of());
+
+  RouteRule withHostRoutes() {
+    Advertisement host = Advertisement.PLAIN;
+    return advertisement == null
+        ? this
+        : new RouteRule(
+            title,
+            nodes,
+            services,
+            new Advertisement(host.lengthV4(), host.lengthV6(), advertisement.export()));
+  }
 }

@@ -8,45 +8,57 @@ import dev.starling.frr.model.Export;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.model.AddressPool;
+import dev.starling.speaker.kube.model.AdvertisedPool;
 import dev.starling.speaker.kube.model.Pools;
 import dev.starling.speaker.kube.model.SelectorList;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
 import dev.starling.speaker.kube.model.bgp.BgpObject;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Finds the rules of each pool, in BGPAdvertisements and Communities or in the settings. */
-final class RouteRules {
-  private final LastValid<Map<String, Community>> communities = new LastValid<>();
-  private final LastValid<ForPools> advertisements = new LastValid<>();
-  private final LastValid<RouteRule> fitting = new LastValid<>();
+public final class RouteRules {
+  /** The field that marks a pool which routers reach by static routes, in {@link #objectOf}. */
+  private static final String STATIC = "static routes";
+
+  private final Round round;
+  private final Map<String, Community> aliases = new HashMap<>();
+
+  RouteRules(Round round) {
+    this.round = round;
+    for (BgpObject object : round.objects().of(BgpKind.COMMUNITY)) {
+      Map<String, Community> own =
+          round.convert(BgpKind.COMMUNITY, object, spec -> aliasesOf(spec, aliases));
+      if (own != null) {
+        own.forEach(aliases::putIfAbsent);
+      }
+    }
+  }
 
   record ForPools(Set<String> names, SelectorList selectors, RouteRule rule) {
     boolean selects(AddressPool pool) {
-      return selectors.unconstrained()
-          ? names.isEmpty() || names.contains(pool.name())
-          : names.contains(pool.name()) || selectors.matches(pool.labels());
+      return RouteRules.selects(names, selectors, pool);
     }
   }
 
   /** Returns the rules of IPAddressPools, by pool. */
   Map<String, List<RouteRule>> ofObjects(
-      Round round, List<Pools.Pool> pools, Set<String> poolNames, PeerNames peerNames) {
-    Map<String, Community> aliases = aliases(round);
-    advertisements.advance();
-    fitting.advance();
+      List<Pools.Pool> pools, Set<String> poolNames, PeerNames peerNames) {
     Map<String, List<RouteRule>> byPool = new HashMap<>();
     for (BgpObject object : round.objects().of(BgpKind.ADVERTISEMENT)) {
       String title = round.titleOf(BgpKind.ADVERTISEMENT, object);
       ForPools found =
-          round.convert(
-              advertisements, BgpKind.ADVERTISEMENT, object, spec -> convert(title, spec, aliases));
+          round.convert(BgpKind.ADVERTISEMENT, object, spec -> convert(title, spec, aliases));
       if (found == null) {
         continue;
       }
@@ -58,7 +70,7 @@ final class RouteRules {
       peerNames.check(found.rule, "spec.peers");
       for (Pools.Pool pool : pools) {
         if (found.selects(pool.object())) {
-          add(Round.keyOf(object), found.rule, pool, round, byPool);
+          add(found.rule, pool, byPool);
         }
       }
     }
@@ -67,10 +79,7 @@ final class RouteRules {
 
   /** Returns the rules of the pools in the settings, by pool. */
   Map<String, List<RouteRule>> ofSettings(
-      Round round,
-      List<Pools.Pool> pools,
-      Map<String, ClusterSettings.Pool> settings,
-      PeerNames peerNames) {
+      List<Pools.Pool> pools, Map<String, ClusterSettings.Pool> settings, PeerNames peerNames) {
     for (BgpObject object : round.objects().of(BgpKind.ADVERTISEMENT)) {
       round
           .rejections()
@@ -79,7 +88,6 @@ final class RouteRules {
               "noAddressPool",
               "it applies to IPAddressPools, and the namespace has none");
     }
-    fitting.advance();
     Map<String, List<RouteRule>> byPool = new HashMap<>();
     for (Pools.Pool pool : pools) {
       ClusterSettings.Pool own = settings.get(pool.name());
@@ -87,26 +95,77 @@ final class RouteRules {
         SelectorList nodes = NodeSelectors.of(own.nodes());
         var rule = new RouteRule("pool " + pool.name(), nodes, RouteRule.ALL, own.advertisement());
         peerNames.check(rule, "bgp.peers");
-        add("", rule, pool, round, byPool);
+        add(rule, pool, byPool);
       }
     }
     return byPool;
   }
 
-  /** An aggregation that one pool is too small for still applies to the other pools. */
-  private void add(
-      String key, RouteRule rule, Pools.Pool pool, Round round, Map<String, List<RouteRule>> out) {
-    RouteRule fit =
-        fitting.get(
-            key + " " + pool.name(),
-            () -> Aggregation.checked(rule, pool),
-            // The pool may have shrunk since.
-            last -> Aggregation.misfit(last, pool) == null,
-            rule.title(),
-            round.rejections());
-    if (fit != null) {
-      out.computeIfAbsent(pool.name(), _ -> new ArrayList<>()).add(fit);
+  /** A pool that has become too small for an aggregation keeps its IPs announced by host routes. */
+  private void add(RouteRule rule, Pools.Pool pool, Map<String, List<RouteRule>> out) {
+    String misfit = Aggregation.misfit(rule, pool);
+    if (misfit != null) {
+      round
+          .rejections()
+          .fault(
+              rule.title(), "aggregationTooShort", misfit + "; host routes are announced instead");
     }
+    out.computeIfAbsent(pool.name(), _ -> new ArrayList<>())
+        .add(misfit == null ? rule : rule.withHostRoutes());
+  }
+
+  /** Returns the rules for kept IPs. An aggregate would cover addresses that no pool has. */
+  List<RouteRule> ofKept(AdvertisedPool kept) {
+    List<RouteRule> rules = new ArrayList<>();
+    for (BgpObject object : kept.routes()) {
+      String title =
+          kept.inSettings() ? "pool " + kept.name() : round.titleOf(BgpKind.ADVERTISEMENT, object);
+      RouteRule rule =
+          round.convert(
+              BgpKind.ADVERTISEMENT,
+              object,
+              spec ->
+                  kept.inSettings() && spec.flag(STATIC)
+                      ? new RouteRule(title, spec.selectors("nodeSelectors"), RouteRule.ALL, null)
+                      : convert(title, spec, aliases).rule.withHostRoutes());
+      if (rule != null) {
+        rules.add(rule);
+      }
+    }
+    return rules;
+  }
+
+  /** Returns a BGPAdvertisement for the host routes of a pool of the settings. */
+  public static BgpObject objectOf(String name, ClusterSettings.Pool pool) {
+    SortedMap<String, Object> spec = new TreeMap<>();
+    spec.put("nodeSelectors", NodeSelectors.specOf(pool.nodes()));
+    Advertisement advertisement = pool.advertisement();
+    if (advertisement == null) {
+      spec.put(STATIC, true);
+    } else {
+      Export export = advertisement.export();
+      spec.put("peers", List.copyOf(export.peers()));
+      spec.put("communities", export.communities().stream().map(Community::toString).toList());
+      spec.put("localPref", Objects.requireNonNullElse(export.localPref(), 0L));
+    }
+    return new BgpObject(name, "", "", spec);
+  }
+
+  /** Whether a BGPAdvertisement is for a pool. One with an invalid selector is for none. */
+  public static boolean selects(BgpObject advertisement, AddressPool pool) {
+    try {
+      Spec spec = Spec.of(advertisement);
+      return selects(spec.texts("ipAddressPools"), spec.selectors("ipAddressPoolSelectors"), pool);
+    } catch (InvalidObjectException _) {
+      return false;
+    }
+  }
+
+  private static boolean selects(
+      Collection<String> names, SelectorList selectors, AddressPool pool) {
+    return selectors.unconstrained()
+        ? names.isEmpty() || names.contains(pool.name())
+        : names.contains(pool.name()) || selectors.matches(pool.labels());
   }
 
   static ForPools convert(String title, Spec spec, Map<String, Community> aliases) {
@@ -156,19 +215,6 @@ final class RouteRules {
   private static String hint(String name) {
     String value = Community.WELL_KNOWN.get(name.toLowerCase(Locale.ROOT).replace('_', '-'));
     return value == null ? "" : "; for the well-known community write " + value;
-  }
-
-  private Map<String, Community> aliases(Round round) {
-    communities.advance();
-    Map<String, Community> all = new HashMap<>();
-    for (BgpObject object : round.objects().of(BgpKind.COMMUNITY)) {
-      Map<String, Community> own =
-          round.convert(communities, BgpKind.COMMUNITY, object, spec -> aliasesOf(spec, all));
-      if (own != null) {
-        own.forEach(all::putIfAbsent);
-      }
-    }
-    return all;
   }
 
   static Map<String, Community> aliasesOf(Spec spec, Map<String, Community> older) {

@@ -2,16 +2,15 @@ package dev.starling.speaker.kube.plan.bgp;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
-import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.kube.model.Admissions;
 import dev.starling.speaker.kube.model.Admitted;
+import dev.starling.speaker.kube.model.AdvertisedPool;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.Limits;
 import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Resolution;
-import dev.starling.speaker.kube.model.RetainedIps;
 import dev.starling.speaker.kube.model.ServiceScope;
 import dev.starling.speaker.kube.model.SharedIps;
 import dev.starling.speaker.kube.model.Snapshot;
@@ -30,6 +29,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +43,7 @@ final class ServiceRoutes {
   private final Round round;
   private final String self;
   private final Map<String, PoolRules> pools = new HashMap<>();
+  private final Map<AdvertisedPool, PoolRules> keptPools = new HashMap<>();
   private final List<Matched> matched = new ArrayList<>();
   private final Set<ServiceIp> layer2Ips = new HashSet<>();
   private final Set<ServiceIp> ownerOnlyIps = new HashSet<>();
@@ -63,6 +64,7 @@ final class ServiceRoutes {
       Round round,
       String self,
       Map<String, List<RouteRule>> rules,
+      Function<AdvertisedPool, List<RouteRule>> keptRules,
       Predicate<String> ownerOnlyPool) {
     this.snapshot = snapshot;
     this.admissions = admissions;
@@ -76,7 +78,7 @@ final class ServiceRoutes {
     }
     Set<ServiceIp> allIps = new HashSet<>(layer2Ips);
     for (Admitted service : admissions.services()) {
-      RouteScope scope = scopeOf(service);
+      RouteScope scope = scopeOf(service, keptRules);
       if (scope == null) {
         continue;
       }
@@ -94,8 +96,13 @@ final class ServiceRoutes {
     }
   }
 
-  private @Nullable RouteScope scopeOf(Admitted service) {
-    PoolRules pool = pools.get(service.pool().name());
+  private @Nullable RouteScope scopeOf(
+      Admitted service, Function<AdvertisedPool, List<RouteRule>> keptRules) {
+    PoolRules pool =
+        service.kept() == null
+            ? pools.get(service.pool().name())
+            : keptPools.computeIfAbsent(
+                service.kept(), it -> new PoolRules(keptRules.apply(it), new HashMap<>()));
     if (pool == null) {
       return null;
     }
@@ -164,26 +171,13 @@ final class ServiceRoutes {
                   new RoutedService(
                       service.name().toString(),
                       ips,
-                      advertisements(service),
+                      service.scope.advertisements(),
                       /* gatesStaticBfd= */ false,
                       isOwnerOnly(service),
                       service.admitted.unique(),
                       ineligible)));
     }
     return routed;
-  }
-
-  /* The aggregate of an IP that has left its pool would cover addresses that no pool has. */
-  private static List<Advertisement> advertisements(Matched service) {
-    List<Advertisement> all = service.scope.advertisements();
-    if (RetainedIps.poolOf(service.admitted.service()) == null) {
-      return all;
-    }
-    Advertisement host = Advertisement.PLAIN;
-    return all.stream()
-        .map(each -> new Advertisement(host.lengthV4(), host.lengthV6(), each.export()))
-        .distinct()
-        .toList();
   }
 
   private String ineligible(Matched service) {

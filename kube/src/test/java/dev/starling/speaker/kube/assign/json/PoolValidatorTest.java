@@ -63,8 +63,6 @@ class PoolValidatorTest {
           192.0.2.0/24   | 192.0.2.9-192.0.2.1 | ends before it starts
           '192.0.2.0/24' | 7                   | "" is neither
           'addresses'    | 'adresses'          | it has no addresses
-          :5             | :-1                 | its priority is negative
-          :5             | :-99999999999       | its priority is negative
           :5             | :'5'                | priority has the wrong type
           :false         | :'false'            | autoAssign has the wrong type
           ['shop']       | 'shop'              | namespaces has the wrong type

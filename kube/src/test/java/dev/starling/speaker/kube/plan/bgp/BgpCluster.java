@@ -40,7 +40,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -57,7 +56,6 @@ public final class BgpCluster {
   final SortedMap<String, List<BgpObject>> objects = new TreeMap<>();
   final SortedMap<String, String> errors = new TreeMap<>();
   Rules rules = Rules.DEFAULTS;
-  UnaryOperator<Snapshot> retention = UnaryOperator.identity();
   ClusterSettings settings = ClusterSettings.NONE;
   private final SortedMap<String, SpeakerPod> pods = new TreeMap<>();
   private final Map<String, BgpPlanner> planners = new HashMap<>();
@@ -201,7 +199,7 @@ public final class BgpCluster {
     return plan(
         planners.computeIfAbsent(node, _ -> new BgpPlanner()),
         node,
-        retention.apply(snapshot()),
+        snapshot(),
         new BgpObjects(objects, errors));
   }
 

@@ -116,7 +116,6 @@ class ObjectPeersTest {
       'password':'a\\nrouter bgp'                   | spec.password: the password has a blank
       'password':'a','passwordSecret':{'name':'b'}  | spec.password: excludes passwordSecret
       'passwordSecret':{'name':'../b'}              | spec.passwordSecret.name: is not a valid
-      'passwordSecret':{'name':'b','namespace':'x'} | spec.passwordSecret.namespace: must be
       'bfdProfile':'none'                           | missingReference: spec.bfdProfile
       'disableMP':true,'dualStackAddressFamily':true | spec.disableMP: contradicts
       """)
@@ -133,15 +132,21 @@ class ObjectPeersTest {
   }
 
   @Test
+  void theNamespaceOfASecretIsIgnored() {
+    cluster.put(PEER, "tor", TOR + ",'passwordSecret':{'name':'md5','namespace':'other'}");
+    assertThat(cluster.rejected()).isEmpty();
+    assertThat(cluster.plan().secrets()).map(Object::toString).containsExactly("lb/md5");
+  }
+
+  @Test
   void aBadEditKeepsTheSessionAndADeletionEndsIt() {
     cluster.put(BFD_PROFILE, "fast", "'receiveInterval':50");
     cluster.put(PEER, "tor", TOR + ",'bfdProfile':'fast'");
     List<Neighbor> before = cluster.neighbors();
     cluster.put(BFD_PROFILE, "fast", "'receiveInterval':5");
-    assertThat(cluster.rejected())
-        .singleElement()
-        .asString()
+    assertThat(cluster.rejected().toString())
         .contains("BFDProfile lb/fast", "spec.receiveInterval", "stays in force");
+    assertThat(cluster.neighbors()).isEqualTo(before);
     cluster.delete(BFD_PROFILE, "fast");
     assertThat(cluster.neighbors()).isEqualTo(before);
     cluster.put(PEER, "tor", TOR + ",'vrf':'red'");

@@ -8,20 +8,12 @@ import static dev.starling.speaker.kube.plan.bgp.BgpCluster.TOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import dev.starling.speaker.kube.accept.rules.Acceptance;
+import dev.starling.speaker.kube.accept.rules.Accepted;
 import dev.starling.speaker.kube.accept.rules.AcceptedCodec;
-import dev.starling.speaker.kube.accept.rules.Configuration;
+import dev.starling.speaker.kube.accept.rules.IpsInUse;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
-import dev.starling.speaker.kube.assign.json.PoolSpecReader;
-import dev.starling.speaker.kube.inputs.AdvertisementReader;
-import dev.starling.speaker.kube.inputs.PoolReader;
-import dev.starling.speaker.kube.model.AddressPool;
-import dev.starling.speaker.kube.model.OwnPool;
-import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
-import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What speakers announce and assign from, while the configuration has changes that they refuse. */
 @Tag("exhaustive")
-class RefusedEditsTest {
+class RefusedEditsTest extends ReviewCase {
   private static final int WORLDS = 60;
   private static final String BAD_SELECTOR = "[{'matchExpressions':[{'key':'a','operator':'Is'}]}]";
   private static final String RACK = "{'matchLabels':{'rack':'a'}}";
@@ -43,79 +35,7 @@ class RefusedEditsTest {
   private static final String PEER_SPEC = TOR + ",'bfdProfile':'fast','password':'s3cret'";
   private static final String SECOND = "'myASN':65001,'peerASN':65000,'peerAddress':'192.0.2.253'";
 
-  private BgpCluster cluster = new BgpCluster();
-  private List<OwnPool> own = List.of();
-  private String lease = "";
-  private long nowNanos;
-
   private record Edit(String object, Runnable apply) {}
-
-  /** A speaker that shares {@link #lease} with the others. */
-  private final class Speaker {
-    private final Acceptance acceptance = new Acceptance(BgpCluster.NAMESPACE);
-    private final BgpPlanner planner = new BgpPlanner();
-
-    Acceptance.Outcome review() {
-      try {
-        if (!lease.isEmpty()) {
-          acceptance.adopt(AcceptedCodec.read(lease));
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      Acceptance.Outcome outcome = reviewAlone();
-      Configuration unstored = acceptance.unstored();
-      if (unstored != null) {
-        lease = AcceptedCodec.write(unstored);
-        acceptance.setStored(unstored);
-      }
-      return outcome;
-    }
-
-    Acceptance.Outcome reviewAlone() {
-      Snapshot live = cluster.snapshot();
-      return acceptance.review(Configuration.of(live.metalLb(), bgp(), own), live, true, nowNanos);
-    }
-
-    BgpPlanner.Result plan() {
-      Configuration announced = review().announced();
-      return cluster.plan(
-          planner, "n1", announced.applyTo(cluster.snapshot()), announced.applyTo(bgp()));
-    }
-
-    /** Returns the plan for layer 2, the sessions and the routes. */
-    List<Object> announces() {
-      BgpPlanner.Result result = plan();
-      return List.of(
-          result.planned().plan(), result.bgp().peering().router(), result.bgp().services());
-    }
-
-    List<PoolSpec> assignsFrom() {
-      return review().accepted().pools().stream().map(PoolSpecReader::of).toList();
-    }
-
-    List<String> refusals() {
-      return review().refusals().stream().map(it -> it.object() + ": " + it.text()).toList();
-    }
-  }
-
-  private BgpObjects bgp() {
-    Stream.of(BgpKind.values())
-        .forEach(it -> cluster.objects.putIfAbsent(it.resource(), List.of()));
-    return new BgpObjects(cluster.objects, cluster.errors);
-  }
-
-  private static String object(String name, String spec) {
-    return "{'metadata':{'name':'%s','uid':'u-%s'},'spec':{%s}}".formatted(name, name, spec);
-  }
-
-  private void pool(String name, String spec) {
-    cluster.pools.put(name, BgpCluster.read(new PoolReader(_ -> true, true), object(name, spec)));
-  }
-
-  private void layer2(String name, String spec) {
-    cluster.layer2.put(name, BgpCluster.read(new AdvertisementReader(), object(name, spec)));
-  }
 
   private void world(Random random) {
     cluster = new BgpCluster();
@@ -130,7 +50,11 @@ class RefusedEditsTest {
     cluster.put(PEER, "second", SECOND + ",'routerID':'192.0.2.1'");
     cluster.put(ADVERTISEMENT, "all", "'communities':['blue'],'localPref':" + random.nextInt(1, 9));
     for (int i = random.nextInt(1, 6); i > 0; i--) {
-      cluster.service("s" + i, "", "", (random.nextBoolean() ? "198.51.100." : "203.0.113.") + i);
+      cluster.service(
+          "s" + i,
+          "'uid':'s" + i + "'",
+          "",
+          (random.nextBoolean() ? "198.51.100." : "203.0.113.") + i);
     }
   }
 
@@ -162,7 +86,13 @@ class RefusedEditsTest {
               name -> edits.add(new Edit("L2Advertisement " + name, () -> layer2(name, spec))));
       edits.add(put(ADVERTISEMENT, "all", spec));
     }
-    Stream.of("'aggregationLength':24", "'communities':['1:99999']", "'communities':['red']")
+    Stream.of(
+            "'med':5",
+            "'aggregationLength':33",
+            "'peers':'tor'",
+            "'aggregationLength':24",
+            "'communities':['1:99999']",
+            "'communities':['red']")
         .forEach(spec -> edits.add(put(ADVERTISEMENT, "all", spec)));
     edits.add(put(ADVERTISEMENT, "a-new", "'localPref':100"));
     edits.add(put(PEER, "tor", PEER_SPEC + ",'holdTime':'1s'"));
@@ -212,7 +142,7 @@ class RefusedEditsTest {
 
   private Speaker namingMain() {
     world(new Random(0));
-    cluster.service("web", "", "", "198.51.100.77");
+    cluster.service("web", "'uid':'web'", "", "198.51.100.77");
     advertise("main", "other");
     var speaker = new Speaker();
     speaker.review();
@@ -227,7 +157,7 @@ class RefusedEditsTest {
 
   /** The letters stand for: create the new pool, edit the advertisements, delete the old pool. */
   @ParameterizedTest
-  @ValueSource(strings = {"ced", "cde", "dce", "dec"})
+  @ValueSource(strings = {"ced", "cde", "dce", "dec", "ecd", "edc"})
   void aRenameInterruptsNothing(String order) {
     Speaker speaker = namingMain();
     BgpPlanner.Result before = speaker.plan();
@@ -240,23 +170,38 @@ class RefusedEditsTest {
       assertThat(speaker.plan().planned().plan()).isEqualTo(before.planned().plan());
       assertThat(speaker.plan().bgp().services()).isEqualTo(before.bgp().services());
     }
-    nowNanos += Acceptance.RENAME_GRACE.toNanos();
+    nowNanos += IpsInUse.ADVERTISEMENT_GRACE.toNanos();
     assertThat(speaker.plan().planned().plan()).isEqualTo(before.planned().plan());
     assertThat(speaker.plan().bgp().services()).hasSameSizeAs(before.bgp().services());
-    assertThat(speaker.review().announced().pools())
-        .extracting(AddressPool::name)
-        .containsExactly("lan", "other");
+    assertThat(speaker.assignsFrom()).extracting(PoolSpec::name).containsExactly("lan", "other");
     assertThat(speaker.refusals()).isEmpty();
+    assertThat(speaker.review().inUse().entries()).isEmpty();
   }
 
   @Test
-  void aDeletedPoolAssignsNothingAtOnceAndIsSilentAfterTheGrace() {
-    Speaker speaker = namingMain();
-    cluster.pools.remove("main");
-    assertThat(speaker.assignsFrom()).extracting(PoolSpec::name).containsExactly("other");
-    assertThat(speaker.plan().planned().plan().toString()).contains("198.51.100.77");
-    nowNanos += Acceptance.RENAME_GRACE.toNanos();
-    assertThat(speaker.plan().planned().plan().toString()).doesNotContain("198.51.100.77");
+  void aFaultThatAnObjectHadBeforeRefusesNoEdit() {
+    world(new Random(0));
+    layer2("l2", "'interfaces':['eth0','eth0:1'],'ipAddressPools':['main']");
+    var speaker = new Speaker();
+    speaker.review();
+    layer2("l2", "'interfaces':['eth0','eth0:1'],'ipAddressPools':['main','other']");
+    pool("other", "'addresses':['203.0.113.0/25'],'serviceAllocation':{'priority':-1}");
+    assertThat(speaker.refusals()).isEmpty();
+    layer2("l2", "'interfaces':['eth0','eth0:1','eth/1']");
+    assertThat(speaker.refusals()).singleElement().asString().contains("eth/1");
+  }
+
+  @Test
+  void theCopyOfAThousandPoolsFitsIntoALease() throws IOException {
+    for (int i = 0; i < 1_000; i++) {
+      pool(
+          "customer-" + i,
+          "'addresses':['10.%s.%s.0/24'],'autoAssign':false".formatted(i / 250, i % 250));
+    }
+    Accepted accepted = new Speaker().review().accepted();
+    assertThat(lease).startsWith("starling-accepted 2").hasSizeLessThan(64 << 10);
+    assertThat(AcceptedCodec.read(lease)).isEqualTo(accepted);
+    assertThatIOException().isThrownBy(() -> AcceptedCodec.read(lease.substring(0, 999)));
   }
 
   @Test
@@ -280,7 +225,7 @@ class RefusedEditsTest {
   void anUpgradeKeepsTheValidRangesOfAFaultyPool() {
     world(new Random(0));
     pool("main", "'addresses':['198.51.100.0/24','10.0.0/8']");
-    cluster.service("web", "", "", "198.51.100.77");
+    cluster.service("web", "'uid':'web'", "", "198.51.100.77");
     assertThat(new Speaker().plan().planned().plan().toString()).contains("198.51.100.77");
     assertThat(new Speaker().refusals()).isEmpty();
   }
@@ -300,23 +245,16 @@ class RefusedEditsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"default", "renamed"})
-  void aPoolOfTheSettingsKeepsItsAddressesThroughATypo(String name) {
-    own = List.of(ownPool("default", "192.0.2.100-192.0.2.120"));
+  @Test
+  void aPoolOfTheSettingsKeepsItsAddressesThroughAnOverlap() {
+    own = List.of(ownPool("a", "192.0.2.100-192.0.2.120"), ownPool("b", "192.0.2.200/32"));
     var running = new Speaker();
     running.review();
-    own = List.of(ownPool(name, "192.0.2.100-192.0.2.259"));
+    own = List.of(ownPool("a", "192.0.2.100-192.0.2.220"), own.getLast());
     for (Speaker speaker : List.of(running, new Speaker())) {
-      assertThat(speaker.review().accepted().applyTo(own))
-          .containsExactly(ownPool(name, "192.0.2.100-192.0.2.120"));
+      assertThat(speaker.review().accepted().configuration().addressesOf("a"))
+          .containsExactly("192.0.2.100-192.0.2.120");
     }
-    own = List.of(ownPool(name, "192.0.2.100-192.0.2.249"), ownPool("new", "192.0.2.300/32"));
-    assertThat(running.review().accepted().applyTo(own)).containsExactly(own.getFirst());
-  }
-
-  private static OwnPool ownPool(String name, String range) {
-    return new OwnPool(name, List.of(range), List.of(), false);
   }
 
   @Test
@@ -327,6 +265,6 @@ class RefusedEditsTest {
         .mapToObj(at -> lease.substring(0, at) + '\0' + lease.substring(at + 1))
         .forEach(text -> assertThatIOException().isThrownBy(() -> AcceptedCodec.read(text)));
     assertThat(AcceptedCodec.hasOtherVersion(lease)).isFalse();
-    assertThat(AcceptedCodec.hasOtherVersion("starling-accepted 2\n")).isTrue();
+    assertThat(AcceptedCodec.hasOtherVersion("starling-accepted 3\n")).isTrue();
   }
 }

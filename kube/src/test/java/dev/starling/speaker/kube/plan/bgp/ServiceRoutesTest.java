@@ -227,15 +227,15 @@ class ServiceRoutesTest {
       'communities':['1:65536']                      | spec.communities: a part of the community
       'peers':'tor'                                  | spec.peers: must be a list
       """)
-  void aBadEditKeepsTheRoutesAndABadNewObjectHasNone(String spec, String expected) {
-    RoutedService before = cluster.routed("n1", "web");
+  void aBadAdvertisementIsNamedWithItsField(String spec, String expected) {
+    RoutedService hostRoutes = cluster.routed("n1", "web");
     cluster.put(ADVERTISEMENT, "all", spec);
     assertThat(cluster.rejected())
         .singleElement()
         .asString()
-        .contains("BGPAdvertisement lb/all", expected, "stays in force");
-    assertThat(cluster.routed("n1", "web")).isSameAs(before);
-    assertThat(cluster.plan("n2").bgp().services()).isEmpty();
+        .contains("BGPAdvertisement lb/all", expected);
+    assertThat(cluster.plan().bgp().services())
+        .isEqualTo(expected.startsWith("aggregationTooShort") ? List.of(hostRoutes) : List.of());
   }
 
   @ParameterizedTest
@@ -248,21 +248,21 @@ class ServiceRoutesTest {
   })
   void anAggregateMustFitItsPoolAndOtherPoolsKeepIt(String range, int length, boolean fits) {
     cluster.pool("small", "", range);
-    cluster.service("small", "", "", "10.0.0.9", "10.0.0.9");
-    cluster.service("first", "", "", "10.0.0.1");
+    cluster.service("small", "", "", range.endsWith("/32") ? "10.0.0.9" : "10.0.0.1");
     cluster.put(ADVERTISEMENT, "all", "'aggregationLength':" + length);
     assertThat(cluster.rejected()).hasSize(fits ? 0 : 1);
-    assertThat(cluster.plan().bgp().services().size() > 1).isEqualTo(fits);
+    assertThat(cluster.routed("n1", "small").advertisements().getFirst().lengthV4())
+        .isEqualTo(fits ? length : 32);
     assertThat(cluster.routed("n1", "web").advertisements().getFirst().lengthV4())
         .isEqualTo(length);
   }
 
   @Test
-  void anAggregateDoesNotOutliveThePoolThatItFitted() {
+  void aHostRouteReplacesAnAggregateThatItsPoolNoLongerFits() {
     cluster.put(ADVERTISEMENT, "all", "'aggregationLength':24");
     assertThat(cluster.plan().bgp().services()).hasSize(1);
     cluster.pool("main", "", "198.51.100.0/25");
-    assertThat(cluster.plan().bgp().services()).isEmpty();
+    assertThat(cluster.routed("n1", "web").advertisements().getFirst().lengthV4()).isEqualTo(32);
   }
 
   @Test
