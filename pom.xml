@@ -57,8 +57,8 @@
       Failsafe refuses "!" in an exclusion, so a possessive group stands for "not these".
     -->
     <tests.system>%regex[(dev/starling/chaos/(LabIT|FailoverIT)?+.*IT|.*/RealApiIT|.*/KubeWritesIT|.*/AssignerIT|.*/RecoveryIT)\.class]</tests.system>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <jmh.version>1.37</jmh.version>
     <!-- Passed on to the test JVMs: -Dseed=N replays one seed. -->
     <seed/>
@@ -161,16 +161,16 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>2.23.0</version>
+        <version>3.3.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
-        <version>1.17.2</version>
+        <version>1.18.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -178,13 +178,12 @@
       <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-        <version>1.7.0</version>
+        <version>1.10.0</version>
       </dependency>
-      <!-- Version 8 needs Jackson 3, and Starling's released types have Jackson 2 in their API. -->
       <dependency>
         <groupId>io.fabric8</groupId>
         <artifactId>kubernetes-client-bom</artifactId>
-        <version>7.9.0</version>
+        <version>8.0.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -196,7 +195,7 @@
       <dependency>
         <groupId>org.jgroups</groupId>
         <artifactId>jgroups</artifactId>
-        <version>5.5.7.Final</version>
+        <version>5.5.9.Final</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -218,7 +217,7 @@
       <dependency>
         <groupId>org.minidns</groupId>
         <artifactId>minidns-core</artifactId>
-        <version>1.1.1</version>
+        <version>2.0.0</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -233,12 +232,12 @@
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
-        <version>2.0.18</version>
+        <version>2.0.20</version>
       </dependency>
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.5.38</version>
+        <version>1.6.10</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -248,12 +247,12 @@
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>4.3.0</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
-        <version>1.5.9</version>
+        <version>3.0.9</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
@@ -264,6 +263,11 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer-junit</artifactId>
         <version>0.30.0</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>5.2.5</version>
       </dependency>
       <!-- GPL 2 with Classpath exception: for tests only, and part of nothing that is shipped. -->
       <dependency>
@@ -309,17 +313,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -329,7 +333,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.4</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -360,7 +364,8 @@
                     <exclude>junit:junit</exclude>
                     <exclude>commons-logging:*</exclude>
                     <exclude>log4j:log4j</exclude>
-                    <exclude>tools.jackson.core:*</exclude>
+                    <!-- Jackson 2. Jackson 3 uses only its annotations. -->
+                    <exclude>com.fasterxml.jackson.core:jackson-core</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>
@@ -625,7 +630,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <googleJavaFormat><version>1.36.1</version></googleJavaFormat>

@@ -48,13 +48,13 @@
       <groupId>dev.starling</groupId>
       <artifactId>status</artifactId>
     </dependency>
-    <!-- Only for Main, and so that this artifact brings every released type. -->
+    <!-- Only for Main. -->
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>cli</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
@@ -127,6 +127,18 @@
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The HTTP/2 server of bin/lib/ImageApi.java, which trains the AOT caches. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- What bin/fuzz starts a fuzz test with. -->
     <dependency>
       <groupId>org.junit.platform</groupId>
@@ -150,6 +162,7 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset><directory>${project.build.directory}/starling</directory></fileset>
+                <fileset><directory>${project.build.directory}/training</directory></fileset>
               </filesets>
             </configuration>
           </execution>
@@ -168,6 +181,15 @@
               <excludeArtifactIds>bcprov-jdk18on</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/starling/lib</outputDirectory>
               <useBaseVersion>true</useBaseVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>training</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeGroupIds>io.vertx,io.netty</includeGroupIds>
+              <outputDirectory>${project.build.directory}/training</outputDirectory>
             </configuration>
           </execution>
           <!-- JNA's own library, unpacked: bin/starling tells why. -->

@@ -1,5 +1,3 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,6 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Writes the file copyright and the folder licenses of a package. Fails if a library's licence text
@@ -37,11 +37,11 @@ final class PackageLicenses {
     Files.copy(texts.resolve("MIT.txt"), licenses.resolve("MIT.txt"));
     Files.copy(Path.of("/usr/share/common-licenses/LGPL-2.1"), licenses.resolve("LGPL-2.1.txt"));
     var copyright = new StringBuilder(HEAD);
-    JsonNode bom = new JsonMapper().readTree(Path.of(arguments[0]).toFile());
+    JsonNode bom = new JsonMapper().readTree(Path.of(arguments[0]));
     for (JsonNode library : bom.path("components")) {
-      String group = library.path("group").asText();
-      String name = library.path("name").asText();
-      String version = library.path("version").asText();
+      String group = library.path("group").asString();
+      String name = library.path("name").asString();
+      String version = library.path("version").asString();
       Path jar = Path.of(arguments[1], name + "-" + version + ".jar");
       Path text = texts.resolve(group + ".txt");
       // The BOM also has libraries that only the compiler needs.
@@ -66,8 +66,8 @@ final class PackageLicenses {
 
   private static String name(JsonNode choice) {
     JsonNode license = choice.path("license");
-    String expression = choice.path("expression").asText("");
-    return license.path("id").asText(license.path("name").asText(expression));
+    String expression = choice.path("expression").asString("");
+    return license.path("id").asString(license.path("name").asString(expression));
   }
 
   private static void extract(Path jar, Path folder) throws IOException {

@@ -51,6 +51,8 @@ api_objects() {
 # api_start JDK FOLDER ADDRESS PORT serves the objects of FOLDER in the background, as process $!.
 # It writes the certificate to trust to FOLDER/ca.crt, and its log to FOLDER.log.
 api_start() {
+  local lib
+  lib=$(dirname "${BASH_SOURCE[0]}")
   local quick=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
   local keytool=("$1/bin/keytool" "${quick[@]/#/-J}" -keystore "$2/keys" -storepass training)
   # One key of each kind, as clusters use both.
@@ -60,7 +62,7 @@ api_start() {
       -dname CN=kubernetes -ext "san=ip:$3"
     "${keytool[@]}" -exportcert -alias authority -rfc -file "$2/ca.crt"
   } >"$2.log" 2>&1
-  "$1/bin/java" "${quick[@]}" --add-exports java.net.http/jdk.internal.net.http.hpack=ALL-UNNAMED \
-    "$(dirname "${BASH_SOURCE[0]}")/ImageApi.java" "$3" "$4" "$2/keys" training "$2" \
+  "$1/bin/java" "${quick[@]}" -cp "$lib/../../l2-speaker/target/training/*" \
+    -Dvertx.disableFileCPResolving=true "$lib/ImageApi.java" "$3" "$4" "$2/keys" training "$2" \
     >>"$2.log" 2>&1 &
 }

@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClass.Predicates;
@@ -19,6 +20,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.starling.speaker.config.Fault;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
 
 /** Which package may use what. */
 @AnalyzeClasses(
@@ -258,7 +260,7 @@ final class ModuleRulesTest {
       pure(
           "dev.starling.speaker.json",
           "dev.starling.speaker.json",
-          "com.fasterxml.jackson.core",
+          "tools.jackson.core..",
           "java.io");
 
   @ArchTest
@@ -269,7 +271,7 @@ final class ModuleRulesTest {
           "dev.starling.speaker.kube.model..",
           "dev.starling.election",
           "dev.starling.speaker.json",
-          "com.fasterxml.jackson.core..",
+          "tools.jackson.core..",
           "java.io",
           "java.nio",
           "java.nio.charset",
@@ -348,7 +350,7 @@ final class ModuleRulesTest {
           .resideOutsideOfPackages("dev.starling.speaker.kube", "dev.starling.speaker.kube.client")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.fabric8..", "com.fasterxml.jackson.databind..");
+          .resideInAnyPackage("io.fabric8..", "tools.jackson.databind..");
 
   @ArchTest
   static final ArchRule ONLY_METRICS_AND_HTTP_SEE_MICROMETER =
@@ -454,6 +456,20 @@ final class ModuleRulesTest {
           .should()
           .dependOnClassesThat()
           .haveNameMatching(".*\\.link\\.(LinkWorker|Ports?|PortTable)");
+
+  /** Jackson's exceptions are unchecked, and must not pass a caller that expects bad input. */
+  @ArchTest
+  static final ArchRule WHOEVER_OPENS_A_JSON_PARSER_CATCHES_ITS_EXCEPTIONS =
+      noClasses()
+          .should()
+          .callMethodWhere(
+              DescribedPredicate.describe(
+                  "a JSON parser is opened without a catch of JacksonException",
+                  call ->
+                      call.getName().equals("createParser")
+                          && call.getContainingTryBlocks().stream()
+                              .flatMap(block -> block.getCaughtThrowables().stream())
+                              .noneMatch(caught -> caught.isEquivalentTo(JacksonException.class))));
 
   private ModuleRulesTest() {}
 

@@ -50,7 +50,7 @@ class ParsersTest {
               "java\\.net\\.(InetAddress\\.(ofLiteral|getByName)|URI\\.(<init>|create)).*",
               "javax\\.crypto\\.Cipher\\.doFinal.*",
               "com\\.sun\\.net\\.httpserver\\.HttpServer\\.create\\(.*",
-              "com\\.fasterxml\\.jackson\\.core\\.JsonFactory\\.createParser.*",
+              "tools\\.jackson\\.core\\.json\\.JsonFactory\\.createParser.*",
               "org\\.snakeyaml\\..*\\.Parse\\.parse.*",
               "dev\\.starling\\.arpndp\\.wire\\.Octets\\.[ui][0-9]+\\(.*"));
 

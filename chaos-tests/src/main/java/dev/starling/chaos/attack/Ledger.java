@@ -1,8 +1,5 @@
 package dev.starling.chaos.attack;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
@@ -15,6 +12,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What a speaker has counted at one moment, as its pages tell. This is the one place of the attacks
@@ -40,7 +40,7 @@ public record Ledger(SortedMap<String, Long> series, JsonNode counts) {
     try {
       JsonNode counts = MAPPER.readTree(page(lab, node, "/status")).at("/membership/counts");
       return new Ledger(parse(page(lab, node, "/metrics")), counts);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new LabException("no status of " + node, e);
     }
   }

@@ -1,9 +1,5 @@
 package dev.starling.chaos.balance;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -26,6 +22,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** Four hosts with a speaker and a server each, which balance both service IPs, and a client. */
 final class BalanceLab implements AutoCloseable {
@@ -143,9 +143,9 @@ final class BalanceLab implements AutoCloseable {
   private static SortedMap<String, Double> sharesIn(String page, String ip) {
     SortedMap<String, Double> shares = new TreeMap<>();
     for (JsonNode balanced : balanceIn(page)) {
-      if (balanced.path("ip").asText().equals(ip)) {
+      if (balanced.path("ip").asString().equals(ip)) {
         for (JsonNode share : balanced.path("groups").path(0).path("shares")) {
-          shares.put(share.path("node").asText(), share.path("share").asDouble());
+          shares.put(share.path("node").asString(), share.path("share").asDouble());
         }
       }
     }
@@ -155,7 +155,7 @@ final class BalanceLab implements AutoCloseable {
   private static JsonNode balanceIn(String page) {
     try {
       return MAPPER.readTree(page).path("balance");
-    } catch (JsonProcessingException _) {
+    } catch (JacksonException _) {
       return MissingNode.getInstance();
     }
   }

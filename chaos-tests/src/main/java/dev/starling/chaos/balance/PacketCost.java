@@ -2,7 +2,6 @@ package dev.starling.chaos.balance;
 
 import static dev.starling.chaos.balance.BalanceLab.PLAN;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
@@ -17,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The CPU time of a datagram on three paths to one node, which counts and drops it on arrival. The
@@ -115,7 +116,7 @@ final class PacketCost {
         Command.run(sink.command(List.of("nft", "-j", "list counter netdev sink arrived")));
     try {
       return new ObjectMapper().readTree(json).findPath("packets").asLong();
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new LabException("cannot read the counter of " + SINK, e);
     }
   }

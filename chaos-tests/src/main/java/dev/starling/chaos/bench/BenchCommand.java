@@ -1,7 +1,5 @@
 package dev.starling.chaos.bench;
 
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.show.TextFile;
@@ -19,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code bin/bench}: Starling beside other products, in the same network with the same faults. */
 @Command(

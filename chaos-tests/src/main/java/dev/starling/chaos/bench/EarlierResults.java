@@ -1,16 +1,16 @@
 package dev.starling.chaos.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.netns.LabException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON file of an earlier bench, into which {@code --merge} puts new cells. */
 final class EarlierResults {
@@ -28,7 +28,7 @@ final class EarlierResults {
     JsonNode tree;
     try {
       tree = new ObjectMapper().readTree(file.toFile());
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new LabException("cannot merge into %s: %s".formatted(file, e.getMessage()), e);
     }
     if (!(tree instanceof ObjectNode root) || root.path("nodes").asInt() != nodes) {
@@ -60,8 +60,8 @@ final class EarlierResults {
     root.path(list).forEach(cell -> add(cells, cell));
     latest.path(list).forEach(cell -> cells.put(key(cell), new ArrayList<>()));
     for (JsonNode each : latest.path(list)) {
-      ObjectNode cell = each.deepCopy();
-      String product = cell.path("product").asText();
+      ObjectNode cell = (ObjectNode) each.deepCopy();
+      String product = cell.path("product").asString();
       JsonNode version = latest.path("versions").path(product);
       JsonNode before = versions.putIfAbsent(product, version);
       if (before != null && !before.equals(version)) {
@@ -80,9 +80,9 @@ final class EarlierResults {
   }
 
   private static String key(JsonNode cell) {
-    return cell.path("product").asText()
+    return cell.path("product").asString()
         + " "
-        + cell.path("fault").asText()
-        + cell.path("trial").asText();
+        + cell.path("fault").asString()
+        + cell.path("trial").asString();
   }
 }

@@ -1,6 +1,5 @@
 package dev.starling.chaos.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.netns.Disturbance;
 import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** What a client sees of each product, as Markdown: the full table, and the README's summary. */
 final class HeadlineTable {
@@ -34,7 +34,7 @@ final class HeadlineTable {
   static String of(JsonNode results) {
     JsonNode titles = results.path("titles");
     List<String> products = titles.propertyStream().map(Map.Entry::getKey).toList();
-    StringBuilder out = header(titles.valueStream().map(JsonNode::asText).toList());
+    StringBuilder out = header(titles.valueStream().map(JsonNode::asString).toList());
     for (TableRow row : allRows(results)) {
       if (products.stream().anyMatch(product -> row.runs(results, product) > 0)) {
         out.append(line(row.title(), products.stream().map(each -> row.cell(results, each))));
@@ -140,6 +140,6 @@ final class HeadlineTable {
   private static String caption(JsonNode results) {
     return "\nA time is the median (worst) of its runs. CPU and memory are the mean of %s nodes."
             .formatted(results.path("nodes").asInt())
-        + " Machine: %s.\n\n".formatted(results.path("machine").asText());
+        + " Machine: %s.\n\n".formatted(results.path("machine").asString());
   }
 }

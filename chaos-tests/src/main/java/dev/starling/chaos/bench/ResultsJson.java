@@ -1,14 +1,14 @@
 package dev.starling.chaos.bench;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.observe.Prober;
 import dev.starling.chaos.show.TextFile;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The JSON form of results. Times are in milliseconds; null stands for what did not happen, which

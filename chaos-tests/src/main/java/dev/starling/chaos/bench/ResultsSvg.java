@@ -1,12 +1,12 @@
 package dev.starling.chaos.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.measure.Distribution;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Results as one picture (SVG 1.1): for each fault a group, for each product a row in it, on a
@@ -74,7 +74,7 @@ final class ResultsSvg {
     this.results = results;
     this.waits = results.path("headline").asBoolean();
     this.cells = results.path("cells").valueStream().toList();
-    this.products = cells.stream().map(cell -> cell.path("product").asText()).distinct().toList();
+    this.products = cells.stream().map(cell -> cell.path("product").asString()).distinct().toList();
     this.faults =
         Stream.of(BenchFault.values()).filter(fault -> !cellsOf(fault).isEmpty()).toList();
     List<Double> values =
@@ -101,8 +101,8 @@ final class ResultsSvg {
 
   private List<JsonNode> cellsOf(BenchFault fault) {
     return cells.stream()
-        .filter(cell -> cell.path("fault").asText().equals(fault.word()))
-        .sorted(Comparator.comparingInt(cell -> products.indexOf(cell.path("product").asText())))
+        .filter(cell -> cell.path("fault").asString().equals(fault.word()))
+        .sorted(Comparator.comparingInt(cell -> products.indexOf(cell.path("product").asString())))
         .toList();
   }
 
@@ -163,7 +163,7 @@ final class ResultsSvg {
         "%s runs each, %d nodes, a client that asks 200 times a second; %s",
         runs(cells),
         results.path("nodes").asInt(),
-        results.path("machine").asText() + (isMixed() ? " (not all rows)" : ""));
+        results.path("machine").asString() + (isMixed() ? " (not all rows)" : ""));
   }
 
   /** The number of runs of {@code cells}, as a range if they differ. */
@@ -210,7 +210,7 @@ final class ResultsSvg {
       text(LABELS, y, "group", fault.word() + ": " + fault.title());
       for (JsonNode cell : cellsOf(fault)) {
         y += ROW;
-        row(cell, y, "p" + products.indexOf(cell.path("product").asText()) % COLOURS);
+        row(cell, y, "p" + products.indexOf(cell.path("product").asString()) % COLOURS);
       }
       y += GROUP_GAP;
     }
@@ -218,7 +218,7 @@ final class ResultsSvg {
 
   private void row(JsonNode cell, int y, String colour) {
     Distribution times = times(cell);
-    text(LABELS + 12, y, colour, cell.path("product").asText());
+    text(LABELS + 12, y, colour, cell.path("product").asString());
     double middle = y - 4.5;
     Double median = times.percentile(50);
     Double worst = times.max();
@@ -299,7 +299,7 @@ final class ResultsSvg {
   }
 
   private static String count(JsonNode count) {
-    return count.isNumber() ? count.asText() : "none";
+    return count.isNumber() ? count.asString() : "none";
   }
 
   private static String escape(String text) {

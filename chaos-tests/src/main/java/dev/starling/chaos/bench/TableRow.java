@@ -1,11 +1,11 @@
 package dev.starling.chaos.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.netns.Disturbance;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One figure of a table, and how to read it from the JSON of a bench.
@@ -58,7 +58,7 @@ record TableRow(
         "false failovers in %s minutes of full load".formatted(minutes),
         "fullLoad",
         _ -> true,
-        all -> all.getFirst().path("falseFailovers").asText());
+        all -> all.getFirst().path("falseFailovers").asString());
   }
 
   String cell(JsonNode results, String product) {
@@ -100,7 +100,7 @@ record TableRow(
   }
 
   private static Predicate<JsonNode> has(String field, String value) {
-    return entry -> entry.path(field).asText().equals(value);
+    return entry -> entry.path(field).asString().equals(value);
   }
 
   private static Function<List<JsonNode>, String> share(String part, String total) {

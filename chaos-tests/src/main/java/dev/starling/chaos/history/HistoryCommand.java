@@ -1,8 +1,5 @@
 package dev.starling.chaos.history;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.script.History;
 import dev.starling.chaos.history.script.PairScript;
@@ -26,6 +23,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code bin/soak}: a soak, histories or pairs; the script's help describes the options. */
 @Command(

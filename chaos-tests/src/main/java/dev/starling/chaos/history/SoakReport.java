@@ -1,7 +1,5 @@
 package dev.starling.chaos.history;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.history.judge.Episode;
 import dev.starling.chaos.history.judge.ExcuseTable;
 import dev.starling.chaos.history.judge.Observations;
@@ -18,6 +16,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Collects the figures of a soak, and gives them as text and as JSON. */
 final class SoakReport {

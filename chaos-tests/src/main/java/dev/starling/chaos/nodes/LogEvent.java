@@ -1,11 +1,11 @@
 package dev.starling.chaos.nodes;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * One line of a speaker's JSON log. This is the one place that knows the names in it.
@@ -27,19 +27,19 @@ public record LogEvent(long nanos, String name, JsonNode fields) {
     }
     try {
       JsonNode fields = MAPPER.readTree(line);
-      if (!fields.path("event").isTextual() || !fields.path("nanos").isIntegralNumber()) {
+      if (!fields.path("event").isString() || !fields.path("nanos").isIntegralNumber()) {
         return Optional.empty();
       }
       return Optional.of(
-          new LogEvent(fields.get("nanos").longValue(), fields.get("event").textValue(), fields));
-    } catch (JsonProcessingException e) {
+          new LogEvent(fields.get("nanos").longValue(), fields.get("event").stringValue(), fields));
+    } catch (JacksonException e) {
       return Optional.empty();
     }
   }
 
   /** Whether enough observers reported {@code node}. */
   public boolean suspects(String node) {
-    return name.equals(SUSPECTED) && fields.path("node").asText().equals(node);
+    return name.equals(SUSPECTED) && fields.path("node").asString().equals(node);
   }
 
   /** How long the suspected node had been silent; negative if this speaker did not observe it. */
@@ -60,7 +60,7 @@ public record LogEvent(long nanos, String name, JsonNode fields) {
   /** The members of the view that came into force. */
   public List<String> members() {
     List<String> members = new ArrayList<>();
-    fields.path("members").forEach(member -> members.add(member.asText()));
+    fields.path("members").forEach(member -> members.add(member.asString()));
     return members;
   }
 }

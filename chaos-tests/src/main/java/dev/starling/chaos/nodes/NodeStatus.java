@@ -1,13 +1,13 @@
 package dev.starling.chaos.nodes;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What a speaker says of itself on {@code /status}, as far as the lab uses it. This is the one
@@ -52,36 +52,36 @@ public record NodeStatus(
     try {
       JsonNode page = MAPPER.readTree(text);
       JsonNode state = page.path("state").path("name");
-      if (!state.isTextual()) {
+      if (!state.isString()) {
         return Optional.empty();
       }
       List<String> members = new ArrayList<>();
-      page.path("view").path("members").forEach(m -> members.add(m.path("node").asText()));
+      page.path("view").path("members").forEach(m -> members.add(m.path("node").asString()));
       SortedMap<String, Ip> ips = new TreeMap<>();
       page.path("ips")
           .forEach(
               ip ->
                   ips.put(
-                      ip.path("ip").asText(),
-                      new Ip(ip.path("owner").asText(""), ip.path("answering").asBoolean())));
+                      ip.path("ip").asString(),
+                      new Ip(ip.path("owner").asString(""), ip.path("answering").asBoolean())));
       return Optional.of(
           new NodeStatus(
-              state.asText(),
-              page.path("view").path("epoch").asText(""),
+              state.asString(),
+              page.path("view").path("epoch").asString(""),
               List.copyOf(members),
               ips,
               newestKey(page.path("membership").path("keys")),
               page.path("membership").path("strained").asBoolean(),
               page.path("membership").path("stallGraceMillis").asLong() > 0));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       return Optional.empty();
     }
   }
 
   static String settingsLoadedAt(String text) {
     try {
-      return MAPPER.readTree(text).path("config").path("loadedAt").asText("");
-    } catch (JsonProcessingException e) {
+      return MAPPER.readTree(text).path("config").path("loadedAt").asString("");
+    } catch (JacksonException e) {
       return "";
     }
   }
@@ -89,7 +89,7 @@ public record NodeStatus(
   private static Key newestKey(JsonNode keys) {
     for (JsonNode key : keys) {
       if (key.path("newest").asBoolean()) {
-        return new Key(key.path("id").asText(""), key.path("laggards").isEmpty());
+        return new Key(key.path("id").asString(""), key.path("laggards").isEmpty());
       }
     }
     return new Key("", false);

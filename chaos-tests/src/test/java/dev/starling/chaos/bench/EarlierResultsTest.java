@@ -3,9 +3,6 @@ package dev.starling.chaos.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.bench.ConnectionTrial.Count;
 import dev.starling.chaos.netns.Disturbance;
 import dev.starling.chaos.show.TextFile;
@@ -19,6 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 class EarlierResultsTest {
   @TempDir Path folder;
@@ -48,7 +48,7 @@ class EarlierResultsTest {
     assertThat(merged.path("cells")).hasSize(4);
     assertThat(merged.at("/cells/0")).isEqualTo(before.at("/cells/0"));
     assertThat(merged.at("/cells/1/firstFrameMillis/max").asDouble()).isEqualTo(5.0);
-    assertThat(merged.at("/cells/3/machine").asText()).isEqualTo("other");
+    assertThat(merged.at("/cells/3/machine").asString()).isEqualTo("other");
     assertThat(merged.path("idle")).isEqualTo(before.path("idle"));
     assertThat(ResultsSvg.of(merged)).contains("app: the application", "260 ms", "183 ms");
     assertThatThrownBy(() -> EarlierResults.read(file, 3)).hasMessageContaining("of 3 nodes");

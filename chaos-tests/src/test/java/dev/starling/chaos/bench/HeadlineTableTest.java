@@ -3,9 +3,6 @@ package dev.starling.chaos.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 class HeadlineTableTest {
   @Test
@@ -99,7 +99,7 @@ class HeadlineTableTest {
     tree.putObject("titles").put("starling", "Starling").put("a<b&c", "Other");
     tree.path("cells")
         .valueStream()
-        .filter(cell -> cell.path("fault").asText().equals("cut"))
+        .filter(cell -> cell.path("fault").asString().equals("cut"))
         .forEach(cell -> ((ObjectNode) cell).put("fault", "poweroff"));
     return tree;
   }

@@ -2,22 +2,21 @@ package dev.starling.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class ResultsJsonTest {
   @Test
-  void aCellHasTheKeysThatReadersOfTheFileKnow() throws JsonProcessingException {
+  void aCellHasTheKeysThatReadersOfTheFileKnow() {
     JsonNode root = read(SampleResults.some());
     JsonNode cell = root.path("cells").path(0);
 
-    assertThat(root.path("machine").textValue()).isEqualTo("2 cores, Linux 6.1");
-    assertThat(cell.path("product").textValue()).isEqualTo("starling");
-    assertThat(cell.path("fault").textValue()).isEqualTo("cut");
+    assertThat(root.path("machine").stringValue()).isEqualTo("2 cores, Linux 6.1");
+    assertThat(cell.path("product").stringValue()).isEqualTo("starling");
+    assertThat(cell.path("fault").stringValue()).isEqualTo("cut");
     assertThat(cell.path("runs").intValue()).isEqualTo(3);
     assertThat(cell.path("firstFrameMillis").properties())
         .extracting(field -> field.getKey() + "=" + field.getValue())
@@ -28,7 +27,7 @@ class ResultsJsonTest {
   }
 
   @Test
-  void whatDidNotHappenIsNull() throws JsonProcessingException {
+  void whatDidNotHappenIsNull() {
     JsonNode times = read(SampleResults.some()).path("cells").path(2).path("firstFrameMillis");
 
     assertThat(times.path("p50").doubleValue()).isEqualTo(3_100.0);
@@ -37,19 +36,19 @@ class ResultsJsonTest {
   }
 
   @Test
-  void onlyTheReturnTellsWhenThereWasOneOwner() throws JsonProcessingException {
+  void onlyTheReturnTellsWhenThereWasOneOwner() {
     JsonNode cells = read(SampleResults.some()).path("cells");
 
     assertThat(cells.path(0).has("oneOwnerMillis")).isFalse();
     assertThat(cells.path(0).path("afterRepair").path("lostProbes").path("max").intValue())
         .isEqualTo(1);
-    assertThat(cells.path(1).path("fault").textValue()).isEqualTo("return");
+    assertThat(cells.path(1).path("fault").stringValue()).isEqualTo("return");
     assertThat(cells.path(1).path("oneOwnerMillis").path("p50").doubleValue()).isEqualTo(900.0);
     assertThat(cells.path(1).has("afterRepair")).isFalse();
   }
 
   @Test
-  void costAndFullLoadStandBesideTheCells() throws JsonProcessingException {
+  void costAndFullLoadStandBesideTheCells() {
     JsonNode root = read(SampleResults.some());
 
     assertThat(root.path("idle").path(0).path("cpuPercent").path("mean").doubleValue())
@@ -61,7 +60,7 @@ class ResultsJsonTest {
   }
 
   @Test
-  void nothingMeasuredIsValidToo() throws JsonProcessingException {
+  void nothingMeasuredIsValidToo() {
     JsonNode root = read(SampleResults.none());
 
     assertThat(Stream.of("cells", "idle", "fullLoad", "failures").map(root::path))
@@ -75,7 +74,7 @@ class ResultsJsonTest {
             List.of("kill", "poweroff", "cut", "freeze", "oneway", "sigterm", "return", "app"));
   }
 
-  private static JsonNode read(Results results) throws JsonProcessingException {
+  private static JsonNode read(Results results) {
     return new ObjectMapper().readTree(ResultsJson.of(results));
   }
 }

@@ -2,9 +2,6 @@ package dev.starling.chaos.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.bgp.SettingCase.Trait;
@@ -31,6 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs all cases of bgp-setting-cases.yaml at once against FRR as the router. n1 has FRR 8.4, and
@@ -247,20 +247,20 @@ class EverySettingIT extends BgpCase {
 
   private void assertStatus(String node, String version) throws IOException {
     JsonNode status = SettingCase.JSON.readTree(Ledger.page(lab.network().node(node), "/status"));
-    assertThat(status.at("/bgp/daemons/0/version").asText()).startsWith(version);
+    assertThat(status.at("/bgp/daemons/0/version").asString()).startsWith(version);
     List<String> expected = new ArrayList<>();
-    casesOf(node).forEach(each -> expected.addAll(each.spec().findValuesAsText("problem")));
+    casesOf(node).forEach(each -> expected.addAll(each.spec().findValuesAsString("problem")));
     if (traits.contains(Trait.ZEBRA_BLOCKED)) {
       expected.add("frr_daemon_missing");
       blocked.stream()
           .filter(each -> each.node().equals(node))
           .forEach(_ -> expected.add("bgp_session_down"));
-      assertThat(status.path("problems").findValuesAsText("message"))
+      assertThat(status.path("problems").findValuesAsString("message"))
           .filteredOn(message -> message.contains("BGP session"))
           .isNotEmpty()
           .allMatch(message -> message.contains("needs zebra"));
     }
-    assertThat(status.required("problems").findValuesAsText("cause"))
+    assertThat(status.required("problems").findValuesAsString("cause"))
         .as("%s", status.path("problems"))
         .filteredOn(cause -> cause.matches("(bgp|bfd|frr|fast|routes)_.*"))
         .containsExactlyInAnyOrderElementsOf(expected);
@@ -282,7 +282,7 @@ class EverySettingIT extends BgpCase {
         .filter(
             each ->
                 Stream.of("peer", "interface")
-                    .anyMatch(key -> each.path(key).asText().equals(peer)))
+                    .anyMatch(key -> each.path(key).asString().equals(peer)))
         .findFirst()
         .orElse(MissingNode.getInstance());
   }

@@ -2,8 +2,6 @@ package dev.starling.chaos.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.netns.LabException;
@@ -14,6 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** One speaker shows the whole cluster, and predicts a failure that then happens. */
 @Tag("bgp")
@@ -41,12 +42,12 @@ class OverviewIT extends BgpCase {
     await(
         "all routes",
         () -> get("n3", "/api/ips?service=far").at("/ips/0/routedByCount").asInt() == 3);
-    await("a healthy verdict", () -> verdict("n3").path("level").asText().equals("healthy"));
+    await("a healthy verdict", () -> verdict("n3").path("level").asString().equals("healthy"));
     for (JsonNode node : get("n3", "/api/cluster").path("nodes")) {
       assertThat(node.at("/report/bgp/establishedCount").asInt()).as("%s", node).isOne();
-      assertThat(node.at("/report/links/0/mac").asText())
-          .isEqualTo(Plan.macOf(node.path("name").asText()));
-      assertThat(node.path("key").asText()).hasSize(8);
+      assertThat(node.at("/report/links/0/mac").asString())
+          .isEqualTo(Plan.macOf(node.path("name").asString()));
+      assertThat(node.path("key").asString()).hasSize(8);
     }
 
     assertThat(simulate(0, "n2"))
@@ -60,11 +61,11 @@ class OverviewIT extends BgpCase {
     lab.powerOff("n1");
 
     await("the failover of n2 on n3", () -> hasFailover("n3"));
-    assertThat(get("n3", "/api/ips?node=n2").findValuesAsText("service"))
+    assertThat(get("n3", "/api/ips?node=n2").findValuesAsString("service"))
         .containsExactly("near", "far");
-    assertThat(get("n3", "/api/ips?problem=true").findValuesAsText("service"))
+    assertThat(get("n3", "/api/ips?problem=true").findValuesAsString("service"))
         .containsExactly("pinned", "lonely");
-    assertThat(verdict("n3").findValuesAsText("cause")).startsWith("ip_unannounced", "node_down");
+    assertThat(verdict("n3").findValuesAsString("cause")).startsWith("ip_unannounced", "node_down");
 
     speakers.signal("n2", Posix.SIGKILL);
     await("n2 has left", () -> get("n3", "/api/cluster").path("members").asInt() == 1);
@@ -82,9 +83,9 @@ class OverviewIT extends BgpCase {
         .valueStream()
         .anyMatch(
             each ->
-                each.path("cause").asText().equals("DEATH")
-                    && each.path("from").asText().equals("n1")
-                    && each.path("to").asText().equals("n2")
+                each.path("cause").asString().equals("DEATH")
+                    && each.path("from").asString().equals("n1")
+                    && each.path("to").asString().equals("n2")
                     && each.path("totalMillis").asDouble() > 0);
   }
 
@@ -105,7 +106,7 @@ class OverviewIT extends BgpCase {
   private JsonNode get(String node, String route) {
     try {
       return JSON.readTree(Ledger.page(lab.network().node(node), route));
-    } catch (IOException | LabException _) {
+    } catch (JacksonException | LabException _) {
       return JSON.missingNode();
     }
   }

@@ -1,8 +1,5 @@
 package dev.starling.chaos.bgp;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Plan;
 import java.io.IOException;
@@ -13,6 +10,9 @@ import java.util.List;
 import java.util.Set;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One entry of bgp-setting-cases.yaml, for the node {@code n<host>}. */
 record SettingCase(String name, int number, int host, JsonNode spec) {
@@ -73,7 +73,7 @@ record SettingCase(String name, int number, int host, JsonNode spec) {
   }
 
   List<String> lines(String field) {
-    return spec.path(field).valueStream().map(each -> fill(each.asText())).toList();
+    return spec.path(field).valueStream().map(each -> fill(each.asString())).toList();
   }
 
   /** Adds the case to a settings file. */
@@ -150,18 +150,14 @@ record SettingCase(String name, int number, int host, JsonNode spec) {
     }
     if (spec.has("bfdPeer")) {
       text.append("bfd\npeer $NODE ")
-          .append(spec.path("bfdPeer").asText())
+          .append(spec.path("bfdPeer").asString())
           .append("\nexit\nexit\n");
     }
     return fill(text.toString());
   }
 
   private ObjectNode section(String field) {
-    try {
-      return (ObjectNode) JSON.readTree(spec.has(field) ? fill(spec.path(field).toString()) : "{}");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return (ObjectNode) JSON.readTree(spec.has(field) ? fill(spec.path(field).toString()) : "{}");
   }
 
   private String fill(String text) {

@@ -2,12 +2,12 @@ package dev.starling.chaos.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.speaker.config.Settings;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class SettingCasesTest {
   /** These choose a node's peers or its backend on Kubernetes, and are no settings of FRR. */

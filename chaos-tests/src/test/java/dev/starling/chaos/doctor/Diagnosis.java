@@ -2,18 +2,16 @@ package dev.starling.chaos.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.netns.Command;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** One run of {@code starling doctor --json}. */
 public record Diagnosis(int exitCode, JsonNode json) {
@@ -30,12 +28,8 @@ public record Diagnosis(int exitCode, JsonNode json) {
     words.addAll(List.of(more));
     List<String> lines = Command.run(words).lines().toList();
     assertThat(lines).as("one JSON object, and nothing on standard error").hasSize(2);
-    try {
-      int code = Integer.parseInt(lines.getLast().substring("exit ".length()));
-      return new Diagnosis(code, new ObjectMapper().readTree(lines.getFirst()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    int code = Integer.parseInt(lines.getLast().substring("exit ".length()));
+    return new Diagnosis(code, new ObjectMapper().readTree(lines.getFirst()));
   }
 
   private Stream<JsonNode> findings() {
@@ -46,12 +40,12 @@ public record Diagnosis(int exitCode, JsonNode json) {
   public String has(String check, String level, String... words) {
     Optional<JsonNode> found =
         findings()
-            .filter(each -> each.path("check").asText().equals(check))
-            .filter(each -> each.path("level").asText().equals(level))
-            .filter(each -> Stream.of(words).allMatch(each.path("message").asText()::contains))
+            .filter(each -> each.path("check").asString().equals(check))
+            .filter(each -> each.path("level").asString().equals(level))
+            .filter(each -> Stream.of(words).allMatch(each.path("message").asString()::contains))
             .findFirst();
     assertThat(found).as("%s %s %s in %s", check, level, List.of(words), this).isPresent();
-    return found.orElseThrow().path("command").asText("");
+    return found.orElseThrow().path("command").asString("");
   }
 
   /** Asserts that each of these checks has only passes. */
@@ -59,8 +53,8 @@ public record Diagnosis(int exitCode, JsonNode json) {
     for (String check : checks) {
       assertThat(
               findings()
-                  .filter(each -> each.path("check").asText().equals(check))
-                  .map(each -> each.path("level").asText()))
+                  .filter(each -> each.path("check").asString().equals(check))
+                  .map(each -> each.path("level").asString()))
           .as("%s in %s", check, this)
           .containsOnly("pass");
     }
@@ -69,8 +63,8 @@ public record Diagnosis(int exitCode, JsonNode json) {
   /** Returns the warnings and failures, except for the CPU, which parallel tests compete for. */
   public List<String> complaints() {
     return findings()
-        .filter(each -> each.hasNonNull("remedy") && !each.path("check").asText().equals("cpu"))
-        .map(each -> each.path("message").asText())
+        .filter(each -> each.hasNonNull("remedy") && !each.path("check").asString().equals("cpu"))
+        .map(each -> each.path("message").asString())
         .toList();
   }
 

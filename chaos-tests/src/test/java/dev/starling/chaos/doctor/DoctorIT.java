@@ -2,7 +2,6 @@ package dev.starling.chaos.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -32,6 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /** Makes each mistake on real namespaces, reads the doctor's finding, and runs the printed fix. */
 @Steps
@@ -285,7 +286,7 @@ final class DoctorIT {
     try {
       String page = Ledger.page(lab, node, "/api/cluster");
       return new ObjectMapper().readTree(page).path("verdict").toString();
-    } catch (IOException | LabException | UncheckedIOException e) {
+    } catch (JacksonException | LabException | UncheckedIOException e) {
       return e.toString();
     }
   }

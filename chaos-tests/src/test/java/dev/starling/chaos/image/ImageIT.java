@@ -3,8 +3,6 @@ package dev.starling.chaos.image;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Processes;
 import dev.starling.chaos.kube.lab.KubeLabSetup;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What bin/image makes: built twice, the second time without the AOT cache. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -165,7 +165,7 @@ class ImageIT {
   @Test
   void itListsWhatItIsMadeOf() throws IOException {
     JsonNode bom = new ObjectMapper().readTree(root.resolve("opt/starling/sbom.cdx.json").toFile());
-    assertThat(bom.path("bomFormat").asText()).isEqualTo("CycloneDX");
+    assertThat(bom.path("bomFormat").asString()).isEqualTo("CycloneDX");
     Set<String> parts = new TreeSet<>();
     parts.add(fileOf(bom.path("metadata").path("component")));
     bom.path("components").forEach(part -> parts.add(fileOf(part)));
@@ -184,9 +184,9 @@ class ImageIT {
 
   @Test
   void containerdFindsItUnderItsFullName() {
-    assertThat(image.descriptor().path("annotations").path("io.containerd.image.name").asText())
+    assertThat(image.descriptor().path("annotations").path("io.containerd.image.name").asString())
         .isEqualTo("localhost/starling:dev");
-    assertThat(image.descriptor().path("platform").path("os").asText()).isEqualTo("linux");
+    assertThat(image.descriptor().path("platform").path("os").asString()).isEqualTo("linux");
   }
 
   /** Everything that is no link and no folder. */
@@ -230,12 +230,12 @@ class ImageIT {
   }
 
   private static boolean has(LogEvent event, String field, String value) {
-    return event.fields().path(field).asText().equals(value);
+    return event.fields().path(field).asString().equals(value);
   }
 
   /** The name of a jar that a component of the list may be, or of a package with its version. */
   private static String fileOf(JsonNode component) {
-    String name = component.path("name").asText() + "-" + component.path("version").asText();
-    return component.path("purl").asText().startsWith("pkg:maven/") ? name + ".jar" : name;
+    String name = component.path("name").asString() + "-" + component.path("version").asString();
+    return component.path("purl").asString().startsWith("pkg:maven/") ? name + ".jar" : name;
   }
 }

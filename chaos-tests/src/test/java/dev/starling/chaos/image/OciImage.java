@@ -1,7 +1,5 @@
 package dev.starling.chaos.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.netns.Command;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * An image of one platform, read from a tar in OCI layout.
@@ -44,14 +44,14 @@ record OciImage(Path layout, JsonNode descriptor, JsonNode configuration, List<P
   /** The digests of the unpacked layers, as the configuration has them. */
   List<String> layerIds() {
     List<String> ids = new ArrayList<>();
-    configuration.path("rootfs").path("diff_ids").forEach(id -> ids.add(id.asText()));
+    configuration.path("rootfs").path("diff_ids").forEach(id -> ids.add(id.asString()));
     return ids;
   }
 
   /** A list of the part of the configuration that says how it is run. */
   List<String> texts(String field) {
     List<String> texts = new ArrayList<>();
-    configuration.path("config").path(field).forEach(text -> texts.add(text.asText()));
+    configuration.path("config").path(field).forEach(text -> texts.add(text.asString()));
     return texts;
   }
 
@@ -86,7 +86,7 @@ record OciImage(Path layout, JsonNode descriptor, JsonNode configuration, List<P
   }
 
   private static Path blob(Path layout, JsonNode descriptor) throws IOException {
-    String digest = descriptor.path("digest").asText();
+    String digest = descriptor.path("digest").asString();
     Path file = layout.resolve("blobs").resolve(digest.replace(':', '/'));
     MessageDigest sha256 = sha256();
     long bytes = Files.copy(file, new DigestOut(sha256));

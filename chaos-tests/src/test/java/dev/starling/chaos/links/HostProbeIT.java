@@ -94,7 +94,7 @@ class HostProbeIT extends ServedCase {
             others(owner).stream()
                 .flatMap(node -> watch.events(node).stream())
                 .filter(event -> event.name().equals("host-silent"))
-                .anyMatch(event -> event.fields().path("node").asText().equals(owner)),
+                .anyMatch(event -> event.fields().path("node").asString().equals(owner)),
         () -> Ledger.page(lab, heir, "/status"));
   }
 }

@@ -199,7 +199,7 @@ class ManagedAddressIT extends ServedCase {
           SOON,
           () ->
               watch.events(owner).stream()
-                  .anyMatch(it -> it.fields().path("to").asText().equals("DRAINING")),
+                  .anyMatch(it -> it.fields().path("to").asString().equals("DRAINING")),
           speaker(owner).log()::lastLines);
       speaker(owner).signal(Posix.SIGSTOP);
       speaker(third).signal(Posix.SIGCONT);

@@ -2,7 +2,6 @@ package dev.starling.chaos.links;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.Steadiness;
@@ -15,7 +14,6 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.RequestClient;
 import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import tools.jackson.databind.ObjectMapper;
 
 /** A lab whose nodes serve TCP, with checks of what a client and an operator see. */
 abstract class ServedCase extends ChaosCase {
@@ -77,17 +76,13 @@ abstract class ServedCase extends ChaosCase {
   }
 
   final Optional<String> problem(String node, String cause) {
-    try {
-      return new ObjectMapper()
-          .readTree(Ledger.page(lab, node, "/status"))
-          .path("problems")
-          .valueStream()
-          .filter(each -> each.path("cause").asText().equals(cause))
-          .map(each -> each.path("message").asText())
-          .findFirst();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new ObjectMapper()
+        .readTree(Ledger.page(lab, node, "/status"))
+        .path("problems")
+        .valueStream()
+        .filter(each -> each.path("cause").asString().equals(cause))
+        .map(each -> each.path("message").asString())
+        .findFirst();
   }
 
   /** Removes the addresses of the service card, as the end of a lease does. */

@@ -193,7 +193,7 @@ abstract class StallCase extends ServedCase {
     return others(owner).stream()
         .flatMap(node -> watch.events(node).stream())
         .filter(event -> event.name().equals(name))
-        .filter(event -> event.fields().path("node").asText().equals(owner));
+        .filter(event -> event.fields().path("node").asString().equals(owner));
   }
 
   /** The owner renews its addresses, which the kernel reports like an addition. */

@@ -1,7 +1,5 @@
 package dev.starling.chaos.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +10,8 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The queries of the shipped dashboard. */
 final class Dashboard {
@@ -48,14 +48,14 @@ final class Dashboard {
     List<Query> queries = new ArrayList<>();
     String row = "";
     for (JsonNode panel : json.path("panels")) {
-      String title = panel.path("title").asText();
-      row = panel.path("type").asText().equals("row") ? title : row;
+      String title = panel.path("title").asString();
+      row = panel.path("type").asString().equals("row") ? title : row;
       for (JsonNode target : panel.path("targets")) {
         queries.add(query(row, title, target));
       }
     }
     for (JsonNode annotation : json.at("/annotations/list")) {
-      queries.add(query("", annotation.path("name").asText(), annotation));
+      queries.add(query("", annotation.path("name").asString(), annotation));
     }
     return queries;
   }
@@ -84,11 +84,11 @@ final class Dashboard {
   }
 
   private static Query query(String row, String title, JsonNode target) {
-    String legend = target.path("legendFormat").asText();
+    String legend = target.path("legendFormat").asString();
     return new Query(
         row,
         title,
-        target.path("expr").asText(),
+        target.path("expr").asString(),
         target.path("instant").asBoolean(),
         LEGEND.matcher(legend).results().map(label -> label.group(1)).toList());
   }

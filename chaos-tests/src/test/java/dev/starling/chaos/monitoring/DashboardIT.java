@@ -3,7 +3,6 @@ package dev.starling.chaos.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.bgp.BgpLab;
 import dev.starling.chaos.monitoring.Dashboard.Query;
 import dev.starling.chaos.monitoring.Prometheus.Series;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The dashboard's queries on a real Prometheus. While it scraped, n3 restarted and failed its
@@ -170,7 +170,7 @@ final class DashboardIT {
             .eventsSince(monitored.speakers.speaker("n2").startedNanos())
             .stream()
             .filter(event -> event.name().equals("failover"))
-            .filter(event -> event.fields().path("cause").asText().equalsIgnoreCase("death"))
+            .filter(event -> event.fields().path("cause").asString().equalsIgnoreCase("death"))
             .map(event -> event.fields().path("firstFrameMillis").asDouble() / 1000)
             .toList();
     assertThat(logged).as(this::speakerEvents).hasSize(1);
@@ -247,12 +247,12 @@ final class DashboardIT {
   private Map<String, List<String>> options(Group group) {
     Map<String, List<String>> options = new TreeMap<>();
     for (JsonNode variable : dashboard.json().at("/templating/list")) {
-      if (variable.path("type").asText().equals("query")) {
-        String query = Dashboard.interpolate(variable.path("query").asText(), variables(group));
+      if (variable.path("type").asString().equals("query")) {
+        String query = Dashboard.interpolate(variable.path("query").asString(), variables(group));
         Matcher call = LABEL_VALUES.matcher(query);
         assertThat(call.matches()).as(query).isTrue();
         options.put(
-            variable.path("name").asText(), prometheus.labelValues(call.group(1), call.group(2)));
+            variable.path("name").asString(), prometheus.labelValues(call.group(1), call.group(2)));
       }
     }
     return options;

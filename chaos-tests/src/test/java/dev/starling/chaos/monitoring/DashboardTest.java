@@ -2,7 +2,6 @@ package dev.starling.chaos.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.Needs;
 import dev.starling.speaker.serve.metrics.Metric;
 import dev.starling.speaker.serve.metrics.Metrics;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The dashboard and the monitoring page, as far as they can be checked without Prometheus. */
 final class DashboardTest {
@@ -54,7 +54,7 @@ final class DashboardTest {
     }
     assertThat(dashboard.json().findValues("datasource"))
         .isNotEmpty()
-        .allMatch(source -> source.path("uid").asText().equals("$datasource"));
+        .allMatch(source -> source.path("uid").asString().equals("$datasource"));
   }
 
   /** This metric has a series for each node and IP. */
@@ -68,10 +68,10 @@ final class DashboardTest {
   @Test
   void aNumberIsEitherCurrentOrASumOfEvents() {
     for (JsonNode panel : dashboard.json().path("panels")) {
-      if (Set.of("stat", "table").contains(panel.path("type").asText())) {
-        boolean isSum = panel.at("/options/reduceOptions/calcs/0").asText().equals("sum");
+      if (Set.of("stat", "table").contains(panel.path("type").asString())) {
+        boolean isSum = panel.at("/options/reduceOptions/calcs/0").asString().equals("sum");
         assertThat(panel.path("targets"))
-            .as(panel.path("title").asText())
+            .as(panel.path("title").asString())
             .isNotEmpty()
             .allMatch(target -> target.path("instant").asBoolean() != isSum);
       }
@@ -89,7 +89,7 @@ final class DashboardTest {
       for (int cell = 0; cell < width * at.path("h").asInt(); cell++) {
         var place =
             List.of(at.path("x").asInt() + cell % width, at.path("y").asInt() + cell / width);
-        assertThat(taken.add(place)).as(panel.path("title").asText()).isTrue();
+        assertThat(taken.add(place)).as(panel.path("title").asString()).isTrue();
       }
     }
     assertThat(panels).extracting(panel -> panel.path("id").asInt()).doesNotHaveDuplicates();

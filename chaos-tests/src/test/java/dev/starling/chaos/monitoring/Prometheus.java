@@ -2,8 +2,6 @@ package dev.starling.chaos.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
@@ -18,6 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A client of the Prometheus server on the loopback of a namespace. */
 record Prometheus(Namespace namespace) {
@@ -65,7 +66,7 @@ record Prometheus(Namespace namespace) {
   List<String> labelValues(String selector, String label) {
     List<String> values = new ArrayList<>();
     get("label/" + label + "/values?match%5B%5D=" + encode(selector))
-        .forEach(value -> values.add(value.asText()));
+        .forEach(value -> values.add(value.asString()));
     return values;
   }
 
@@ -76,12 +77,12 @@ record Prometheus(Namespace namespace) {
       result
           .path("metric")
           .properties()
-          .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
+          .forEach(label -> labels.put(label.getKey(), label.getValue().asString()));
       List<Double> values = new ArrayList<>();
       Iterable<JsonNode> points =
           result.has("value") ? List.of(result.path("value")) : result.path("values");
       for (JsonNode point : points) {
-        String value = point.path(1).asText();
+        String value = point.path(1).asString();
         if (!value.equals("NaN") && !value.endsWith("Inf")) {
           values.add(Double.valueOf(value));
         }
@@ -95,7 +96,7 @@ record Prometheus(Namespace namespace) {
 
   private JsonNode get(String request) {
     JsonNode answer = namespace.call(() -> read(request));
-    if (!answer.path("status").asText().equals("success")) {
+    if (!answer.path("status").asString().equals("success")) {
       throw new LabException(answer + " for " + request);
     }
     return answer.path("data");
@@ -111,6 +112,8 @@ record Prometheus(Namespace namespace) {
             ? connection.getInputStream()
             : connection.getErrorStream()) {
       return JSON.readTree(body);
+    } catch (JacksonException e) {
+      throw new IOException("the answer is not JSON", e);
     } finally {
       connection.disconnect();
     }

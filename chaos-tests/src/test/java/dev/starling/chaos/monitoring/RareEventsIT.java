@@ -1,6 +1,5 @@
 package dev.starling.chaos.monitoring;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.netns.Command;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Prometheus' engine counts failovers in series that {@code increase} gets wrong. */
 @Tag("status")

@@ -1,8 +1,5 @@
 package dev.starling.chaos.packages;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Processes;
 import java.io.IOException;
@@ -14,6 +11,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prometheus' own engine evaluates the alert rules on the series in {@code alert-cases.yaml}. */
 @Tag("packages")

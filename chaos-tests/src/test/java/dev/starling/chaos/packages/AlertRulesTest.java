@@ -2,7 +2,6 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.ipam.model.Finding;
 import dev.starling.membership.DropReason;
 import dev.starling.speaker.core.FlightRecord;
@@ -25,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The alert rules speak of metrics and of values that there are. */
 final class AlertRulesTest {
@@ -45,7 +45,7 @@ final class AlertRulesTest {
   @Test
   void everyMetricAndLabelOfARuleExists() throws IOException {
     for (JsonNode rule : rules()) {
-      Matcher metrics = METRIC.matcher(rule.path("expr").asText());
+      Matcher metrics = METRIC.matcher(rule.path("expr").asString());
       while (metrics.find()) {
         Metric metric = metric(metrics.group(1));
         Matcher labels = MATCHER.matcher(metrics.group(2) == null ? "" : metrics.group(2));
@@ -64,12 +64,12 @@ final class AlertRulesTest {
     List<JsonNode> rules = rules();
 
     assertThat(rules).hasSizeGreaterThan(10);
-    assertThat(rules.stream().map(rule -> rule.path("alert").asText())).doesNotHaveDuplicates();
+    assertThat(rules.stream().map(rule -> rule.path("alert").asString())).doesNotHaveDuplicates();
     for (JsonNode rule : rules) {
-      assertThat(rule.path("alert").asText()).startsWith("Starling");
-      assertThat(rule.at("/labels/severity").asText()).isIn("critical", "warning");
-      assertThat(rule.at("/annotations/summary").asText()).isNotBlank();
-      assertThat(rule.at("/annotations/description").asText()).isNotBlank();
+      assertThat(rule.path("alert").asString()).startsWith("Starling");
+      assertThat(rule.at("/labels/severity").asString()).isIn("critical", "warning");
+      assertThat(rule.at("/annotations/summary").asString()).isNotBlank();
+      assertThat(rule.at("/annotations/description").asString()).isNotBlank();
     }
   }
 
@@ -83,24 +83,24 @@ final class AlertRulesTest {
             .map(heading -> heading.group(1))
             .toList();
 
-    assertThat(rules().stream().map(rule -> rule.path("alert").asText()))
+    assertThat(rules().stream().map(rule -> rule.path("alert").asString()))
         .containsExactlyInAnyOrderElementsOf(sections);
     for (JsonNode rule : rules()) {
-      assertThat(rule.at("/annotations/runbook_url").asText())
-          .isEqualTo(page + "#" + rule.path("alert").asText().toLowerCase(Locale.ROOT));
+      assertThat(rule.at("/annotations/runbook_url").asString())
+          .isEqualTo(page + "#" + rule.path("alert").asString().toLowerCase(Locale.ROOT));
     }
   }
 
   /** {@link AlertRulesIT} runs the cases. */
   @Test
   void everyRuleHasACaseInWhichItFiresAndThenClears() throws IOException {
-    List<String> alerts = rules().stream().map(rule -> rule.path("alert").asText()).toList();
+    List<String> alerts = rules().stream().map(rule -> rule.path("alert").asString()).toList();
     Set<String> covered = new TreeSet<>();
     for (JsonNode test : PackageFiles.documents(CASES).getFirst().path("tests")) {
       Map<String, Integer> firedAt = new HashMap<>();
       for (JsonNode check : test.path("alert_rule_test")) {
-        String alert = check.path("alertname").asText();
-        int minute = Integer.parseInt(check.path("eval_time").asText().replaceFirst("m$", ""));
+        String alert = check.path("alertname").asString();
+        int minute = Integer.parseInt(check.path("eval_time").asString().replaceFirst("m$", ""));
         // promtool finds no alerts for a misspelt name either.
         assertThat(alerts).contains(alert);
         if (!check.path("exp_alerts").isEmpty()) {
@@ -121,19 +121,19 @@ final class AlertRulesTest {
         PackageFiles.documents(FOLDER.resolve("kustomization.yaml"))
             .getFirst()
             .at("/labels/0/pairs/app.kubernetes.io~1name")
-            .asText();
+            .asString();
     JsonNode wanted = monitor.at("/spec/selector/matchLabels");
 
-    assertThat(wanted.path("app.kubernetes.io/name").asText()).isEqualTo(name);
+    assertThat(wanted.path("app.kubernetes.io/name").asString()).isEqualTo(name);
     assertThat(wanted.path("app.kubernetes.io/component"))
         .isEqualTo(service.at("/metadata/labels/app.kubernetes.io~1component"));
     assertThat(monitor.at("/spec/endpoints/0/port")).isEqualTo(service.at("/spec/ports/0/name"));
-    assertThat(rules().stream().map(rule -> rule.path("expr").asText()))
+    assertThat(rules().stream().map(rule -> rule.path("expr").asString()))
         .filteredOn(expression -> expression.contains("job="))
         .isNotEmpty()
         .allMatch(
             expression ->
-                expression.contains("job=\"" + service.at("/metadata/name").asText() + "\""));
+                expression.contains("job=\"" + service.at("/metadata/name").asString() + "\""));
   }
 
   static List<JsonNode> rules() throws IOException {

@@ -2,8 +2,6 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What Helm renders from the chart, without a cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -137,14 +137,14 @@ final class ChartIT {
         .contains("secret: metallb-memberlist", "loadBalancerClass: example.com/lan")
         .contains("192.0.2.100-192.0.2.120", "name: default", "name: routed");
     JsonNode pod = PackageFiles.only(objects, "DaemonSet").at("/spec/template/spec");
-    assertThat(pod.at("/containers/0/image").asText())
+    assertThat(pod.at("/containers/0/image").asString())
         .isEqualTo("images.example.com/starling:1.10");
-    assertThat(pod.at("/containers/0/resources/limits/memory").asText()).isEqualTo("768Mi");
-    assertThat(pod.at("/containers/1/resources/requests/memory").asText()).isEqualTo("99Mi");
-    assertThat(pod.at("/imagePullSecrets/0/name").asText()).isEqualTo("login");
-    assertThat(pod.at("/nodeSelector/edge").asText()).isEqualTo("yes");
+    assertThat(pod.at("/containers/0/resources/limits/memory").asString()).isEqualTo("768Mi");
+    assertThat(pod.at("/containers/1/resources/requests/memory").asString()).isEqualTo("99Mi");
+    assertThat(pod.at("/imagePullSecrets/0/name").asString()).isEqualTo("login");
+    assertThat(pod.at("/nodeSelector/edge").asString()).isEqualTo("yes");
     assertThat(pod.path("tolerations")).hasSize(1);
-    assertThat(pod.findPath("secretName").asText()).isEqualTo("metallb-memberlist");
+    assertThat(pod.findPath("secretName").asString()).isEqualTo("metallb-memberlist");
     assertThat(PackageFiles.ports(pod.at("/containers/0")))
         .isEqualTo(Map.of("gossip", "7947 7947", "pages", "7474 7474"));
     assertThat(PackageFiles.variables(objects))
@@ -282,7 +282,7 @@ final class ChartIT {
         comparable(render(helm4, "{monitoring: {enabled: true, runbookUrl: '" + url + "'}}"));
 
     JsonNode rules = Objects.requireNonNull(objects.get("PrometheusRule starling-speaker"));
-    assertThat(rules.findValuesAsText("runbook_url"))
+    assertThat(rules.findValuesAsString("runbook_url"))
         .hasSameSizeAs(AlertRulesTest.rules())
         .allMatch(it -> it.startsWith(url + "#starling"));
   }
@@ -377,9 +377,7 @@ final class ChartIT {
     }
     String page = Files.readString(KubernetesPages.REFERENCE);
     JsonNode values = PackageFiles.documents(Helm.CHART.resolve("values.yaml")).getFirst();
-    values
-        .fieldNames()
-        .forEachRemaining(key -> assertThat(page).containsPattern("`" + key + "[`.]"));
+    values.propertyNames().forEach(key -> assertThat(page).containsPattern("`" + key + "[`.]"));
     List<String> examples =
         Blocks.of(KubernetesPages.REFERENCE, "yaml").stream()
             .filter(block -> block.startsWith("# values.yaml"))
@@ -391,7 +389,7 @@ final class ChartIT {
   }
 
   private String digest(String values) throws IOException {
-    return PackageFiles.only(render(helm4, values), "DaemonSet").findPath(DIGEST).asText();
+    return PackageFiles.only(render(helm4, values), "DaemonSet").findPath(DIGEST).asString();
   }
 
   private Outcome attempt(Helm helm, String values) throws IOException {
@@ -410,10 +408,10 @@ final class ChartIT {
   private static Map<String, JsonNode> comparable(List<JsonNode> objects) {
     Map<String, JsonNode> byName = new TreeMap<>();
     for (JsonNode object : objects) {
-      String kind = object.path("kind").asText();
+      String kind = object.path("kind").asString();
       switch (kind) {
         case "ConfigMap" -> {
-          String text = object.at("/data/starling.yaml").asText();
+          String text = object.at("/data/starling.yaml").asString();
           if (!text.isEmpty()) {
             object
                 .withObject("/data")
@@ -435,7 +433,7 @@ final class ChartIT {
         default -> {}
       }
       if (!kind.equals("Namespace")) {
-        byName.put(kind + " " + object.at("/metadata/name").asText(), object);
+        byName.put(kind + " " + object.at("/metadata/name").asString(), object);
       }
     }
     return byName;
@@ -453,6 +451,6 @@ final class ChartIT {
   private static void keyByName(ObjectNode parent, String list) {
     JsonNode elements = parent.path(list);
     ObjectNode byName = parent.putObject(list);
-    elements.forEach(element -> byName.set(element.path("name").asText(), element));
+    elements.forEach(element -> byName.set(element.path("name").asString(), element));
   }
 }

@@ -2,7 +2,6 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.Outcome;
 import dev.starling.chaos.netns.Command;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The values that most charts have, rendered without a cluster as Argo CD does. */
 @Tag("packages")
@@ -61,10 +61,10 @@ final class ChartValuesIT {
     assertThat(PackageFiles.only(objects, "PrometheusRule").toString()).contains("edge-metrics");
     for (JsonNode object : objects) {
       JsonNode metadata = object.path("metadata");
-      assertThat(metadata.path("name").asText()).matches("edge.*|memberlist");
-      assertThat(object.findValuesAsText("namespace")).isSubsetOf("network");
-      assertThat(metadata.at("/labels/cost-centre").textValue()).isEqualTo("12000000");
-      assertThat(metadata.findPath("argocd.argoproj.io/sync-wave").textValue()).isEqualTo("-5");
+      assertThat(metadata.path("name").asString()).matches("edge.*|memberlist");
+      assertThat(object.findValuesAsString("namespace")).isSubsetOf("network");
+      assertThat(metadata.at("/labels/cost-centre").stringValue()).isEqualTo("12000000");
+      assertThat(metadata.findPath("argocd.argoproj.io/sync-wave").stringValue()).isEqualTo("-5");
     }
   }
 
@@ -74,19 +74,19 @@ final class ChartValuesIT {
 
     JsonNode spec = PackageFiles.only(objects, "DaemonSet").path("spec");
     assertThat(spec.at("/selector/matchLabels")).hasSize(2);
-    assertThat(spec.findPath("maxUnavailable").asText()).isEqualTo("10%");
-    assertThat(spec.findPath("team").asText()).isEqualTo("edge");
-    assertThat(spec.findPath("sidecar.istio.io/inject").textValue()).isEqualTo("false");
-    assertThat(spec.findPath("example.com/note").asText()).isEqualTo("two: lines\n---\n");
-    assertThat(spec.findPath("hostPath").path("path").asText()).isEqualTo("/var/lib/starling");
+    assertThat(spec.findPath("maxUnavailable").asString()).isEqualTo("10%");
+    assertThat(spec.findPath("team").asString()).isEqualTo("edge");
+    assertThat(spec.findPath("sidecar.istio.io/inject").stringValue()).isEqualTo("false");
+    assertThat(spec.findPath("example.com/note").asString()).isEqualTo("two: lines\n---\n");
+    assertThat(spec.findPath("hostPath").path("path").asString()).isEqualTo("/var/lib/starling");
     JsonNode speaker = spec.at("/template/spec/containers/0");
-    assertThat(speaker.findValuesAsText("mountPath")).contains("/state");
+    assertThat(speaker.findValuesAsString("mountPath")).contains("/state");
     assertThat(PackageFiles.texts(speaker.path("args"))).endsWith("--log-level", "debug");
     assertThat(objects.toString()).contains("ignoreExcludeLabel: true");
     JsonNode endpoint = PackageFiles.only(objects, "ServiceMonitor").at("/spec/endpoints/0");
-    assertThat(endpoint.path("interval").asText()).isEqualTo("1m");
-    assertThat(endpoint.findValuesAsText("targetLabel")).containsExactly("node", "site");
-    assertThat(endpoint.at("/metricRelabelings/0/regex").asText()).isEqualTo("pod");
+    assertThat(endpoint.path("interval").asString()).isEqualTo("1m");
+    assertThat(endpoint.findValuesAsString("targetLabel")).containsExactly("node", "site");
+    assertThat(endpoint.at("/metricRelabelings/0/regex").asString()).isEqualTo("pod");
   }
 
   @ParameterizedTest
@@ -105,7 +105,7 @@ final class ChartValuesIT {
     List<JsonNode> objects =
         render("--set=global.imageRegistry=" + registry + ",image." + image.replace("SUM", sum));
 
-    assertThat(PackageFiles.only(objects, "DaemonSet").findValuesAsText("image"))
+    assertThat(PackageFiles.only(objects, "DaemonSet").findValuesAsString("image"))
         .containsExactly(whole.replace("SUM", sum));
   }
 
@@ -114,7 +114,7 @@ final class ChartValuesIT {
     String text = PackageFiles.settings(render("--set=spread=even,loadBalancerClasses={,a/b}"));
 
     JsonNode settings = PackageFiles.documents(text).getFirst();
-    assertThat(settings.path("spread").asText()).isEqualTo("even");
+    assertThat(settings.path("spread").asString()).isEqualTo("even");
     assertThat(PackageFiles.texts(settings.at("/kubernetes/loadBalancerClasses")))
         .containsExactly("", "a/b");
   }
@@ -127,9 +127,9 @@ final class ChartValuesIT {
             "--set-json=global.imagePullSecrets=[\"a\", \"b\", {\"name\": \"c\"}]");
 
     JsonNode daemonSet = PackageFiles.only(objects, "DaemonSet");
-    assertThat(daemonSet.findValuesAsText("image"))
+    assertThat(daemonSet.findValuesAsString("image"))
         .containsExactly("m.example/starling:dev", "m.example/starling-frr:dev");
-    assertThat(daemonSet.findPath("imagePullSecrets").findValuesAsText("name"))
+    assertThat(daemonSet.findPath("imagePullSecrets").findValuesAsString("name"))
         .containsExactly("a", "b", "c");
   }
 

@@ -2,7 +2,6 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The kustomize components combine, and none replaces the user's settings file. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -105,13 +105,13 @@ final class ComponentsIT {
             .as("%s in %s", component, components)
             .containsAll(
                 alone.getOrDefault(component, List.of()).stream()
-                    .filter(object -> !object.path("kind").asText().equals("DaemonSet"))
+                    .filter(object -> !object.path("kind").asString().equals("DaemonSet"))
                     .toList());
       }
       assertThat(PackageFiles.variables(objects)).as("%s", components).isEqualTo(variables);
       assertThat(settingsOf(objects)).as("%s", components).isEqualTo(SETTINGS);
       assertThat(objects)
-          .flatMap(object -> object.path("subjects").findValuesAsText("namespace"))
+          .flatMap(object -> object.path("subjects").findValuesAsString("namespace"))
           .containsOnly("mine");
     }
   }

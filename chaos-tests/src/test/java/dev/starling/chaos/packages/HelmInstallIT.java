@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.Images;
 import dev.starling.chaos.kube.KubeCluster;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The README's commands with a registry, Helm and Pods, the plugin, an upgrade and the removal. */
 @Tag("packages")
@@ -162,7 +162,8 @@ final class HelmInstallIT {
     new UserShell(clone).program("lab/kubectl-starling", "exec '" + plugin + "' \"$@\"");
     run("kubectl create service loadbalancer idle --tcp=80");
 
-    String owner = JSON.readTree(ask("why default/web --json", 0, IP)).at("/ips/0/owner").asText();
+    String owner =
+        JSON.readTree(ask("why default/web --json", 0, IP)).at("/ips/0/owner").asString();
     String other = owner.equals("n1") ? "n2" : "n1";
     ask("status --via " + other + " --node " + owner, 0, IP, "default/web");
     ask("simulate --down " + owner, 0, "1 would move", IP);
@@ -234,11 +235,12 @@ final class HelmInstallIT {
     assertThat(clone.resolve("page.html")).content().containsIgnoringCase("<!doctype html>");
     JsonNode overview = JSON.readTree(clone.resolve("cluster.json").toFile());
     assertThat(overview.at("/pools/0/assignedIPv4").asInt()).as("%s", overview).isOne();
-    assertThat(overview.at("/verdict/level").asText()).isIn("healthy", "warning");
+    assertThat(overview.at("/verdict/level").asString()).isIn("healthy", "warning");
     assertThat(overview.findValues("notes")).as("each default works here").isEmpty();
     // A busy machine does starve the speakers. Any other finding is a false alarm.
     assertThat(overview.at("/verdict/findings"))
-        .allSatisfy(finding -> assertThat(finding.path("cause").asText()).isEqualTo("cpu_starved"));
+        .allSatisfy(
+            finding -> assertThat(finding.path("cause").asString()).isEqualTo("cpu_starved"));
   }
 
   private void upgrade() throws IOException, InterruptedException {

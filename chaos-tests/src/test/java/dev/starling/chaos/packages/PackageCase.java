@@ -1,6 +1,5 @@
 package dev.starling.chaos.packages;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.doctor.Diagnosis;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.ControlPlaneSetup;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests of the packages on a real API server: one for the class, with the kinds of objects of

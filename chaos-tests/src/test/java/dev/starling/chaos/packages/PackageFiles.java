@@ -1,7 +1,5 @@
 package dev.starling.chaos.packages;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.netns.Command;
 import java.io.IOException;
@@ -15,6 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The files that a user of Kubernetes applies, as they are in the source tree. */
 final class PackageFiles {
@@ -75,7 +75,7 @@ final class PackageFiles {
   /** The only object of that kind; a fault of the test if there is none, or more. */
   static JsonNode only(List<JsonNode> objects, String kind) {
     List<JsonNode> found =
-        objects.stream().filter(each -> each.path("kind").asText().equals(kind)).toList();
+        objects.stream().filter(each -> each.path("kind").asString().equals(kind)).toList();
     if (found.size() != 1) {
       throw new AssertionError(found.size() + " objects of kind " + kind);
     }
@@ -86,15 +86,15 @@ final class PackageFiles {
   static String settings(List<JsonNode> objects) {
     List<JsonNode> named =
         objects.stream()
-            .filter(each -> each.at("/metadata/name").asText().equals("starling"))
+            .filter(each -> each.at("/metadata/name").asString().equals("starling"))
             .toList();
-    return only(named, "ConfigMap").at("/data/starling.yaml").asText();
+    return only(named, "ConfigMap").at("/data/starling.yaml").asString();
   }
 
   /** The texts of a list. */
   static List<String> texts(JsonNode list) {
     List<String> texts = new ArrayList<>();
-    list.forEach(each -> texts.add(each.asText()));
+    list.forEach(each -> texts.add(each.asString()));
     return texts;
   }
 
@@ -102,8 +102,8 @@ final class PackageFiles {
   static SortedMap<String, String> ports(JsonNode container) {
     SortedMap<String, String> ports = new TreeMap<>();
     for (JsonNode port : container.path("ports")) {
-      String both = port.path("containerPort").asText() + " " + port.path("hostPort").asText();
-      ports.put(port.path("name").asText(), both);
+      String both = port.path("containerPort").asString() + " " + port.path("hostPort").asString();
+      ports.put(port.path("name").asString(), both);
     }
     return ports;
   }
@@ -113,7 +113,7 @@ final class PackageFiles {
     SortedMap<String, String> variables = new TreeMap<>();
     for (JsonNode each : only(objects, "DaemonSet").at("/spec/template/spec/containers/0/env")) {
       if (each.has("value")) {
-        variables.put(each.path("name").asText(), each.path("value").asText());
+        variables.put(each.path("name").asString(), each.path("value").asString());
       }
     }
     return variables;

@@ -2,7 +2,6 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.Settings;
@@ -17,6 +16,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The files that a user applies agree with each other and with the speaker, without a server. */
 final class PackageFilesTest {
@@ -76,14 +76,14 @@ final class PackageFilesTest {
     JsonNode base =
         PackageFiles.documents(PackageFiles.BASE.resolve("kustomization.yaml")).getFirst();
     assertThat(base.has("images")).as("renamed twice, it has two names").isFalse();
-    assertThat(container().path("image").asText()).matches(FIXED_IMAGE);
+    assertThat(container().path("image").asString()).matches(FIXED_IMAGE);
     for (String manifest : List.of("starling.yaml", "starling-beside-metallb-controller.yaml")) {
       List<JsonNode> built =
           PackageFiles.documents(PackageFiles.HOME.resolve("manifests").resolve(manifest));
       assertThat(
               PackageFiles.only(built, "DaemonSet")
                   .at("/spec/template/spec/containers/0/image")
-                  .asText())
+                  .asString())
           .matches(FIXED_IMAGE);
     }
   }
@@ -99,7 +99,7 @@ final class PackageFilesTest {
             POD_SELECTOR.entrySet().stream()
                 .map(label -> label.getKey() + "=" + label.getValue())
                 .toList());
-    assertThat(volume("key").at("/secret/secretName").asText())
+    assertThat(volume("key").at("/secret/secretName").asString())
         .isEqualTo(defaultOf("kubernetes.secret"));
   }
 
@@ -108,7 +108,8 @@ final class PackageFilesTest {
     Map<String, String> told = new TreeMap<>();
     for (JsonNode variable : container().path("env")) {
       told.put(
-          variable.path("name").asText(), variable.at("/valueFrom/fieldRef/fieldPath").asText());
+          variable.path("name").asString(),
+          variable.at("/valueFrom/fieldRef/fieldPath").asString());
     }
     assertThat(told.remove("STARLING_RESTART_GRACE")).as("the same on each node").isEmpty();
     assertThat(told.remove("STARLING_BEST_EFFORT")).as("the same on each node").isEmpty();
@@ -123,8 +124,8 @@ final class PackageFilesTest {
     assertThat(mountPath("key")).isEqualTo("/etc/starling-key");
     assertThat(PackageFiles.texts(container().path("args")))
         .containsExactly("speaker", "--config", mountPath("config") + "/starling.yaml");
-    assertThat(volume("config").at("/configMap/name").asText()).isEqualTo("starling");
-    assertThat(volume("key").at("/secret/secretName").asText()).isEqualTo("memberlist");
+    assertThat(volume("config").at("/configMap/name").asString()).isEqualTo("starling");
+    assertThat(volume("key").at("/secret/secretName").asString()).isEqualTo("memberlist");
   }
 
   @Test
@@ -136,10 +137,11 @@ final class PackageFilesTest {
     for (Path file : files) {
       if (!file.startsWith(PackageFiles.HOME.resolve("manifests"))) {
         JsonNode configuration = PackageFiles.documents(file).getFirst();
-        assertThat(configuration.path("keyFile").asText())
-            .isEqualTo(mountPath("key") + "/" + volume("key").at("/secret/items/0/path").asText());
+        assertThat(configuration.path("keyFile").asString())
+            .isEqualTo(
+                mountPath("key") + "/" + volume("key").at("/secret/items/0/path").asString());
         // It cannot be added live: the page says to annotate and no more.
-        assertThat(configuration.at("/kubernetes/drainAnnotation").asText())
+        assertThat(configuration.at("/kubernetes/drainAnnotation").asString())
             .as("%s", file)
             .isEqualTo("starling.dev/drain");
         assertThat(ConfigFile.read(Files.readString(file), NODE).faults()).as("%s", file).isEmpty();
@@ -154,7 +156,7 @@ final class PackageFilesTest {
                 PackageFiles.overlay("beside-metallb-controller").resolve("starling.yaml"))
             .getFirst()
             .path("port")
-            .asText();
+            .asString();
     portsAre(container(), defaultOf("port"));
     portsAre(built("starling.yaml"), defaultOf("port"));
     portsAre(built("starling-beside-metallb-controller.yaml"), gossip);
@@ -162,7 +164,7 @@ final class PackageFilesTest {
         PackageFiles.documents(
                 PackageFiles.HOME.resolve("kustomize/components/monitoring/service.yaml"))
             .getFirst();
-    assertThat(service.at("/spec/ports/0/targetPort").asText()).isEqualTo("pages");
+    assertThat(service.at("/spec/ports/0/targetPort").asString()).isEqualTo("pages");
   }
 
   /** As the settings are, told to the scheduler, and those that the probes name. */
@@ -170,15 +172,15 @@ final class PackageFilesTest {
     JsonNode ports = container.path("ports");
     assertThat(ports).hasSize(2);
     for (String which : List.of("containerPort", "hostPort")) {
-      assertThat(named(ports, "gossip").path(which).asText()).isEqualTo(gossip);
-      assertThat(named(ports, "pages").path(which).asText()).isEqualTo(defaultOf("http.port"));
+      assertThat(named(ports, "gossip").path(which).asString()).isEqualTo(gossip);
+      assertThat(named(ports, "pages").path(which).asString()).isEqualTo(defaultOf("http.port"));
     }
-    assertThat(named(ports, "gossip").path("protocol").asText()).isEqualTo("UDP");
-    assertThat(named(ports, "pages").path("protocol").asText()).isEqualTo("TCP");
+    assertThat(named(ports, "gossip").path("protocol").asString()).isEqualTo("UDP");
+    assertThat(named(ports, "pages").path("protocol").asString()).isEqualTo("TCP");
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
       JsonNode get = container.path(probe).path("httpGet");
-      assertThat(get.path("port").asText()).isEqualTo("pages");
-      assertThat(get.path("host").asText()).isEqualTo(defaultOf("http.address"));
+      assertThat(get.path("port").asString()).isEqualTo("pages");
+      assertThat(get.path("host").asString()).isEqualTo(defaultOf("http.address"));
     }
   }
 
@@ -195,10 +197,10 @@ final class PackageFilesTest {
     assertThat(pod.path("terminationGracePeriodSeconds").asDouble())
         .isGreaterThan(SHUTDOWN_SECONDS_MAX);
     assertThat(container().at("/resources/limits").has("cpu")).isFalse();
-    assertThat(container().at("/resources/requests/cpu").asText())
+    assertThat(container().at("/resources/requests/cpu").asString())
         .as("a larger request preempts Pods on a full node")
         .isEqualTo("100m");
-    String limit = container().at("/resources/limits/memory").asText();
+    String limit = container().at("/resources/limits/memory").asString();
     assertThat(limit).endsWith("Mi");
     assertThat(Integer.parseInt(limit.substring(0, limit.length() - 2)))
         .isGreaterThan(MEBIBYTES_MAX * 3 / 2);
@@ -239,7 +241,7 @@ final class PackageFilesTest {
   }
 
   private static String mountPath(String name) throws IOException {
-    return named(container().path("volumeMounts"), name).path("mountPath").asText();
+    return named(container().path("volumeMounts"), name).path("mountPath").asString();
   }
 
   private static JsonNode volume(String name) throws IOException {
@@ -248,7 +250,7 @@ final class PackageFilesTest {
 
   private static JsonNode named(JsonNode list, String name) {
     for (JsonNode each : list) {
-      if (each.path("name").asText().equals(name)) {
+      if (each.path("name").asString().equals(name)) {
         return each;
       }
     }
@@ -257,7 +259,7 @@ final class PackageFilesTest {
 
   private static Map<String, String> texts(JsonNode object) {
     Map<String, String> texts = new TreeMap<>();
-    object.properties().forEach(entry -> texts.put(entry.getKey(), entry.getValue().asText()));
+    object.properties().forEach(entry -> texts.put(entry.getKey(), entry.getValue().asString()));
     return texts;
   }
 

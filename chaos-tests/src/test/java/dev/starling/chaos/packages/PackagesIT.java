@@ -2,8 +2,6 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.kube.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the Kubernetes pages tell a user to apply and to type, on a real API server. */
 @Tag("packages")
@@ -75,7 +75,7 @@ final class PackagesIT extends PackageCase {
       assertThat(
               PackageFiles.only(build(overlay(name)), "DaemonSet")
                   .at("/spec/template/spec/containers"))
-          .extracting(container -> container.path("name").asText())
+          .extracting(container -> container.path("name").asString())
           .containsExactly("speaker", "frr");
     }
   }
@@ -84,13 +84,13 @@ final class PackagesIT extends PackageCase {
   void besideTheControllerNothingIsElsewhereAndTheNamespaceIsNotOurs() {
     List<JsonNode> objects = build(overlay("beside-metallb-controller"));
 
-    assertThat(objects).noneMatch(object -> object.path("kind").asText().equals("Namespace"));
+    assertThat(objects).noneMatch(object -> object.path("kind").asString().equals("Namespace"));
     for (JsonNode object : objects) {
-      if (!object.path("kind").asText().startsWith("Cluster")) {
-        assertThat(object.at("/metadata/namespace").asText()).as("%s", object).isEqualTo(METALLB);
+      if (!object.path("kind").asString().startsWith("Cluster")) {
+        assertThat(object.at("/metadata/namespace").asString()).as("%s", object).isEqualTo(METALLB);
       }
       for (JsonNode subject : object.path("subjects")) {
-        assertThat(subject.path("namespace").asText()).isEqualTo(METALLB);
+        assertThat(subject.path("namespace").asString()).isEqualTo(METALLB);
       }
     }
   }
@@ -145,11 +145,11 @@ final class PackagesIT extends PackageCase {
 
     JsonNode container =
         PackageFiles.only(objects, "DaemonSet").at("/spec/template/spec/containers/0");
-    assertThat(container.path("image").asText()).isEqualTo("images.example.com/starling:0.1.0");
-    assertThat(container.path("env").findValuesAsText("name"))
+    assertThat(container.path("image").asString()).isEqualTo("images.example.com/starling:0.1.0");
+    assertThat(container.path("env").findValuesAsString("name"))
         .contains("STARLING_NODE", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT")
         .contains("_JAVA_OPTIONS");
-    assertThat(container.at("/resources/limits/memory").asText()).isEqualTo("768Mi");
+    assertThat(container.at("/resources/limits/memory").asString()).isEqualTo("768Mi");
     assertThat(PackageFiles.ports(container))
         .containsEntry("gossip", "7946 7946")
         .containsEntry("pages", "7474 7474");
@@ -157,7 +157,7 @@ final class PackagesIT extends PackageCase {
     assertThat(objects.stream().map(PackagesIT::name))
         .contains("Role starling-speaker-rotate", "PrometheusRule starling-speaker");
     for (JsonNode object : objects) {
-      assertThat(object.at("/metadata/labels/app.kubernetes.io~1name").asText())
+      assertThat(object.at("/metadata/labels/app.kubernetes.io~1name").asString())
           .as("%s", name(object))
           .isEqualTo("starling");
     }
@@ -175,16 +175,17 @@ final class PackagesIT extends PackageCase {
     List<JsonNode> objects = build(helm);
 
     JsonNode pod = PackageFiles.only(objects, "DaemonSet").at("/spec/template/spec");
-    String secret = pod.at("/volumes").findPath("secretName").asText();
+    String secret = pod.at("/volumes").findPath("secretName").asString();
     assertThat(secret).isEqualTo("metallb-memberlist");
-    assertThat(pod.at("/volumes").findPath("items").at("/0/path").asText()).isEqualTo("secretkey");
+    assertThat(pod.at("/volumes").findPath("items").at("/0/path").asString())
+        .isEqualTo("secretkey");
     assertThat(PackageFiles.only(objects, "Role").findPath("resourceNames").toString())
         .isEqualTo("[\"" + secret + "\"]");
     assertThat(PackageFiles.ports(pod.at("/containers/0")))
         .containsEntry("gossip", "7947 7947")
         .containsEntry("pages", "7474 7474");
     ObjectNode settings = (ObjectNode) settingsOf(objects);
-    assertThat(((ObjectNode) settings.path("kubernetes")).remove("secret").asText())
+    assertThat(((ObjectNode) settings.path("kubernetes")).remove("secret").asString())
         .isEqualTo(secret);
     assertThat(settings)
         .as("the others are the overlay's")
@@ -327,6 +328,6 @@ final class PackagesIT extends PackageCase {
   }
 
   private static String name(JsonNode object) {
-    return object.path("kind").asText() + " " + object.at("/metadata/name").asText();
+    return object.path("kind").asString() + " " + object.at("/metadata/name").asString();
   }
 }

@@ -3,9 +3,6 @@ package dev.starling.chaos.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.doctor.Diagnosis;
 import dev.starling.chaos.kube.Kubectl;
 import dev.starling.chaos.kube.Outcome;
@@ -18,6 +15,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the speaker's ServiceAccount and Pod may do, asked of a real API server. */
 @Tag("packages")
@@ -182,8 +182,8 @@ final class PermissionsIT extends PackageCase {
     bare.has("api-rights", "failure", "patch services/status", "kubernetes.assign");
     bare.has("api-rights", "warning", "patch secrets memberlist", "kubernetes.autoRotate");
     for (JsonNode finding : bare.json().path("findings")) {
-      if (finding.path("check").asText().equals("api-rights")) {
-        for (String command : finding.path("command").asText().split(" && ", -1)) {
+      if (finding.path("check").asString().equals("api-rights")) {
+        for (String command : finding.path("command").asString().split(" && ", -1)) {
           kubectl.run(Stream.of(command.split(" ", -1)).skip(1).toList(), "");
         }
       }

@@ -3,8 +3,6 @@ package dev.starling.chaos.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -19,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Baseline and current speakers in a group that has more peers than observers. */
 @Tag("long")
@@ -73,7 +73,9 @@ class MixedRingIT extends ChaosCase {
             () -> peer(node, unheard),
             it -> it.path("member").asBoolean() && it.path("lastHeardMillis").asInt() < 0);
     lab.network().heal();
-    await().atMost(LIMIT).until(() -> !peer(node, unheard).path("newestKeyId").asText().isEmpty());
+    await()
+        .atMost(LIMIT)
+        .until(() -> !peer(node, unheard).path("newestKeyId").asString().isEmpty());
     Steadiness.await(lab);
   }
 
@@ -91,7 +93,7 @@ class MixedRingIT extends ChaosCase {
         .readTree(Ledger.page(lab, node, "/status"))
         .at("/membership/peers")
         .valueStream()
-        .filter(it -> it.path("node").asText().equals(name))
+        .filter(it -> it.path("node").asString().equals(name))
         .findFirst()
         .orElseThrow();
   }

@@ -2,8 +2,6 @@ package dev.starling.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.LabSetup;
@@ -28,6 +26,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Three baseline speakers are replaced one by one by the current build, and back, under probes to
@@ -125,7 +125,7 @@ class RollingUpgradeIT extends ChaosCase {
     var json = new ObjectMapper();
     JsonNode status = json.readTree(Ledger.page(lab, node, "/status"));
     assertThat(status.at("/membership/capabilities").findValues("waitingFor"))
-        .flatMap(waiting -> waiting.valueStream().map(JsonNode::asText).toList())
+        .flatMap(waiting -> waiting.valueStream().map(JsonNode::asString).toList())
         .containsExactlyInAnyOrderElementsOf(baselineNodes);
 
     JsonNode cluster = json.readTree(Ledger.page(lab, node, "/api/cluster"));
@@ -208,7 +208,7 @@ class RollingUpgradeIT extends ChaosCase {
           .filteredOn(
               event ->
                   event.name().equals("bad-message")
-                      || event.fields().path("level").asText().equals("ERROR"))
+                      || event.fields().path("level").asString().equals("ERROR"))
           .isEmpty();
     }
   }

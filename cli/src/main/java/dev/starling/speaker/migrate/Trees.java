@@ -1,7 +1,6 @@
 package dev.starling.speaker.migrate;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.json.JsonReader;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
@@ -19,6 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Converts trees from and to text, and passes them through the speaker's parsers. */
 public final class Trees {
@@ -37,9 +40,11 @@ public final class Trees {
   }
 
   private static <T> @Nullable T decode(String text, Json.Element<T> reader) {
-    try (JsonParser json = FACTORY.createParser(text)) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       return reader.read(json);
+    } catch (JacksonException e) {
+      throw new UncheckedIOException(JsonFaults.checked(e));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -47,11 +52,11 @@ public final class Trees {
 
   private static @Nullable Object leaf(JsonParser json) throws IOException {
     return switch (json.currentToken()) {
-      case VALUE_STRING -> json.getText();
+      case VALUE_STRING -> json.getString();
       case VALUE_NUMBER_INT -> json.getNumberValue();
       case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
       // In a merge patch, a null field removes its counterpart.
-      case null, default -> json.getParsingContext().inObject() ? JsonReader.NULL : null;
+      case null, default -> json.streamReadContext().inObject() ? JsonReader.NULL : null;
     };
   }
 

@@ -1,10 +1,5 @@
 package dev.starling.frr.vty;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.state.FrrState.BfdState;
 import dev.starling.frr.state.FrrState.SessionState;
@@ -17,6 +12,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 
 /** Parses the replies of FRR 8.4 to 10. A missing field counts as empty or 0. */
 public final class Replies {
@@ -167,7 +168,7 @@ public final class Replies {
   /** Returns the objects in an object by their names, or those in an array by their positions. */
   private static Map<String, Fields> entries(String json) throws IOException {
     Map<String, Fields> entries = new LinkedHashMap<>();
-    try (JsonParser parser = JSON.createParser(json)) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
       JsonToken first = parser.nextToken();
       if (first == null || !first.isStructStart()) {
         throw new IOException("its state is not a JSON object or array");
@@ -181,7 +182,7 @@ public final class Replies {
           throw new IOException("it reports more than " + ENTRIES_MAX + " sessions");
         }
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IOException("its state is not valid JSON", e);
     }
     return entries;
@@ -200,7 +201,7 @@ public final class Replies {
         fields.numbers.merge(
             parser.currentName(), value, (a, b) -> Math.min(a + b, Long.MAX_VALUE / 2));
       } else if (token.isScalarValue()) {
-        fields.texts.putIfAbsent(parser.currentName(), printable(parser.getText()));
+        fields.texts.putIfAbsent(parser.currentName(), printable(parser.getString()));
       }
     }
     return fields;

@@ -1,8 +1,5 @@
 package dev.starling.speaker.kube;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import dev.starling.speaker.kube.ApiClient.Purpose;
 import dev.starling.speaker.kube.client.KubeconfigFile;
 import dev.starling.speaker.kube.client.TokenFile;
@@ -27,6 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The connection to one API server, shared by all readers and writers. Thread-safe.
@@ -297,10 +297,10 @@ public final class ApiConnection implements AutoCloseable {
 
   /** Returns a one-line description of an exception. */
   public static String reason(Throwable why) {
-    if (why instanceof JsonEOFException) {
+    if (why.getCause() instanceof UnexpectedEndOfInputException) {
       return "the response was truncated";
     }
-    if (why instanceof JsonProcessingException) {
+    if (why.getCause() instanceof JacksonException) {
       return "the response is not valid JSON";
     }
     Throwable root = why;

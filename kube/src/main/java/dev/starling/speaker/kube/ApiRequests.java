@@ -1,6 +1,6 @@
 package dev.starling.speaker.kube;
 
-import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ObjectReader;
@@ -16,6 +16,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 /** Sends single requests, as opposed to watches. */
 public final class ApiRequests implements ApiCalls {
@@ -74,21 +77,25 @@ public final class ApiRequests implements ApiCalls {
   public <T> ApiObject<T> object(ApiRequest request, ObjectReader<T> reader, long millis)
       throws IOException {
     try (InputStream in = open(request, millis);
-        JsonParser json = api.json().createParser(in)) {
+        JsonParser json = api.json().createParser(ObjectReadContext.empty(), in)) {
       json.nextToken();
       ApiObject<T> object = reader.read(json);
       if (object == null || json.nextToken() != null) {
         throw new IOException("the response is not a Kubernetes object");
       }
       return object;
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
     }
   }
 
   /** Reads one page of a list. */
   <T> ObjectList<T> page(String path, ObjectReader<T> reader, long millis) throws IOException {
     try (InputStream in = api.get(path, millis, millis);
-        JsonParser json = api.json().createParser(in)) {
+        JsonParser json = api.json().createParser(ObjectReadContext.empty(), in)) {
       return ObjectList.read(json, reader);
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.ObjectList;
@@ -9,6 +8,7 @@ import dev.starling.speaker.kube.store.ObjectSink;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Lists the objects of one resource. */
 final class Listing<T> {

@@ -1,6 +1,6 @@
 package dev.starling.speaker.kube;
 
-import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.kube.KindStatus.State;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
@@ -18,6 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 /**
  * Keeps a sink in sync with one resource by list and watch, like client-go's reflector. Failures
@@ -302,7 +305,7 @@ public final class Reflector<T> implements Runnable {
     boolean heard = false;
     boolean lasted;
     // Creating the parser blocks until the first bytes arrive.
-    try (JsonParser json = api.json().createParser(in)) {
+    try (JsonParser json = api.json().createParser(ObjectReadContext.empty(), in)) {
       WatchEvent<T> event = WatchEvent.read(json, reader);
       while (event != null) {
         take(event);
@@ -316,6 +319,8 @@ public final class Reflector<T> implements Runnable {
         boolean listIsDue = now - beginNanos >= leastNanos && now - contentNanos > patienceNanos;
         event = listIsDue ? null : WatchEvent.read(json, reader);
       }
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
     } finally {
       lasted = System.nanoTime() - beginNanos >= times.retryMax() * NANOS_PER_MILLI;
       if (lasted) {

@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ObjectReader;
@@ -11,6 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** The names of objects of a kind, for tests. Doubts a list that is older than the last. */
 final class Names implements ObjectSink<String>, ObjectReader<String> {
@@ -65,10 +65,10 @@ final class Names implements ObjectSink<String>, ObjectReader<String> {
       }
       depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
       if (token == JsonToken.VALUE_STRING && "name".equals(json.currentName())) {
-        name = json.getText();
+        name = json.getString();
       }
       if (token == JsonToken.VALUE_STRING && "resourceVersion".equals(json.currentName())) {
-        version = json.getText();
+        version = json.getString();
       }
       if (name.equals(POISON)) {
         throw new IllegalStateException("a mistake");

@@ -1,7 +1,5 @@
 package dev.starling.speaker.compat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState;
@@ -20,6 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** The status fields and log events of BGP. Its metrics are in {@link MetricsSurfaceTest}. */
 class BgpSurfaceTest {
@@ -50,7 +51,7 @@ class BgpSurfaceTest {
 
   private static String json(Object value) throws IOException {
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+    try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
       JsonValues.write(json, value);
     }
     return text.toString();

@@ -1,9 +1,5 @@
 package dev.starling.speaker.compat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -13,6 +9,11 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Turns records, JSON and metrics into one line for each field, so that additions add lines. */
 final class Lines {
@@ -69,11 +70,11 @@ final class Lines {
 
   private static List<String> json(String text, boolean values) throws IOException {
     List<String> lines = new ArrayList<>();
-    try (JsonParser json = JSON.createParser(text)) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-        JsonStreamContext at = json.getParsingContext();
+        TokenStreamContext at = json.streamReadContext();
         if (token.isScalarValue()) {
-          lines.add(path(at) + (values ? " = " + json.getText() : ": " + type(token)));
+          lines.add(path(at) + (values ? " = " + json.getString() : ": " + type(token)));
         } else if (token.isStructStart() && !values && !at.getParent().inRoot()) {
           lines.add(path(at.getParent()) + ": " + type(token));
         }
@@ -82,10 +83,8 @@ final class Lines {
     return lines;
   }
 
-  private static String path(JsonStreamContext at) {
-    return at.inRoot()
-        ? ""
-        : path(at.getParent()) + (at.inArray() ? "[]" : "." + at.getCurrentName());
+  private static String path(TokenStreamContext at) {
+    return at.inRoot() ? "" : path(at.getParent()) + (at.inArray() ? "[]" : "." + at.currentName());
   }
 
   private static String type(JsonToken token) {

@@ -1,7 +1,5 @@
 package dev.starling.speaker.compat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.writes.WriteKind;
@@ -19,6 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.event.EventRecordingLogger;
 import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.SubstituteLogger;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** The fields that every line has are in {@link RunningSpeakerSurfaceTest}. */
 class LogSurfaceTest {
@@ -29,7 +30,8 @@ class LogSurfaceTest {
       NoteLine line = NoteLine.of(note);
       lines.add(line.event() + " is " + line.level());
       StringWriter fields = new StringWriter();
-      try (JsonGenerator json = new JsonFactory().createGenerator(fields)) {
+      try (JsonGenerator json =
+          new JsonFactory().createGenerator(ObjectWriteContext.empty(), fields)) {
         JsonValues.write(json, line.fields());
       }
       Lines.jsonTypes(fields.toString()).forEach(field -> lines.add(line.event() + " " + field));

@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyStretching;
@@ -34,6 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * A file of each stored format, as the releases write it. Settings are in {@link
@@ -108,7 +109,7 @@ class StoredFilesTest {
   @Test
   void aClaimIsReadAndWrittenInFormat1() throws IOException {
     String stored = Baseline.text("files/claim.json");
-    try (JsonParser json = new JsonFactory().createParser(stored)) {
+    try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), stored)) {
       json.nextToken();
       Claim claim = requireNonNull(requireNonNull(new ClaimReader().read(json)).kept());
       Baseline.assertKept(

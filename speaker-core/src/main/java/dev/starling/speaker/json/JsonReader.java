@@ -1,13 +1,14 @@
 package dev.starling.speaker.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.json.JsonReadContext;
 
 /**
  * Reads a JSON value into lists and ordered maps. Each user chooses what it keeps.
@@ -30,7 +31,7 @@ public record JsonReader(int depthMax, Part<String> names, Part<Object> leaves) 
   /**
    * Reads the value that starts at the current token, and leaves the parser on its last token.
    *
-   * @throws IOException if the input is truncated or is not JSON
+   * @throws IOException if the input ends early; the parser's own exceptions are unchecked
    */
   public @Nullable Object read(JsonParser json) throws IOException {
     return plain(value(json, depthMax));
@@ -49,7 +50,7 @@ public record JsonReader(int depthMax, Part<String> names, Part<Object> leaves) 
 
   private Map<String, @Nullable Object> object(JsonParser json, int levels) throws IOException {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    while (next(json) == JsonToken.FIELD_NAME) {
+    while (next(json) == JsonToken.PROPERTY_NAME) {
       next(json);
       String name = names.read(json);
       if (name == null) {
@@ -90,7 +91,7 @@ public record JsonReader(int depthMax, Part<String> names, Part<Object> leaves) 
       switch (next(json)) {
         case START_OBJECT, START_ARRAY -> open++;
         case END_OBJECT, END_ARRAY -> open--;
-        case FIELD_NAME -> json.overrideCurrentName("");
+        case PROPERTY_NAME -> ((JsonReadContext) json.streamReadContext()).setCurrentName("");
         default -> {}
       }
     }

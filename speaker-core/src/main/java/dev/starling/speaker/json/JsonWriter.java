@@ -1,11 +1,11 @@
 package dev.starling.speaker.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Writes null, strings, booleans, integers, longs, doubles, collections and maps as JSON.
@@ -34,7 +34,7 @@ public record JsonWriter(UnaryOperator<Object> others) {
       case Map<?, ?> fields -> {
         json.writeStartObject();
         for (Map.Entry<?, ?> field : fields.entrySet()) {
-          json.writeFieldName(String.valueOf(field.getKey()));
+          json.writeName(String.valueOf(field.getKey()));
           write(json, field.getValue());
         }
         json.writeEndObject();

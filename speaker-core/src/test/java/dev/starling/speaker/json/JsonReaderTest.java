@@ -3,12 +3,15 @@ package dev.starling.speaker.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 class JsonReaderTest {
   private static final JsonFactory FACTORY = new JsonFactory();
@@ -18,7 +21,7 @@ class JsonReaderTest {
           json -> json.currentName().equals("skipped") ? null : json.currentName(),
           json ->
               switch (json.currentToken()) {
-                case VALUE_STRING -> json.getText();
+                case VALUE_STRING -> json.getString();
                 case VALUE_NULL -> JsonReader.NULL;
                 case END_OBJECT, END_ARRAY -> "deep";
                 case null, default -> null;
@@ -40,14 +43,15 @@ class JsonReaderTest {
     String text = "{'skipped':[{}],'a':['x',[{}]]}";
     for (int length = 1; length < text.length(); length++) {
       String prefix = text.substring(0, length);
-      assertThatThrownBy(() -> copy(prefix), prefix).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> copy(prefix), prefix)
+          .isInstanceOfAny(IOException.class, JacksonException.class);
     }
   }
 
   private static String copy(String text) throws IOException {
     StringWriter copy = new StringWriter();
-    try (JsonParser in = FACTORY.createParser(text.replace('\'', '"'));
-        JsonGenerator out = FACTORY.createGenerator(copy)) {
+    try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), text.replace('\'', '"'));
+        JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), copy)) {
       in.nextToken();
       JsonWriter.PLAIN.write(out, READER.read(in));
       assertThat(in.nextToken()).isNull();

@@ -1,8 +1,5 @@
 package dev.starling.chaos.bgp.router;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.bgp.router.Neighbor.Option;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
@@ -14,6 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** FRR as the router: zebra, bfdd and bgpd. A new configuration restarts them. */
 final class FrrRouter extends Router {
@@ -52,7 +52,7 @@ final class FrrRouter extends Router {
 
   @Override
   public boolean isEstablished(String address) {
-    return neighbor(address).path("bgpState").asText().equals("Established");
+    return neighbor(address).path("bgpState").asString().equals("Established");
   }
 
   @Override
@@ -64,8 +64,8 @@ final class FrrRouter extends Router {
   public boolean isBfdUp(String address) {
     return json("show bfd peers")
         .valueStream()
-        .filter(peer -> peer.path("peer").asText().equals(address))
-        .anyMatch(peer -> peer.path("status").asText().equals("up"));
+        .filter(peer -> peer.path("peer").asString().equals(address))
+        .anyMatch(peer -> peer.path("status").asString().equals("up"));
   }
 
   @Override
@@ -121,12 +121,13 @@ final class FrrRouter extends Router {
   private static BgpPath path(JsonNode path) {
     Set<String> communities =
         Stream.of("community", "largeCommunity")
-            .flatMap(name -> Arrays.stream(path.path(name).path("string").asText().split(" ", -1)))
+            .flatMap(
+                name -> Arrays.stream(path.path(name).path("string").asString().split(" ", -1)))
             .filter(word -> !word.isEmpty())
             .collect(Collectors.toUnmodifiableSet());
     return new BgpPath(
-        path.path("nexthops").path(0).path("ip").asText(),
-        path.path("aspath").path("string").asText().replace("Local", ""),
+        path.path("nexthops").path(0).path("ip").asString(),
+        path.path("aspath").path("string").asString().replace("Local", ""),
         path.has("metric") ? path.get("metric").asLong() : null,
         path.has("locPrf") ? path.get("locPrf").asLong() : null,
         communities);
@@ -140,7 +141,7 @@ final class FrrRouter extends Router {
     String answer = ask(command + " json");
     try {
       return JSON.readTree(answer);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new LabException("FRR answered " + command + " with " + answer, e);
     }
   }

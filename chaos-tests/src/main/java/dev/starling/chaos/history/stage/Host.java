@@ -1,8 +1,5 @@
 package dev.starling.chaos.history.stage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
@@ -23,6 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** One host: its applications, and its speaker with the environment of the packaged unit. */
 final class Host implements AutoCloseable {
@@ -119,14 +120,14 @@ final class Host implements AutoCloseable {
     JsonNode verdict;
     try {
       verdict = MAPPER.readTree(Pages.get(namespace, "/api/cluster")).path("verdict");
-    } catch (IOException _) {
+    } catch (JacksonException _) {
       verdict = MissingNode.getInstance();
     }
-    String level = verdict.path("level").asText("nothing");
-    String summary = verdict.path("summary").asText("its HTTP port gives no verdict");
+    String level = verdict.path("level").asString("nothing");
+    String summary = verdict.path("summary").asString("its HTTP port gives no verdict");
     return level.equals("healthy")
         ? Optional.empty()
-        : Optional.of(level + ": " + summary + " " + verdict.findValuesAsText("cause"));
+        : Optional.of(level + ": " + summary + " " + verdict.findValuesAsString("cause"));
   }
 
   /** How the speaker has failed by itself, if it has. */

@@ -150,7 +150,7 @@ public final class SoakRound implements Cluster, AutoCloseable {
 
   private static Optional<String> error(SpeakerLog log, Stopwatch clock) {
     return log.eventsSince(clock.zeroNanos()).stream()
-        .filter(event -> event.fields().path("level").asText().equals("ERROR"))
+        .filter(event -> event.fields().path("level").asString().equals("ERROR"))
         .map(event -> event.fields().toString())
         .findFirst()
         .or(() -> log.strangeLines().stream().filter(it -> !it.contains(NO_CARRIER)).findFirst());

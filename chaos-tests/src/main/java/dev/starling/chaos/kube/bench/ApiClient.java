@@ -1,7 +1,5 @@
 package dev.starling.chaos.kube.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.Kubectl;
 import dev.starling.chaos.netns.LabException;
@@ -31,6 +29,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Sends requests to the lab's API server, from threads in its network namespace. kubectl would add
@@ -110,6 +111,8 @@ final class ApiClient {
             onFailure.accept(new IOException("the server has ended the watch"));
           } catch (IOException e) {
             onFailure.accept(e);
+          } catch (JacksonException e) {
+            onFailure.accept(new IOException("an event is not JSON", e));
           }
         });
   }

@@ -1,7 +1,5 @@
 package dev.starling.chaos.kube.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.kube.ControlPlaneSetup;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The product's requests, as the API server records them on arrival. */
 final class AuditLog {
@@ -56,9 +56,9 @@ final class AuditLog {
     position += whole.length();
     for (String line : whole.lines().toList()) {
       JsonNode event = MAPPER.readTree(line);
-      String path = event.path("requestURI").asText().replaceFirst("\\?.*", "");
-      String target = event.at("/objectRef/resource").asText(path);
-      counts.merge(event.path("verb").asText() + " " + target, 1, Integer::sum);
+      String path = event.path("requestURI").asString().replaceFirst("\\?.*", "");
+      String target = event.at("/objectRef/resource").asString(path);
+      counts.merge(event.path("verb").asString() + " " + target, 1, Integer::sum);
     }
     return counts;
   }

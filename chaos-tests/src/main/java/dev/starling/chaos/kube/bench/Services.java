@@ -1,6 +1,5 @@
 package dev.starling.chaos.kube.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
@@ -18,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Creates Services, and records when each has an IP and when that IP is first announced. */
 @SuppressWarnings("InlineFormatString")
@@ -135,10 +135,10 @@ final class Services implements AutoCloseable {
   }
 
   private void changed(JsonNode service) {
-    String ip = service.at("/status/loadBalancer/ingress/0/ip").asText();
+    String ip = service.at("/status/loadBalancer/ingress/0/ip").asString();
     if (!ip.isEmpty()) {
       assignments.putIfAbsent(
-          service.at("/metadata/name").asText(), new Assignment(ip, System.nanoTime()));
+          service.at("/metadata/name").asString(), new Assignment(ip, System.nanoTime()));
     }
   }
 

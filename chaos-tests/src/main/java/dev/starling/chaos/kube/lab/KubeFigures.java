@@ -1,12 +1,12 @@
 package dev.starling.chaos.kube.lab;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.show.TextFile;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a lab on Kubernetes has measured, and its JSON form. Times are in milliseconds. */
 public final class KubeFigures {

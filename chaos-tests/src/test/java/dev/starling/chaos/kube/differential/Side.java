@@ -2,8 +2,6 @@ package dev.starling.chaos.kube.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.differential.Observed.Assignment;
 import dev.starling.chaos.kube.differential.PoolDraft.Range;
@@ -15,7 +13,6 @@ import dev.starling.speaker.kube.KubeTimes;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The API server of one allocator, as a user sees it.
@@ -137,13 +136,13 @@ final class Side implements AutoCloseable {
   }
 
   private static String name(JsonNode object) {
-    return object.at("/metadata/name").asText();
+    return object.at("/metadata/name").asString();
   }
 
   private static Assignment assignment(JsonNode service) {
     return new Assignment(
-        service.at("/status/loadBalancer").findValuesAsText("ip"),
-        service.at("/metadata/annotations/metallb.io~1ip-allocated-from-pool").asText());
+        service.at("/status/loadBalancer").findValuesAsString("ip"),
+        service.at("/metadata/annotations/metallb.io~1ip-allocated-from-pool").asString());
   }
 
   private JsonNode get(String path) {
@@ -151,20 +150,16 @@ final class Side implements AutoCloseable {
   }
 
   private JsonNode send(Write write) {
-    try {
-      HttpRequest.Builder request = api.http().newHttpRequestBuilder().uri(api.uri(write.path()));
-      request.timeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-      if (!write.method().equals("GET")) {
-        String type = write.method().equals("PATCH") ? "merge-patch+json" : "json";
-        String body = JSON.writeValueAsString(write.body());
-        request.method(write.method(), "application/" + type, body);
-      }
-      HttpResponse<String> response = api.http().sendAsync(request.build(), String.class).join();
-      assertThat(response.isSuccessful()).as("%s: %s", write, response.body()).isTrue();
-      return JSON.readTree(response.body());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    HttpRequest.Builder request = api.http().newHttpRequestBuilder().uri(api.uri(write.path()));
+    request.timeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    if (!write.method().equals("GET")) {
+      String type = write.method().equals("PATCH") ? "merge-patch+json" : "json";
+      String body = JSON.writeValueAsString(write.body());
+      request.method(write.method(), "application/" + type, body);
     }
+    HttpResponse<String> response = api.http().sendAsync(request.build(), String.class).join();
+    assertThat(response.isSuccessful()).as("%s: %s", write, response.body()).isTrue();
+    return JSON.readTree(response.body());
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.starling.chaos.kube.lab;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.doctor.Diagnosis;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What a user of Kubernetes does with Starling, on real parts: the image, the overlay that needs no
@@ -100,7 +100,9 @@ class KubeLabIT {
     String command = "exec -n starling-system ds/starling-speaker -- starling doctor --json";
     Outcome outcome = lab.cluster().plane().kubectl().attempt(List.of(command.split(" ", -1)), "");
     Diagnosis diagnosis =
-        new Diagnosis(outcome.isSuccess() ? 0 : 3, new ObjectMapper().readTree(outcome.output()));
+        new Diagnosis(
+            outcome.isSuccess() ? 0 : 3,
+            new ObjectMapper().readTree(outcome.output().lines().findFirst().orElseThrow()));
     System.out.println(diagnosis);
     assertThat(diagnosis.complaints()).isEmpty();
     diagnosis.passes("capabilities", "kernel-arp", "announcers", "peer-path", "api-rights");

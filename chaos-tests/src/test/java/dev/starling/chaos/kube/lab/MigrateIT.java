@@ -2,9 +2,6 @@ package dev.starling.chaos.kube.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -41,6 +38,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs migrate as a user who may only read, and then real speakers with the chart's rendering of
@@ -160,7 +160,7 @@ class MigrateIT {
     var statuses = new StringBuilder();
     for (JsonNode service : ofKind("Service", objects)) {
       statuses.append(service);
-      if (!service.at("/metadata/name").asText().equals("idle")) {
+      if (!service.at("/metadata/name").asString().equals("idle")) {
         all.append(slice(service.at("/metadata/name"), service.at("/metadata/namespace")));
       }
     }
@@ -234,7 +234,8 @@ class MigrateIT {
     var cluster = new Cluster(plane, lab.plan(), namespace);
     cluster.writeKey(lab.files().firstKey());
     cluster.addSpeakerPods();
-    String text = ofKind("ConfigMap", chart.output()).getFirst().at("/data/starling.yaml").asText();
+    String text =
+        ofKind("ConfigMap", chart.output()).getFirst().at("/data/starling.yaml").asString();
     var rendered =
         (ObjectNode) ofKind("", text.replace("/etc/starling-bgp", folder.toString())).getFirst();
     rendered.remove("keyFile");
@@ -311,7 +312,7 @@ class MigrateIT {
     new Load(LoadSettings.builder().build())
         .loadAllFromString(yaml)
         .forEach(each -> all.add(JSON.valueToTree(each)));
-    return all.stream().filter(each -> each.path("kind").asText().equals(kind)).toList();
+    return all.stream().filter(each -> each.path("kind").asString().equals(kind)).toList();
   }
 
   private static String reader() {

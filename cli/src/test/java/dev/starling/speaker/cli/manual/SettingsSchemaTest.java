@@ -2,15 +2,12 @@ package dev.starling.speaker.cli.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.OutputFormat;
-import com.networknt.schema.SchemaId;
+import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.dialect.DialectId;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.Starling;
 import dev.starling.speaker.config.ConfigFile;
@@ -38,12 +35,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Compares {@code starling schema}, in an independent validator, with the parser. */
 class SettingsSchemaTest {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final JsonSchemaFactory VALIDATORS =
-      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V7);
+  private static final SchemaRegistry VALIDATORS =
+      SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7);
   private static final Surroundings HOST = new Surroundings("n1", "192.0.2.11", "lb");
   private static final String START = "keyFile: key\npeers: [{name: n2, address: 192.0.2.12}]\n";
   private static final List<String> FOLDERS =
@@ -60,7 +60,7 @@ class SettingsSchemaTest {
       """;
 
   private static JsonNode printed;
-  private static JsonSchema schema;
+  private static Schema schema;
   private static List<String> files;
 
   @BeforeAll
@@ -75,10 +75,11 @@ class SettingsSchemaTest {
 
   @Test
   void theSchemaIsValidAndDescribesItsValues() {
-    assertThat(VALIDATORS.getSchema(SchemaLocation.of(SchemaId.V7)).validate(printed)).isEmpty();
+    assertThat(VALIDATORS.getSchema(SchemaLocation.of(DialectId.DRAFT_7)).validate(printed))
+        .isEmpty();
     JsonNode timeout = printed.at("/definitions/detection/properties/timeout");
-    assertThat(timeout.path("default").asText()).isEqualTo("200ms");
-    assertThat(timeout.path("description").asText()).contains("20ms to 1m", "needs a restart");
+    assertThat(timeout.path("default").asString()).isEqualTo("200ms");
+    assertThat(timeout.path("description").asString()).contains("20ms to 1m", "needs a restart");
     assertThat(printed.toString()).doesNotContain(".md");
   }
 

@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.assign;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.ipam.Input;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Origin;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /**
  * Finds out whether kube-vip and Cilium still serve Services. The watches for each open with the

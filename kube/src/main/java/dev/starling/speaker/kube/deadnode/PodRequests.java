@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube.deadnode;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.ApiRequests;
 import dev.starling.speaker.kube.ApiRequests.Receiver;
@@ -36,6 +35,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The requests for marking, over one connection. Thread-safe; each call blocks for a bounded time.
@@ -191,9 +194,11 @@ public final class PodRequests {
           }
         };
     try (InputStream in = api.open(request, LIST_MILLIS);
-        JsonParser json = FACTORY.createParser(in)) {
+        JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), in)) {
       json.nextToken();
       Json.object(json, Json.in("status", status));
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
     }
     return allowed[0];
   }

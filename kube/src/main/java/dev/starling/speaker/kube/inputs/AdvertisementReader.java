@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.Advertisement.Preference;
 import dev.starling.speaker.kube.model.LabelSelector;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /**
  * Reads MetalLB's L2Advertisements (metallb.io/v1beta1). A selector of the wrong JSON type is kept

@@ -1,8 +1,10 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The {@code Status} of a failed request.
@@ -33,11 +35,11 @@ public record ApiStatus(int code, String text, int retryAfterSeconds) {
 
   /** Parses the body of an error response, which is a {@code Status} or plain text. */
   public static ApiStatus ofBody(JsonFactory factory, int code, String body) {
-    try (JsonParser json = factory.createParser(body)) {
+    try (JsonParser json = factory.createParser(ObjectReadContext.empty(), body)) {
       json.nextToken();
       ApiStatus told = read(json);
       return new ApiStatus(code, told.text.isEmpty() ? body : told.text, told.retryAfterSeconds);
-    } catch (IOException _) {
+    } catch (IOException | JacksonException _) {
       return new ApiStatus(code, body, 0);
     }
   }

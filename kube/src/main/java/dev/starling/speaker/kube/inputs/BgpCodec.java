@@ -1,9 +1,6 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.json.JsonWriter;
 import dev.starling.speaker.kube.model.bgp.BgpObject;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
@@ -14,6 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The objects for BGP as the bytes of a file. The header is that of {@link SnapshotCodec} with the
@@ -43,11 +48,13 @@ public final class BgpCodec {
     }
     SortedMap<String, List<BgpObject>> known = new TreeMap<>();
     try (InputStream in = SnapshotCodec.body(file);
-        JsonParser json = FACTORY.createParser(in)) {
+        JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), in)) {
       expect(json, JsonToken.START_OBJECT);
-      while (json.nextToken() == JsonToken.FIELD_NAME) {
+      while (json.nextToken() == JsonToken.PROPERTY_NAME) {
         known.put(json.currentName(), objects(json));
       }
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
     }
     return new BgpObjects(known, new TreeMap<>());
   }
@@ -73,11 +80,11 @@ public final class BgpCodec {
 
   private static void writeBody(BgpObjects objects, OutputStream out) throws IOException {
     // Not closed after a failure, because closing writes more.
-    JsonGenerator json = FACTORY.createGenerator(out);
-    json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+    JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out);
+    json.configure(StreamWriteFeature.AUTO_CLOSE_TARGET, false);
     json.writeStartObject();
     for (var watch : objects.known().entrySet()) {
-      json.writeArrayFieldStart(watch.getKey());
+      json.writeArrayPropertyStart(watch.getKey());
       for (BgpObject object : watch.getValue()) {
         writeObject(object, json);
       }
@@ -89,12 +96,12 @@ public final class BgpCodec {
 
   private static void writeObject(BgpObject object, JsonGenerator json) throws IOException {
     json.writeStartObject();
-    json.writeObjectFieldStart("metadata");
-    json.writeStringField("name", object.name());
-    json.writeStringField("uid", object.uid());
-    json.writeStringField("creationTimestamp", object.created());
+    json.writeObjectPropertyStart("metadata");
+    json.writeStringProperty("name", object.name());
+    json.writeStringProperty("uid", object.uid());
+    json.writeStringProperty("creationTimestamp", object.created());
     json.writeEndObject();
-    json.writeFieldName("spec");
+    json.writeName("spec");
     JsonWriter.PLAIN.write(json, object.spec());
     json.writeEndObject();
   }

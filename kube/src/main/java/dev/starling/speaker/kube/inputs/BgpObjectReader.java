@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.json.JsonReader;
 import dev.starling.speaker.kube.model.bgp.BgpObject;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads an object of any of MetalLB's BGP kinds, with its whole spec. */
 public final class BgpObjectReader implements ObjectReader<BgpObject> {
@@ -82,7 +82,7 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
 
   private static @Nullable Object leaf(JsonParser json) throws IOException {
     return switch (json.currentToken()) {
-      case VALUE_STRING -> json.getText();
+      case VALUE_STRING -> json.getString();
       case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
       case VALUE_NUMBER_INT -> {
         if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
@@ -90,7 +90,7 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
         }
         yield json.getLongValue();
       }
-      case VALUE_NULL -> json.getParsingContext().inArray() ? BgpObject.UNUSABLE : null;
+      case VALUE_NULL -> json.streamReadContext().inArray() ? BgpObject.UNUSABLE : null;
       case null, default -> BgpObject.UNUSABLE;
     };
   }

@@ -1,7 +1,7 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
+import tools.jackson.core.JsonParser;
 
 /** Reads an event, whose type comes before its object. */
 final class EventReader<T> {

@@ -1,9 +1,9 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JsonParser;
 
 /** The zones and the nodes whose kube-proxy should prefer an endpoint. */
 public record Hints(List<String> zones, List<String> nodes) {

@@ -1,10 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import dev.starling.speaker.json.JsonReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,6 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * Helpers for streaming JSON. Each method takes a parser at the first token of a value, and leaves
@@ -36,7 +36,7 @@ public final class Json {
    * Secret. It interns no field names, because anyone who may set labels could fill the heap.
    */
   public static JsonFactory factory() {
-    return JsonFactory.builder()
+    return JsonFactory.builderWithJackson2Defaults()
         .streamReadConstraints(
             StreamReadConstraints.builder()
                 .maxNestingDepth(DEPTH)
@@ -45,8 +45,8 @@ public final class Json {
                 .maxStringLength(TEXT_LENGTH)
                 .build())
         .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
-        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+        .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES)
+        .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
         .build();
   }
 
@@ -77,7 +77,7 @@ public final class Json {
       skip(json);
       return;
     }
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
+    while (json.nextToken() == JsonToken.PROPERTY_NAME) {
       String name = json.currentName();
       json.nextToken();
       field.read(name, json);
@@ -139,7 +139,7 @@ public final class Json {
   }
 
   static @Nullable String text(JsonParser json) throws IOException {
-    return json.currentToken() == JsonToken.VALUE_STRING ? json.getText() : null;
+    return json.currentToken() == JsonToken.VALUE_STRING ? json.getString() : null;
   }
 
   public static String textOrEmpty(JsonParser json) throws IOException {

@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.speaker.json.JsonWriter;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -11,6 +9,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** A JSON object for the body of a request. Its fields keep their order. */
 public final class JsonBody {
@@ -79,7 +80,7 @@ public final class JsonBody {
 
   public String text() {
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = FACTORY.createGenerator(text)) {
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
       WRITER.write(json, fields);
     } catch (IOException e) {
       throw new UncheckedIOException("a StringWriter does not fail", e);

@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.model.KubeNode;
 import dev.starling.speaker.kube.model.Limits;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads Nodes. It drops the heartbeat times, so that a heartbeat causes no new snapshot. */
 public final class NodeReader implements ObjectReader<KubeNode> {

@@ -1,11 +1,11 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.model.Limits;
 import dev.starling.speaker.kube.model.SpeakerPod;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads the node, the host IPs and the phase of the speakers' Pods. */
 public final class PodReader implements ObjectReader<SpeakerPod> {

@@ -1,9 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.model.AddressPool;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -12,6 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Reads MetalLB's IPAddressPools (metallb.io/v1beta1). */
 public final class PoolReader implements ObjectReader<AddressPool> {
@@ -58,14 +59,14 @@ public final class PoolReader implements ObjectReader<AddressPool> {
 
     private @Nullable ApiObject<AddressPool> readWithSpec(JsonParser json) throws IOException {
       var text = new StringWriter();
-      try (JsonGenerator copy = FACTORY.createGenerator(text)) {
+      try (JsonGenerator copy = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
         copy.writeStartObject();
-        copy.writeObjectFieldStart("spec");
+        copy.writeObjectPropertyStart("spec");
         metadata.read(json, Json.in("spec", (name, value) -> copyField(name, value, copy)));
         copy.writeEndObject();
-        copy.writeObjectFieldStart("metadata");
-        copy.writeStringField("name", metadata.name().name());
-        copy.writeStringField("uid", metadata.uid());
+        copy.writeObjectPropertyStart("metadata");
+        copy.writeStringProperty("name", metadata.name().name());
+        copy.writeStringProperty("uid", metadata.uid());
       }
       SortedMap<String, String> annotations = new TreeMap<>(metadata.annotations());
       annotations.put(SPEC, text.toString());
@@ -75,7 +76,7 @@ public final class PoolReader implements ObjectReader<AddressPool> {
     }
 
     private void copyField(String name, JsonParser json, JsonGenerator copy) throws IOException {
-      copy.writeFieldName(name);
+      copy.writeName(name);
       if (name.equals("addresses") && json.hasToken(JsonToken.START_ARRAY)) {
         addresses = Json.list(json, Json::textOrEmpty);
         copy.writeArray(addresses.toArray(String[]::new), 0, addresses.size());

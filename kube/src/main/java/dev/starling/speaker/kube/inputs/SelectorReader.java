@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.model.LabelSelector;
 import dev.starling.speaker.kube.model.LabelSelector.Requirement;
 import java.io.IOException;
@@ -9,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Reads a {@code LabelSelector}. A part of the wrong JSON type becomes an invalid requirement,

@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.Rules;
@@ -11,6 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Reads Services. Those of another type than {@code LoadBalancer} are not kept. */
 public final class ServiceReader implements ObjectReader<KubeService> {
@@ -77,8 +77,8 @@ public final class ServiceReader implements ObjectReader<KubeService> {
         case "loadBalancerSourceRanges" -> sourceRanges = Json.texts(json);
         case "sessionAffinity" -> clientAffinity = "ClientIP".equals(Json.text(json));
         case "healthCheckNodePort" -> {
-          if (json.hasToken(JsonToken.VALUE_NUMBER_INT) && json.getTextLength() <= PORT_DIGITS) {
-            healthCheckPort = json.getText();
+          if (json.hasToken(JsonToken.VALUE_NUMBER_INT) && json.getStringLength() <= PORT_DIGITS) {
+            healthCheckPort = json.getString();
           }
         }
         default -> {}

@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.kube.model.Snapshot;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -9,6 +8,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The format of the cache file. A header line has {@code starling-kube}, the format version, and
@@ -53,15 +56,23 @@ public final class SnapshotCodec {
       throws IOException {
     Digest digest = new Digest(bytesMax - HEADER_BYTES_MAX);
     try {
-      body.writeTo(digest);
+      writeTo(body, digest);
     } catch (Digest.TooLongException _) {
       return false;
     }
     String header =
         String.join(" ", word, VERSION, digest.hex(), Long.toString(digest.length())) + "\n";
     out.write(header.getBytes(StandardCharsets.US_ASCII));
-    body.writeTo(out);
+    writeTo(body, out);
     return true;
+  }
+
+  private static void writeTo(Body body, OutputStream out) throws IOException {
+    try {
+      body.writeTo(out);
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
+    }
   }
 
   /**
@@ -133,12 +144,12 @@ public final class SnapshotCodec {
   }
 
   private static @Nullable Snapshot read(InputStream body) {
-    try (JsonParser json = FACTORY.createParser(body)) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), body)) {
       json.nextToken();
       SnapshotReader parts = new SnapshotReader();
       Json.object(json, parts::field);
       return parts.snapshot();
-    } catch (IOException _) {
+    } catch (IOException | JacksonException _) {
       return null;
     }
   }

@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube.inputs;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.speaker.kube.model.AddressPool;
 import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.KubeEndpoints;
@@ -19,6 +17,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /** Writes a snapshot as {@link SnapshotReader} reads it: the objects as in the API. */
 final class SnapshotWriter {
@@ -40,8 +42,8 @@ final class SnapshotWriter {
   /** Writes to {@code out}, which stays open. */
   static void write(JsonFactory factory, Snapshot snapshot, OutputStream out) throws IOException {
     // Leave the generator open after a failure, because closing it writes more output.
-    JsonGenerator json = factory.createGenerator(out);
-    json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+    JsonGenerator json = factory.createGenerator(ObjectWriteContext.empty(), out);
+    json.configure(StreamWriteFeature.AUTO_CLOSE_TARGET, false);
     new SnapshotWriter(json).write(snapshot);
     json.close();
   }
@@ -66,7 +68,7 @@ final class SnapshotWriter {
   }
 
   private <T> void all(String field, Collection<T> objects, One<T> one) throws IOException {
-    json.writeArrayFieldStart(field);
+    json.writeArrayPropertyStart(field);
     for (T object : objects) {
       json.writeStartObject();
       one.write(object);
@@ -77,17 +79,17 @@ final class SnapshotWriter {
 
   private void service(KubeService service) throws IOException {
     ObjectName name = service.name();
-    json.writeObjectFieldStart("metadata");
+    json.writeObjectPropertyStart("metadata");
     text("uid", service.uid());
     text("creationTimestamp", service.created());
     metadataFields(name.namespace(), name.name(), service.labels(), service.annotations());
-    json.writeObjectFieldStart("spec");
+    json.writeObjectPropertyStart("spec");
     text("type", service.type());
     text("loadBalancerClass", service.loadBalancerClass());
     text("externalTrafficPolicy", service.externalTrafficPolicy());
     json.writeEndObject();
-    json.writeObjectFieldStart("status");
-    json.writeObjectFieldStart("loadBalancer");
+    json.writeObjectPropertyStart("status");
+    json.writeObjectPropertyStart("loadBalancer");
     all("ingress", service.ingress(), ip -> text("ip", ip));
     json.writeEndObject();
     json.writeEndObject();
@@ -104,7 +106,7 @@ final class SnapshotWriter {
         slice.endpoints(),
         endpoint -> {
           text("nodeName", endpoint.node());
-          json.writeObjectFieldStart("conditions");
+          json.writeObjectPropertyStart("conditions");
           truth("ready", endpoint.ready());
           truth("serving", endpoint.serving());
           json.writeEndObject();
@@ -113,11 +115,11 @@ final class SnapshotWriter {
 
   private void node(KubeNode node) throws IOException {
     metadata("", node.name(), node.labels(), node.annotations());
-    json.writeObjectFieldStart("spec");
-    json.writeBooleanField("unschedulable", node.unschedulable());
+    json.writeObjectPropertyStart("spec");
+    json.writeBooleanProperty("unschedulable", node.unschedulable());
     all("taints", node.taints(), key -> text("key", key));
     json.writeEndObject();
-    json.writeObjectFieldStart("status");
+    json.writeObjectPropertyStart("status");
     all(
         "conditions",
         node.conditions().entrySet(),
@@ -137,10 +139,10 @@ final class SnapshotWriter {
 
   private void pod(SpeakerPod pod) throws IOException {
     metadata("", pod.name(), NONE, NONE);
-    json.writeObjectFieldStart("spec");
+    json.writeObjectPropertyStart("spec");
     text("nodeName", pod.node());
     json.writeEndObject();
-    json.writeObjectFieldStart("status");
+    json.writeObjectPropertyStart("status");
     text("hostIP", pod.hostIp());
     all("hostIPs", pod.hostIps(), ip -> text("ip", ip));
     text("phase", pod.phase());
@@ -149,14 +151,14 @@ final class SnapshotWriter {
 
   private void pool(AddressPool pool) throws IOException {
     metadata("", pool.name(), pool.labels(), pool.annotations());
-    json.writeObjectFieldStart("spec");
+    json.writeObjectPropertyStart("spec");
     texts("addresses", pool.addresses());
     json.writeEndObject();
   }
 
   private void advertisement(Advertisement ad) throws IOException {
     metadata("", ad.name(), NONE, NONE);
-    json.writeObjectFieldStart("spec");
+    json.writeObjectPropertyStart("spec");
     texts("ipAddressPools", ad.pools());
     all("ipAddressPoolSelectors", ad.poolSelectors(), this::selector);
     all("nodeSelectors", ad.nodeSelectors(), this::selector);
@@ -166,8 +168,8 @@ final class SnapshotWriter {
         "preferredNodeSelectors",
         ad.preferences(),
         preference -> {
-          json.writeNumberField("weight", preference.weight());
-          json.writeObjectFieldStart("preference");
+          json.writeNumberProperty("weight", preference.weight());
+          json.writeObjectPropertyStart("preference");
           selector(preference.selector());
           json.writeEndObject();
         });
@@ -192,7 +194,7 @@ final class SnapshotWriter {
       SortedMap<String, String> labels,
       SortedMap<String, String> annotations)
       throws IOException {
-    json.writeObjectFieldStart("metadata");
+    json.writeObjectPropertyStart("metadata");
     metadataFields(namespace, name, labels, annotations);
   }
 
@@ -210,15 +212,15 @@ final class SnapshotWriter {
   }
 
   private void map(String field, SortedMap<String, String> texts) throws IOException {
-    json.writeObjectFieldStart(field);
+    json.writeObjectPropertyStart(field);
     for (var entry : texts.entrySet()) {
-      json.writeStringField(entry.getKey(), entry.getValue());
+      json.writeStringProperty(entry.getKey(), entry.getValue());
     }
     json.writeEndObject();
   }
 
   private void texts(String field, Collection<String> texts) throws IOException {
-    json.writeArrayFieldStart(field);
+    json.writeArrayPropertyStart(field);
     for (String text : texts) {
       json.writeString(text);
     }
@@ -227,13 +229,13 @@ final class SnapshotWriter {
 
   private void text(String field, @Nullable String text) throws IOException {
     if (text != null) {
-      json.writeStringField(field, text);
+      json.writeStringProperty(field, text);
     }
   }
 
   private void truth(String field, @Nullable Boolean truth) throws IOException {
     if (truth != null) {
-      json.writeBooleanField(field, truth);
+      json.writeBooleanProperty(field, truth);
     }
   }
 }

@@ -1,13 +1,15 @@
 package dev.starling.speaker.kube.store;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Wraps a reader, and skips any object on which it throws an unchecked exception. Otherwise one
@@ -30,9 +32,12 @@ public final class CarefulReader<T> implements ObjectReader<T> {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       return reader.read(json);
     }
-    int depth = json.getParsingContext().getNestingDepth();
+    int depth = json.streamReadContext().getNestingDepth();
     try {
       return reader.read(json);
+    } catch (JacksonException e) {
+      // The stream has failed, not the reader.
+      throw JsonFaults.checked(e);
     } catch (RuntimeException e) {
       if (!told) {
         told = true;
@@ -44,7 +49,7 @@ public final class CarefulReader<T> implements ObjectReader<T> {
   }
 
   private static void leave(int depth, JsonParser json) throws IOException {
-    while (json.getParsingContext().getNestingDepth() >= depth) {
+    while (json.streamReadContext().getNestingDepth() >= depth) {
       if (json.nextToken() == null) {
         throw new IOException("unterminated JSON object");
       }

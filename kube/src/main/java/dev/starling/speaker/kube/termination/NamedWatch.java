@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.termination;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.ApiHealth;
 import dev.starling.speaker.kube.KindStatus;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Watches one object. It lists by name, so it needs no right to {@code get}. */
 final class NamedWatch {

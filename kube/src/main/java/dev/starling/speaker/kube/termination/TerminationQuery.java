@@ -1,6 +1,6 @@
 package dev.starling.speaker.kube.termination;
 
-import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.ApiRequests;
 import dev.starling.speaker.kube.KubeResource;
@@ -16,6 +16,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 /**
  * Decides between restart and stop from the watches. If they show no cause for SIGTERM, it also
@@ -123,12 +126,14 @@ final class TerminationQuery {
   private JsonTree named(String collection, String name) throws IOException {
     String path = collection + "?" + NamedWatch.selector(name);
     try (InputStream body = server.get(path);
-        JsonParser json = Json.factory().createParser(body)) {
+        JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), body)) {
       json.nextToken();
       return JsonTree.readStrings(json).objects("items").stream()
           .filter(item -> item.text("metadata", "name").equals(name))
           .findFirst()
           .orElse(JsonTree.NONE);
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
     }
   }
 }

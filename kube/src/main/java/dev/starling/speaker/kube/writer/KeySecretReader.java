@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.writer;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.JsonTree;
 import dev.starling.speaker.kube.inputs.ObjectReader;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads a Secret's version and timestamps, but not its data. */
 public final class KeySecretReader implements ObjectReader<KeySecret> {

@@ -1,13 +1,15 @@
 package dev.starling.speaker.kube.writer;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.JsonTree;
 import dev.starling.speaker.kube.writes.Outcome;
 import java.io.IOException;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Maps the API server's responses to the outcomes of writes. */
 final class Replies {
@@ -85,10 +87,10 @@ final class Replies {
   }
 
   private static JsonTree fields(ApiReply reply) {
-    try (JsonParser json = FACTORY.createParser(reply.body())) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), reply.body())) {
       json.nextToken();
       return JsonTree.readStrings(json);
-    } catch (IOException e) {
+    } catch (IOException | JacksonException e) {
       return JsonTree.NONE;
     }
   }

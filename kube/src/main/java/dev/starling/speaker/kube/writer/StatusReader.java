@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.writer;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.JsonTree;
 import dev.starling.speaker.kube.inputs.ObjectReader;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads {@code ServiceL2Status} and {@code ServiceBGPStatus} objects of any speaker. */
 public final class StatusReader implements ObjectReader<SeenStatus> {

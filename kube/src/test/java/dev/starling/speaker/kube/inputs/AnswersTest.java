@@ -3,12 +3,13 @@ package dev.starling.speaker.kube.inputs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.SpeakerPod;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 
 class AnswersTest {
   private static final ObjectReader<SpeakerPod> PODS = new PodReader();
@@ -32,7 +33,8 @@ class AnswersTest {
     assertThatThrownBy(() -> list("{}")).hasMessageContaining("not a list");
     assertThatThrownBy(() -> list("[]")).hasMessageContaining("not a list");
     assertThatThrownBy(() -> list("")).hasMessageContaining("not a list");
-    assertThatThrownBy(() -> list("<html>")).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> list("<html>"))
+        .isInstanceOfAny(IOException.class, JacksonException.class);
   }
 
   @Test
@@ -40,7 +42,9 @@ class AnswersTest {
     String whole = "{'items':[{'metadata':{'name':'a'}}],'metadata':{'resourceVersion':'42'}}";
     for (int length = 0; length < whole.length(); length++) {
       String prefix = whole.substring(0, length);
-      assertThatThrownBy(() -> list(prefix)).as(prefix).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> list(prefix))
+          .as(prefix)
+          .isInstanceOfAny(IOException.class, JacksonException.class);
     }
   }
 
@@ -74,9 +78,7 @@ class AnswersTest {
       try (JsonParser json = Reading.parser(Reading.quoted(text))) {
         assertThatThrownBy(() -> WatchEvent.read(json, PODS))
             .as(text)
-            .isInstanceOf(IOException.class);
-      } catch (IOException e) {
-        throw new AssertionError(e);
+            .isInstanceOfAny(IOException.class, JacksonException.class);
       }
     }
   }

@@ -2,8 +2,6 @@ package dev.starling.speaker.kube.inputs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.kube.frrk8s.rules.FrrK8sReaders;
 import dev.starling.speaker.kube.frrk8s.rules.Observed;
@@ -29,6 +27,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** What must hold of whatever an API server sends, and of whatever a cache file has in it. */
 final class InputsCheck {
@@ -76,7 +78,7 @@ final class InputsCheck {
     }
     try {
       comesBack(BgpCodec.read(() -> new ByteArrayInputStream(bytes), Integer.MAX_VALUE));
-    } catch (IOException e) {
+    } catch (IOException | JacksonException e) {
       assertThat(e).hasMessageMatching("(?s).+");
     }
     isOneLine(ApiStatus.ofBody(FACTORY, 500, new String(bytes, StandardCharsets.UTF_8)));
@@ -182,9 +184,9 @@ final class InputsCheck {
 
   /** What was read, or null if the stream was at fault. */
   private static <T> @Nullable T read(byte[] bytes, Read<T> read) {
-    try (JsonParser json = FACTORY.createParser(bytes)) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), bytes)) {
       return read.from(json);
-    } catch (IOException _) {
+    } catch (IOException | JacksonException _) {
       return null;
     }
   }

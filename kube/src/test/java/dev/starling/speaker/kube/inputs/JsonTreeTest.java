@@ -2,15 +2,17 @@ package dev.starling.speaker.kube.inputs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 class JsonTreeTest {
   @Test
   void theContentOfASecretIsNotKeptButALabelOfTheSameNameIs() throws IOException {
     String text = "{'metadata':{'labels':{'data':'a'},'managedFields':[]},'data':{'key':'b'}}";
-    try (JsonParser json = Json.factory().createParser(text.replace('\'', '"'))) {
+    try (JsonParser json =
+        Json.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
       assertThat(JsonTree.readStrings(json).value()).hasToString("{metadata={labels={data=a}}}");
     }
@@ -19,7 +21,7 @@ class JsonTreeTest {
   @Test
   void whatIsVeryDeepReadsAsMissing() throws IOException {
     String text = "{\"a\":".repeat(10_000) + "0" + ",\"b\":\"c\"}".repeat(10_000);
-    try (JsonParser json = Json.factory().createParser(text)) {
+    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       int levels = 0;
       for (JsonTree at = JsonTree.readStrings(json); at.text("b").equals("c"); at = at.at("a")) {

@@ -2,8 +2,6 @@ package dev.starling.speaker.kube.inputs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +9,9 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamContext;
 
 class LabelsTest {
   private static final List<ObjectReader<?>> READERS =
@@ -59,11 +60,12 @@ class LabelsTest {
 
   @Test
   void aParserKeepsNoNameOfWhatItHasSkipped() throws IOException {
-    try (JsonParser json = Json.factory().createParser(Reading.quoted("{'long':{}} 7"))) {
+    try (JsonParser json =
+        Json.factory().createParser(ObjectReadContext.empty(), Reading.quoted("{'long':{}} 7"))) {
       json.nextToken();
-      JsonStreamContext level = json.getParsingContext();
+      TokenStreamContext level = json.streamReadContext();
       Json.skip(json);
-      assertThat(level.getCurrentName()).isEmpty();
+      assertThat(level.currentName()).isEmpty();
       assertThat(json.nextIntValue(0)).isEqualTo(7);
     }
   }

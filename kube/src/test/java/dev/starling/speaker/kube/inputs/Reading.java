@@ -2,12 +2,13 @@ package dev.starling.speaker.kube.inputs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Reads texts in tests. */
 final class Reading {
@@ -22,11 +23,7 @@ final class Reading {
   }
 
   static JsonParser parser(String text) {
-    try {
-      return FACTORY.createParser(text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return FACTORY.createParser(ObjectReadContext.empty(), text);
   }
 
   /** The object that the text is, or null. */

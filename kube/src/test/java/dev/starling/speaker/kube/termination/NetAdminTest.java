@@ -2,11 +2,12 @@ package dev.starling.speaker.kube.termination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.JsonTree;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 class NetAdminTest {
   private static final String CAPABLE = "{'capabilities':{'add':['NET_RAW','NET_ADMIN']}}";
@@ -43,7 +44,8 @@ class NetAdminTest {
   }
 
   private static JsonTree read(String text) throws IOException {
-    try (JsonParser json = Json.factory().createParser(text.replace('\'', '"'))) {
+    try (JsonParser json =
+        Json.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
       return JsonTree.readStrings(json);
     }

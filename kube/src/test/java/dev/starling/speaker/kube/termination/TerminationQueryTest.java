@@ -3,7 +3,6 @@ package dev.starling.speaker.kube.termination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.RefusedException;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.Json;
@@ -22,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 @Tag("timed")
 class TerminationQueryTest {
@@ -252,7 +253,8 @@ class TerminationQueryTest {
   }
 
   private static Seen open(String object) throws IOException {
-    try (JsonParser json = Json.factory().createParser(object.replace('\'', '"'))) {
+    try (JsonParser json =
+        Json.factory().createParser(ObjectReadContext.empty(), object.replace('\'', '"'))) {
       json.nextToken();
       return new Seen(JsonTree.readStrings(json), true);
     }

@@ -3,7 +3,6 @@ package dev.starling.speaker.kube.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.ObjectReader;
@@ -18,6 +17,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 class ReadersTest {
   private static final String STATUS =
@@ -36,7 +38,7 @@ class ReadersTest {
 
   private static <T> @Nullable ApiObject<T> read(ObjectReader<T> reader, String text)
       throws IOException {
-    try (JsonParser json = Json.factory().createParser(text)) {
+    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       return reader.read(json);
     }
@@ -86,7 +88,7 @@ class ReadersTest {
       String beginning = text.substring(0, length);
       assertThatThrownBy(() -> read(new StatusReader(), beginning))
           .as(beginning)
-          .isInstanceOf(IOException.class);
+          .isInstanceOfAny(IOException.class, JacksonException.class);
     }
   }
 

@@ -2,7 +2,6 @@ package dev.starling.speaker.kube.writer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.ObjectReader;
@@ -16,6 +15,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 /** What must hold of whatever an API server answers and tells. */
 final class WriterCheck {
@@ -71,11 +73,11 @@ final class WriterCheck {
   }
 
   private static <T> @Nullable T object(ObjectReader<T> reader, String text) {
-    try (JsonParser json = Json.factory().createParser(text)) {
+    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       ApiObject<T> object = reader.read(json);
       return object == null ? null : object.kept();
-    } catch (IOException e) {
+    } catch (IOException | JacksonException e) {
       return null;
     }
   }

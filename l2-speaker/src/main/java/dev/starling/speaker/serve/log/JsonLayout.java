@@ -3,14 +3,15 @@ package dev.starling.speaker.serve.log;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.event.KeyValuePair;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** One JSON object a line, as the package's description has it. */
 final class JsonLayout extends LayoutBase<ILoggingEvent> {
@@ -19,24 +20,24 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
   @Override
   public String doLayout(ILoggingEvent event) {
     StringWriter line = new StringWriter(256);
-    try (JsonGenerator json = JSON.createGenerator(line)) {
+    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
       json.writeStartObject();
-      json.writeStringField("time", TextLayout.TIME.format(event.getInstant()));
-      json.writeStringField("level", event.getLevel().toString());
-      json.writeStringField("logger", event.getLoggerName());
+      json.writeStringProperty("time", TextLayout.TIME.format(event.getInstant()));
+      json.writeStringProperty("level", event.getLevel().toString());
+      json.writeStringProperty("logger", event.getLoggerName());
       List<KeyValuePair> pairs =
           Objects.requireNonNullElse(event.getKeyValuePairs(), List.<KeyValuePair>of());
       field(json, pairs, "event");
-      json.writeStringField("message", event.getFormattedMessage());
+      json.writeStringProperty("message", event.getFormattedMessage());
       field(json, pairs, "nanos");
       for (KeyValuePair pair : pairs) {
         if (!pair.key.equals("event") && !pair.key.equals("nanos")) {
-          json.writeFieldName(pair.key);
+          json.writeName(pair.key);
           JsonValues.write(json, pair.value);
         }
       }
       if (event.getThrowableProxy() != null) {
-        json.writeStringField("error", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        json.writeStringProperty("error", ThrowableProxyUtil.asString(event.getThrowableProxy()));
       }
       json.writeEndObject();
     } catch (IOException e) {
@@ -49,7 +50,7 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
       throws IOException {
     for (KeyValuePair pair : pairs) {
       if (pair.key.equals(key)) {
-        json.writeFieldName(key);
+        json.writeName(key);
         JsonValues.write(json, pair.value);
         return;
       }

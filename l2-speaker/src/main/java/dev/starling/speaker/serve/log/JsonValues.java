@@ -1,10 +1,10 @@
 package dev.starling.speaker.serve.log;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.speaker.json.JsonWriter;
 import java.io.IOException;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes plain Java values as JSON. */
 public final class JsonValues {

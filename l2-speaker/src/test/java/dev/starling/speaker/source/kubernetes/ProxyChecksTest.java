@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Configs;
@@ -41,6 +39,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** From the API's objects and a service proxy on loopback to the demotions of a plan. */
 @Tag("timed")
@@ -197,7 +198,8 @@ class ProxyChecksTest {
 
   private static <T> T read(ObjectReader<T> reader, String text) throws IOException {
     try (JsonParser json =
-        new JsonFactory().createParser(text.replace('\'', '"').getBytes(UTF_8))) {
+        new JsonFactory()
+            .createParser(ObjectReadContext.empty(), text.replace('\'', '"').getBytes(UTF_8))) {
       json.nextToken();
       return Objects.requireNonNull(Objects.requireNonNull(reader.read(json)).kept());
     }

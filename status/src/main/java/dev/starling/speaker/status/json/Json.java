@@ -1,9 +1,7 @@
 package dev.starling.speaker.status.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.core.health.PrivateText;
+import dev.starling.speaker.json.JsonFaults;
 import dev.starling.speaker.json.JsonReader;
 import dev.starling.speaker.json.JsonWriter;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +16,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.DefaultPrettyPrinter;
 
 /**
  * Maps records to JSON objects and back. A component is a field of the same name, in the same
@@ -35,9 +42,10 @@ public final class Json {
 
   // A response that breaks off must not look whole, so the generator closes no bracket by itself.
   private static final JsonFactory FACTORY =
-      new JsonFactory()
-          .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
-          .disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
+      JsonFactory.builderWithJackson2Defaults()
+          .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+          .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
+          .build();
 
   // The factory's own limit refuses a deep nesting.
   private static final JsonReader READER =
@@ -83,23 +91,22 @@ public final class Json {
     String value();
   }
 
-  private Json() {}
-
-  /** Returns a generator that leaves {@code out} open. */
-  public static JsonGenerator generator(OutputStream out) throws IOException {
-    return FACTORY.createGenerator(out);
-  }
-
-  /** Writes {@code value} in UTF-8 on one line without a line end, and leaves {@code out} open. */
-  public static void write(Object value, OutputStream out) throws IOException {
-    try (JsonGenerator json = generator(out)) {
-      write(json, value);
+  private static final class Indenting extends ObjectWriteContext.Base {
+    @Override
+    public PrettyPrinter getPrettyPrinter() {
+      return new DefaultPrettyPrinter();
     }
   }
 
-  /** Writes {@code value} as a part of a larger document. */
-  public static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-    WRITER.write(json, value);
+  private Json() {}
+
+  /** Writes {@code value} in UTF-8 on one line without a line end, and leaves {@code out} open. */
+  public static void write(Object value, OutputStream out) throws IOException {
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+      WRITER.write(json, value);
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
+    }
   }
 
   private static Object plain(Object value) {
@@ -143,8 +150,10 @@ public final class Json {
   /** Like {@link #text}, with the whole of each {@link PrivateText}. */
   public static String reveal(Object value) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (JsonGenerator json = generator(out)) {
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       REVEALING.write(json, value);
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
     }
     return out.toString(StandardCharsets.UTF_8);
   }
@@ -152,8 +161,8 @@ public final class Json {
   /** Returns {@code value} on indented lines, for people. */
   public static String indented(@Nullable Object value) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (JsonGenerator json = generator(out).useDefaultPrettyPrinter()) {
-      write(json, value);
+    try (JsonGenerator json = FACTORY.createGenerator(new Indenting(), out)) {
+      WRITER.write(json, value);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -181,15 +190,17 @@ public final class Json {
 
   /** Reads JSON with all its fields, as ordered maps, lists, strings, longs, doubles and flags. */
   public static @Nullable Object parse(byte[] json) throws IOException {
-    try (JsonParser parser = FACTORY.createParser(json)) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {
       parser.nextToken();
       return READER.read(parser);
+    } catch (JacksonException e) {
+      throw JsonFaults.checked(e);
     }
   }
 
   private static Object leaf(JsonParser parser) throws IOException {
     return switch (parser.currentToken()) {
-      case VALUE_STRING -> parser.getText();
+      case VALUE_STRING -> parser.getString();
       case VALUE_NUMBER_INT -> parser.getLongValue();
       case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
       case VALUE_TRUE -> true;

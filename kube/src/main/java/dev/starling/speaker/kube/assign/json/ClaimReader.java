@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.assign.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.speaker.kube.inputs.ApiObject;
@@ -9,6 +8,7 @@ import dev.starling.speaker.kube.inputs.ObjectReader;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads Leases as claims. A Lease that is no well-formed claim is not kept. */
 public final class ClaimReader implements ObjectReader<Claim> {

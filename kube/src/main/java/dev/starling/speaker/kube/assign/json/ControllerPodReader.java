@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.assign.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.Metadata;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads Pods, and keeps the name of each that runs MetalLB's controller for the same Services. */
 public final class ControllerPodReader implements ObjectReader<ObjectName> {

@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.assign.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Family;
@@ -26,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /**
  * Reads Services for the allocator. It keeps those of type LoadBalancer, and of the others only

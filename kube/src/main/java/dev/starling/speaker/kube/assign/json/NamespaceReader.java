@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.assign.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Metadata;
 import dev.starling.speaker.kube.inputs.ObjectReader;
@@ -8,6 +7,7 @@ import dev.starling.speaker.kube.inputs.Shared;
 import java.io.IOException;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads the labels of namespaces. For one thread. */
 public final class NamespaceReader implements ObjectReader<SortedMap<String, String>> {

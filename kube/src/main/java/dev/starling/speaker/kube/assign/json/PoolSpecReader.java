@@ -1,8 +1,5 @@
 package dev.starling.speaker.kube.assign.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.Metadata;
@@ -15,6 +12,11 @@ import dev.starling.speaker.kube.model.LabelSelector;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Reads MetalLB's IPAddressPools with the fields that assigning needs. */
 public final class PoolSpecReader implements ObjectReader<PoolSpec> {
@@ -27,11 +29,11 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
       return new PoolSpec(pool.name(), "", pool.addresses(), true, false, null, "");
     }
     Draft draft = new Draft();
-    try (JsonParser json = FACTORY.createParser(text)) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       draft.metadata.read(json, Json.in("spec", draft::spec));
       return draft.pool();
-    } catch (IOException _) {
+    } catch (IOException | JacksonException _) {
       return new PoolSpec(pool.name(), "", pool.addresses(), true, false, null, "spec");
     }
   }

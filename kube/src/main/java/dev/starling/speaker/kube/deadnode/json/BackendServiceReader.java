@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.deadnode.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
 import dev.starling.speaker.kube.deadnode.rules.Slice;
 import dev.starling.speaker.kube.inputs.ApiObject;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads whether a backend Service's Pods may be marked. A headless Service must opt in. */
 public final class BackendServiceReader

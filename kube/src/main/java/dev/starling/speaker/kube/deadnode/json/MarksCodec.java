@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube.deadnode.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.deadnode.rules.NodeMarks;
 import dev.starling.speaker.kube.deadnode.rules.PodRef;
 import dev.starling.speaker.kube.inputs.Json;
@@ -12,6 +10,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The form of {@link NodeMarks} between speakers: {@code {"node": …, "pauseMillis": …, "pods":
@@ -51,10 +53,10 @@ public final class MarksCodec {
   /** Returns null if the text is malformed. */
   public static @Nullable NodeMarks decode(String text) {
     Draft draft = new Draft();
-    try (JsonParser json = FACTORY.createParser(text)) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       Json.object(json, draft::field);
-    } catch (IOException _) {
+    } catch (IOException | JacksonException _) {
       return null;
     }
     return NAME.matcher(draft.node).matches() && draft.pauseMillis >= 0

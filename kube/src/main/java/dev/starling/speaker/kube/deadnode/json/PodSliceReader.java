@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.deadnode.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.deadnode.rules.PodRef;
 import dev.starling.speaker.kube.deadnode.rules.Slice;
 import dev.starling.speaker.kube.inputs.ApiObject;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads an EndpointSlice with the Pods of some nodes. Other endpoints are kept once per node. */
 public final class PodSliceReader implements ObjectReader<Slice> {

@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.frrk8s.rules;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.Json;
@@ -17,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Reads the objects of {@link Observed}. */
 public final class FrrK8sReaders {

@@ -2,8 +2,6 @@ package dev.starling.speaker.kube.assign.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.model.Annotations;
@@ -30,6 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** What holds for any answer of a server: a reader refuses it, or its result is safe to act on. */
 final class AssignCheck {
@@ -56,13 +58,13 @@ final class AssignCheck {
   }
 
   static <T> @Nullable ApiObject<T> read(ObjectReader<T> reader, String text) {
-    try (JsonParser json = FACTORY.createParser(text)) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       ApiObject<T> object = reader.read(json);
       Json.skip(json);
-      assertThat(json.getParsingContext().inRoot()).as("at the end of the object").isTrue();
+      assertThat(json.streamReadContext().inRoot()).as("at the end of the object").isTrue();
       return object;
-    } catch (IOException _) {
+    } catch (IOException | JacksonException _) {
       return null;
     }
   }

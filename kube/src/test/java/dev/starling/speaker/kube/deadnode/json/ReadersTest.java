@@ -2,7 +2,6 @@ package dev.starling.speaker.kube.deadnode.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.deadnode.rules.Action;
 import dev.starling.speaker.kube.deadnode.rules.NodeMarks;
 import dev.starling.speaker.kube.deadnode.rules.PodRef;
@@ -20,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 class ReadersTest {
   private static final PodRef POD = new PodRef("shop", "web-1", "u-1");
@@ -37,7 +38,7 @@ class ReadersTest {
       """;
 
   static @Nullable Slice slice(String text) throws IOException {
-    try (JsonParser json = Json.factory().createParser(text)) {
+    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       ApiObject<Slice> object = new PodSliceReader(Set.of("n1")).read(json);
       return object == null ? null : object.kept();
@@ -97,7 +98,8 @@ class ReadersTest {
     String text =
         "{'metadata':{'name':'a','annotations':{%s}},'spec':{'clusterIP':'%s'}}"
             .formatted(annotation, ip);
-    try (var json = Json.factory().createParser(text.replace('\'', '"'))) {
+    try (var json =
+        Json.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
       var read = Objects.requireNonNull(new BackendServiceReader().read(json));
 

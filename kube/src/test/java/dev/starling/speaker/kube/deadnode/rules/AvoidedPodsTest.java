@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.ObjectReadContext;
 
 /**
  * The host n1 is silent. An endpoint is written as {@code ADDRESS@NODE}, and then its hints as
@@ -132,7 +133,10 @@ class AvoidedPodsTest {
                 service,
                 endpoints[0].contains(":") ? "IPv6" : "IPv4",
                 Stream.of(endpoints).map(AvoidedPodsTest::endpoint).toList());
-    try (var json = Json.factory().createParser(text.replace("''", "null").replace('\'', '"'))) {
+    try (var json =
+        Json.factory()
+            .createParser(
+                ObjectReadContext.empty(), text.replace("''", "null").replace('\'', '"'))) {
       json.nextToken();
       return Objects.requireNonNull(
           Objects.requireNonNull(SliceReader.counting().read(json)).kept());

@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.plan.bgp;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
@@ -42,6 +41,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 /** A cluster of n1 to n3 with one pool, and the planner of one node. JSON has single quotes. */
 public final class BgpCluster {
@@ -99,7 +100,8 @@ public final class BgpCluster {
   }
 
   static <T> T read(ObjectReader<T> reader, String text) {
-    try (JsonParser json = Json.factory().createParser(text.replace('\'', '"'))) {
+    try (JsonParser json =
+        Json.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
       return Objects.requireNonNull(Objects.requireNonNull(reader.read(json)).kept());
     } catch (IOException e) {
