@@ -50,9 +50,6 @@ class CheckWeightSimTest {
         });
   }
 
-  private static void assertOwner(PlacedCluster placed, String node) {
-    placed.cluster.ips.forEach(ip -> assertThat(placed.answering(ip)).containsExactly(node));
-  }
 
   /** Gives each node a weight, and returns the nodes with the lowest. */
   private static List<Integer> failAll(

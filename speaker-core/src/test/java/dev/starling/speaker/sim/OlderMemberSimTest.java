@@ -13,14 +13,13 @@ import java.util.function.Consumer;
 
 /** One member declares an older protocol, in a cluster whose settings need the peers' fields. */
 class OlderMemberSimTest {
-  private static final Protocol TOO_OLD = Protocol.values()[Protocol.OLDEST.ordinal() - 1];
 
   @Seeded(40)
   void theSpeakersStandAsideUntilTheOldMemberIsUpgraded(long seed) {
     simulate(
         seed,
         placed -> {
-          SimNode old = replace(placed, placed.random.nextInt(placed.size), TOO_OLD);
+          SimNode old = replace(placed, placed.random.nextInt(placed.size), Protocol.EARLIER);
           assertStandAside(placed, old);
 
           replace(placed, old.index, Protocol.CURRENT);
@@ -33,7 +32,7 @@ class OlderMemberSimTest {
     simulate(
         seed,
         placed -> {
-          SimNode old = replace(placed, 0, TOO_OLD);
+          SimNode old = replace(placed, 0, Protocol.EARLIER);
           replace(placed, 1, Protocol.CURRENT);
 
           assertStandAside(placed, old);
@@ -45,7 +44,7 @@ class OlderMemberSimTest {
     simulate(
         seed,
         placed -> {
-          SimNode old = replace(placed, 0, TOO_OLD);
+          SimNode old = replace(placed, 0, Protocol.EARLIER);
           // Each side of a partition may serve an available IP.
           placed.strict = false;
           placed.cluster.faults.cut(old.index);

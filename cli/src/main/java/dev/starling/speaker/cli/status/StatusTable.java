@@ -169,11 +169,6 @@ public final class StatusTable {
               .formatted(probes.passed(), probes.ports(), probes.failed()));
       probes.notes().forEach(note -> line("probes", note));
     }
-    // Only a speaker of an earlier version does not list this among its problems.
-    String problem = status.membership().problem();
-    if (!problem.isEmpty() && status.problems().isEmpty()) {
-      line("problem", problem);
-    }
     group(status.membership());
     if (status.bgp() != null) {
       new BgpTables(status.bgp()).summary(this::line);
