@@ -7,6 +7,7 @@ import dev.starling.arpndp.responder.WitnessProbe;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.Configs;
@@ -14,7 +15,6 @@ import dev.starling.speaker.announce.link.FakeInterfaces;
 import dev.starling.speaker.announce.link.FakeOpener;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
-import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -25,6 +25,8 @@ import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.wire.FieldCodec;
+import dev.starling.speaker.core.wire.Protocol;
 import dev.starling.speaker.plan.FilePlan;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -50,8 +52,8 @@ class LoopTest {
 
   private final List<Throwable> broken = new ArrayList<>();
   private final ConcurrentLinkedQueue<Note> notes = new ConcurrentLinkedQueue<>();
-  private final MemberId self = Cast.member("n1");
-  private final MemberId other = Cast.member("n2");
+  private final MemberId self = MemberId.of("n1", Observers.incarnation(1, false));
+  private final MemberId other = MemberId.of("n2", Observers.incarnation(1, false));
   private final FakeOpener opener = new FakeOpener();
   private final SortedMap<String, List<InetAddress>> routes = new TreeMap<>();
   private final List<Owners> owners = new ArrayList<>();
@@ -188,7 +190,7 @@ class LoopTest {
     routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.80")));
     joinTwo();
     var draining = new Description(true, true, new TreeSet<>(List.of("eth0")));
-    var said = Cast.withFields(Cast.said(2, Cast.view(1, "n1"), draining));
+    var said = described(2, draining);
     membership.receive(other, PeerMessage.encode(said), now);
     turns(queue.depth());
     notifications.close();
@@ -265,7 +267,7 @@ class LoopTest {
     // The lease lapses after the loop has looked at it, and is renewed before it looks again.
     beforeSend = () -> now += 20 * MILLI_NANOS;
     var draining = new Description(true, true, new TreeSet<>(List.of("eth0")));
-    var said = Cast.withFields(Cast.said(2, Cast.view(1, "n1"), draining));
+    var said = described(2, draining);
     membership.receive(other, PeerMessage.encode(said), now);
     turns(1);
     assertThat(link.takeSent()).isEmpty();
@@ -372,10 +374,7 @@ class LoopTest {
     membership.install(new View(first, List.of(self, other), List.of()), now);
     turns(queue.depth());
     Description description = new Description(true, false, new TreeSet<>(List.of("eth0")));
-    membership.receive(
-        other,
-        PeerMessage.encode(Cast.withFields(Cast.said(1, Cast.view(1, "n1"), description))),
-        now);
+    membership.receive(other, PeerMessage.encode(described(1, description)), now);
     for (int i = 0; i < 30; i++) {
       now += 50 * MILLI_NANOS;
       confirmAll();
@@ -385,6 +384,19 @@ class LoopTest {
       }
     }
     return opener.opened.getFirst();
+  }
+
+  /** Returns a description in the first view, with the one field that every speaker sends. */
+  private PeerMessage described(long sequence, Description description) {
+    var said =
+        new PeerMessage.Described(
+            sequence,
+            new ViewId(self, 1),
+            description,
+            true,
+            Protocol.CURRENT.addTo(new TreeSet<>()));
+    return new PeerMessage.Extended(
+        said, new TreeMap<>(Map.of(FieldCodec.LINK_REPORTS, List.of((byte) 0))));
   }
 
   private void confirmAll() {

@@ -50,7 +50,6 @@ class CheckWeightSimTest {
         });
   }
 
-
   /** Gives each node a weight, and returns the nodes with the lowest. */
   private static List<Integer> failAll(
       Cluster cluster, SplittableRandom random, String... services) {
