@@ -404,6 +404,15 @@ spec:
             summary: Check {{ $labels.check }} of {{ $labels.service }} fails on {{ $labels.node }}
             description: The node owns the service's IPs only as a last resort, or never. `starling status` shows the last error.
             runbook_url: docs/guides/alerts.md#starlingcheckfailing
+        - alert: StarlingSeveralPrimaries
+          expr: sum by (namespace, service) (starling_service_primary) > 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: '{{ $labels.service }} has {{ $value }} primaries'
+            description: The role check passes on several nodes, and each may confirm writes. `starling status` names them.
+            runbook_url: docs/guides/alerts.md#starlingseveralprimaries
         - alert: StarlingCommandFailed
           expr: starling_command_failed == 1
           labels:

@@ -438,6 +438,19 @@ tests:
             exp_annotations: {summary: 'Check front of web fails on n1'}
       - {alertname: StarlingCheckFailing, eval_time: 12m, exp_alerts: []}
 
+  - name: a switchover, and then a second primary
+    interval: 1m
+    input_series:
+      - {series: 'starling_service_primary{node="n1", service="db"}', values: 1 1 0 0 1x5}
+      - {series: 'starling_service_primary{node="n2", service="db"}', values: 0 1 1 1 1x5}
+    alert_rule_test:
+      - {alertname: StarlingSeveralPrimaries, eval_time: 3m, exp_alerts: []}
+      - alertname: StarlingSeveralPrimaries
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, service: db}
+            exp_annotations: {summary: 'db has 2 primaries'}
+
   - name: the application dies on the owner, then on its successor, and returns
     interval: 1m
     input_series:

@@ -16,6 +16,11 @@ public enum ProblemCode {
   IP_UNANNOUNCED(Topic.SPEAKER, Severity.CRITICAL),
   /** An IP is announced by a node that fails its checks, and no other node can serve it. */
   SERVICE_DOWN(Topic.SPEAKER, Severity.CRITICAL),
+  /** The role checks of a service find no primary, or several. */
+  NO_PRIMARY(Topic.SPEAKER, Severity.CRITICAL),
+  SEVERAL_PRIMARIES(Topic.SPEAKER, Severity.CRITICAL),
+  /** `starling pause` holds a service on this node, whatever its checks say. */
+  SERVICE_PAUSED(Topic.SPEAKER, Severity.WARNING),
   /** Several nodes are missing, and the view has at most half of the expected nodes. */
   NO_QUORUM(Topic.SPEAKER, Severity.WARNING),
   /** A peer is no member, or a member is no peer. */

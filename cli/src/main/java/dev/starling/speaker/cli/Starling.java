@@ -6,6 +6,7 @@ import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.doctor.DoctorCommand;
 import dev.starling.speaker.cli.drain.DrainCommand;
+import dev.starling.speaker.cli.drain.PauseCommand;
 import dev.starling.speaker.cli.explain.OwnsCommand;
 import dev.starling.speaker.cli.explain.SimulateCommand;
 import dev.starling.speaker.cli.explain.WhyCommand;
@@ -62,6 +63,8 @@ public final class Starling {
             new SimulateCommand(new SpeakerOption(defaultFile)),
             new DrainCommand(/* drain= */ true),
             new DrainCommand(/* drain= */ false),
+            new PauseCommand(/* pause= */ true),
+            new PauseCommand(/* pause= */ false),
             new DoctorCommand(defaultFile),
             new BundleCommand(defaultFile, this::run),
             new CleanupCommand(),

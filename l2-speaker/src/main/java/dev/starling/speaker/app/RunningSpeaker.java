@@ -199,7 +199,8 @@ final class RunningSpeaker {
             fatalErrors);
     addresses = new AddressWorker(config, queue::post, this::isSettled, ports::addresses);
     reporter = new NoteReporter(identity.executed(), this::warmUp);
-    reporter.forwardTo(((Consumer<Note>) plans::onNote).andThen(peers::onNote));
+    reporter.forwardTo(
+        ((Consumer<Note>) plans::onNote).andThen(peers::onNote).andThen(control::onNote));
     notifications = new NotificationDispatcher(reporter);
     loop = loop(config);
     heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
@@ -432,6 +433,7 @@ final class RunningSpeaker {
   private void ownersChanged(Owners owners) {
     services = owners.wanted().services();
     plans.ownersChanged(owners);
+    control.ownersChanged(owners);
     warnings.ownersChanged(owners);
     applications.ownersChanged(
         owners,

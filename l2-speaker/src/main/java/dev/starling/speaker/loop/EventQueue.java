@@ -224,6 +224,7 @@ public final class EventQueue {
       case Event.Restored _ -> "Restored";
       case Event.StallConfigured _ -> "StallConfigured";
       case Event.DampingConfigured _ -> "DampingConfigured";
+      case Event.Paused _ -> "Paused";
       case Event.StallChanged _ -> "StallChanged";
       case Event.EchoUnanswered _ -> "EchoUnanswered";
       case Event.PortClosed _ -> "PortClosed";

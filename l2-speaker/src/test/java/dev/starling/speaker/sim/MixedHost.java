@@ -498,7 +498,7 @@ final class MixedHost {
     var state = sick ? Verdict.State.FAILING : Verdict.State.PASSING;
     return new CheckState(
             tested ? new Verdict(state, 0) : Verdict.UNTESTED, 0, 0, 0, 0, PrivateText.NONE, 0)
-        .report(service.name(), "tcp", service.checks().getFirst().penalty(), 0);
+        .report(service.name(), "tcp", service.checks().getFirst().penalty(), false, 0);
   }
 
   private BgpReport bgp() {

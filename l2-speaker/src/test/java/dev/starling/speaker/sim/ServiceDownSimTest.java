@@ -117,6 +117,6 @@ class ServiceDownSimTest {
   private static Check check(State state, int weight) {
     var verdict = new dev.starling.speaker.core.health.Verdict(state, 0);
     return new CheckState(verdict, 0, 0, 0, 0, PrivateText.NONE, 0)
-        .report("db", "tcp", new Penalty(weight), 0);
+        .report("db", "tcp", new Penalty(weight), false, 0);
   }
 }

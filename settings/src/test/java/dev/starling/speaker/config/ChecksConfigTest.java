@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ChecksConfigTest {
+  static final String ROLE = "checks: [{exec: [is-primary], role: true}]";
   static final String FULL =
       """
       checks:
@@ -50,6 +51,14 @@ class ChecksConfigTest {
       oneNodeCluster: true
       services:
       """;
+
+  @Test
+  void aRoleCheckExcludesItsNode() {
+    Check check = good(ROLE).checks().getFirst();
+
+    assertThat(check.test().role()).isTrue();
+    assertThat(check.onFailure()).isEqualTo(ServiceHealth.EXCLUDED);
+  }
 
   @Test
   void everySettingIsRead() {
@@ -84,7 +93,8 @@ class ChecksConfigTest {
                     half,
                     Duration.ofSeconds(3),
                     new Thresholds(2, 3, 1),
-                    new Check.Owner("web", Duration.ofMinutes(1), Duration.ofSeconds(5))),
+                    new Check.Owner("web", Duration.ofMinutes(1), Duration.ofSeconds(5)),
+                    false),
                 ServiceHealth.DEMOTED,
                 15),
             new Check(
@@ -200,6 +210,8 @@ class ChecksConfigTest {
           checks: [{tcp: 80, when: master, startup: 5s}]    | give always or owner
           checks: [{tcp: 80, startup: 5s}]                  | no effect without when: owner
           checks: [{tcp: 80, when: always, backoff: 5s}]    | no effect without when: owner
+          checks: [{tcp: 80, role: true}]                   | give http or exec
+          checks: [{exec: [a], role: true, weight: 5}]      | does not go with role
           checks: [{tcp: 80, fall: 0}]                      | out of range
           checks: [{tcp: 80, onFailure: fault}]             | give demote or exclude
           checks: [{tcp: 1, name: a}, {tcp: 2, name: a}]    | is given twice

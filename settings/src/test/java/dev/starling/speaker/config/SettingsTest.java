@@ -84,6 +84,7 @@ class SettingsTest {
                     + BalanceConfigTest.KUBERNETES
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
+                    + ChecksConfigTest.ROLE
                     + ProviderConfigTest.FULL
                     + PlacementConfigTest.FULL
                     + ConnectionsConfigTest.FULL

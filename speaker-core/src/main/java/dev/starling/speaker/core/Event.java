@@ -292,6 +292,13 @@ public sealed interface Event {
   /** The setting {@code failbackDamping}. It is off until this event. */
   record DampingConfigured(boolean enabled) implements Event {}
 
+  /**
+   * The operator holds a service on this node; an end that has passed resumes it.
+   *
+   * @param until the end as a time of day, for the status
+   */
+  record Paused(String service, long endNanos, String until) implements Event {}
+
   /** See {@link Membership.Listener#stallChanged}. */
   record StallChanged(Stall stall) implements Event {}
 

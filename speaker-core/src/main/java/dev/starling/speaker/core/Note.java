@@ -106,4 +106,7 @@ public sealed interface Note {
 
   /** The delay of {@link DampingBegan} has passed, or was lifted. */
   record DampingEnded(String service) implements Note {}
+
+  /** A pause is over, because its end has come or the service has {@code moved}. */
+  record PauseEnded(String service, long endNanos, boolean moved) implements Note {}
 }

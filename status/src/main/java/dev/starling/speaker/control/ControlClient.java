@@ -16,6 +16,10 @@ public final class ControlClient {
   private ControlClient() {}
 
   public static ControlReply send(Path socket, ControlRequest request) throws IOException {
+    return send(socket, new ControlRequest.Call(request, ""));
+  }
+
+  public static ControlReply send(Path socket, ControlRequest.Call request) throws IOException {
     try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       // A blocking connect would wait without limit for a frozen speaker whose backlog is full.
       channel.configureBlocking(false);

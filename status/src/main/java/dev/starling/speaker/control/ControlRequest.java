@@ -1,14 +1,20 @@
 package dev.starling.speaker.control;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A request is one word and a line feed. The reply is one line of JSON. */
+/**
+ * A request is one word, perhaps a space and an argument, and a line feed. The reply is one line of
+ * JSON.
+ */
 public enum ControlRequest {
   IDENTIFY("identify"),
   DETAILS("details"),
+  /** Its argument is a number of milliseconds, a space and a service. 0 ends the pause. */
+  PAUSE("pause"),
   DRAIN("drain"),
   UNDRAIN("undrain");
 
@@ -24,7 +30,10 @@ public enum ControlRequest {
   /** The socket's name in its folder. */
   public static final String SOCKET_NAME = "socket";
 
-  public static final int MAX_BYTES = 64;
+  public static final int MAX_BYTES = 300;
+
+  /** The longest pause. */
+  public static final Duration PAUSE_MAX = Duration.ofHours(24);
 
   private final String word;
 
@@ -38,14 +47,20 @@ public enum ControlRequest {
     return inherited.isEmpty() ? DEFAULT_FOLDER : inherited;
   }
 
-  public byte[] bytes() {
-    return (word + "\n").getBytes(StandardCharsets.US_ASCII);
+  /** A request with its argument, which is empty for most. */
+  public record Call(ControlRequest request, String argument) {
+    public byte[] bytes() {
+      String line = request.word + (argument.isEmpty() ? "" : " " + argument) + "\n";
+      return line.getBytes(StandardCharsets.UTF_8);
+    }
   }
 
-  /** Returns the request with exactly these bytes, or null. */
-  public static @Nullable ControlRequest of(byte[] line) {
+  /** Returns the call with exactly these bytes, or null. */
+  public static @Nullable Call of(byte[] line) {
+    String[] parts = new String(line, StandardCharsets.UTF_8).strip().split(" ", 2);
     return Arrays.stream(values())
-        .filter(request -> Arrays.equals(request.bytes(), line))
+        .map(request -> new Call(request, request == PAUSE && parts.length > 1 ? parts[1] : ""))
+        .filter(call -> Arrays.equals(call.bytes(), line))
         .findFirst()
         .orElse(null);
   }

@@ -3,18 +3,11 @@ package dev.starling.speaker.cli.drain;
 import dev.starling.speaker.cli.Command;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.client.ControlOption;
 import dev.starling.speaker.cli.client.SpeakerClient;
-import dev.starling.speaker.cli.status.Table;
-import dev.starling.speaker.control.ControlClient;
 import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.status.cluster.ClusterStatus;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -48,17 +41,7 @@ public final class DrainCommand implements Command {
                 : "Needs root. Exit code 3: the move did not finish. Exit code 4: the settings or"
                     + " the Node still drain this node.");
     DrainOptions.describe(spec, drain);
-    spec.addOption(
-        OptionSpec.builder("--control-dir")
-            .paramLabel("FOLDER")
-            .type(String.class)
-            .description(
-                "The folder of the speaker's control socket ("
-                    + ControlRequest.FOLDER_VARIABLE
-                    + ", else "
-                    + ControlRequest.DEFAULT_FOLDER
-                    + ").")
-            .build());
+    ControlOption.describe(spec);
     spec.addOption(OptionSpec.builder("--json").description("Print JSON for programs.").build());
   }
 
@@ -68,13 +51,13 @@ public final class DrainCommand implements Command {
     var _ = DrainOptions.timeout(arguments);
     var _ = DrainOptions.connectionWait(arguments);
     var _ = DrainOptions.isStrict(arguments);
-    String folder =
-        arguments.matchedOptionValue("--control-dir", ControlRequest.folder(System.getenv()));
-    Path socket = Path.of(folder, ControlRequest.SOCKET_NAME);
-    ControlReply.Speaker speaker = send(socket, ControlRequest.IDENTIFY);
+    ControlReply.Speaker speaker = ControlOption.send(arguments, ControlRequest.IDENTIFY, "");
     DrainRequest request =
         DrainOptions.request(arguments, speaker.node(), ControlRequest.REASON, drain);
-    Runnable change = () -> send(socket, drain ? ControlRequest.DRAIN : ControlRequest.UNDRAIN);
+    Runnable change =
+        () ->
+            ControlOption.send(
+                arguments, drain ? ControlRequest.DRAIN : ControlRequest.UNDRAIN, "");
     SpeakerClient client;
     try {
       client = clientOf(speaker);
@@ -107,44 +90,5 @@ public final class DrainCommand implements Command {
       throw new Failure("another speaker answers at " + address + "; give each its own http.port");
     }
     return client;
-  }
-
-  private ControlReply.Speaker send(Path socket, ControlRequest request) {
-    ControlReply reply;
-    try {
-      reply = ControlClient.send(socket, request);
-    } catch (ConnectException _) {
-      throw new Failure("no speaker listens at " + socket + "; start the speaker");
-    } catch (IOException e) {
-      throw new Failure(explain(socket, e));
-    }
-    if (!reply.error().isEmpty()) {
-      throw new Failure(Table.shown(reply.error()));
-    }
-    if (reply.speaker() == null) {
-      throw new Failure(socket + " answers, but is not a speaker");
-    }
-    return reply.speaker();
-  }
-
-  private String explain(Path socket, IOException failure) {
-    String denied = "permission denied for " + socket + "; run 'starling " + name() + "' as root";
-    try {
-      Files.readAttributes(socket, BasicFileAttributes.class);
-      return Files.isWritable(socket)
-          ? socket + ": " + failure.getMessage() + "; see the speaker's log"
-          : denied;
-    } catch (AccessDeniedException _) {
-      return denied;
-    } catch (IOException _) {
-      return "there is no control socket at "
-          + socket
-          + "; start the speaker with "
-          + ControlRequest.FOLDER_VARIABLE
-          + " set, as the systemd unit does, or give --control-dir. If it is set, the speaker's log"
-          + " says why it has no socket. On Kubernetes, run 'kubectl starling "
-          + name()
-          + " NODE'";
-    }
   }
 }

@@ -6,8 +6,12 @@ import dev.starling.speaker.core.health.PrivateText;
  * How a run of a program ended.
  *
  * @param error the cause and the end of the output, as one line; empty after a success
+ * @param code the exit code for {@link Kind#EXIT_CODE}, else 0
  */
-public record Exit(Kind kind, PrivateText error) {
+public record Exit(Kind kind, PrivateText error, int code) {
+  public Exit(Kind kind, PrivateText error) {
+    this(kind, error, 0);
+  }
 
   /** An exit whose {@code error} quotes neither the program's arguments nor its output. */
   public Exit(Kind kind, String error) {

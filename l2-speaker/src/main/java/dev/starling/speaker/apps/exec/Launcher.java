@@ -147,7 +147,8 @@ public final class Launcher {
     }
     return code > SIGNALLED && code <= SIGNALLED + SIGNAL_MAX
         ? exit(Exit.Kind.ABORTED, "ended by signal " + (code - SIGNALLED), output)
-        : exit(Exit.Kind.EXIT_CODE, "exit code " + code, output);
+        : new Exit(
+            Exit.Kind.EXIT_CODE, PrivateText.quoting("exit code " + code, output.text()), code);
   }
 
   private static Exit exit(Exit.Kind kind, String cause, Output output) {

@@ -34,12 +34,13 @@ public record CheckState(
 
   /** Returns this state for the status. */
   public ApplicationStatus.Check report(
-      String service, String name, Penalty penalty, long nowNanos) {
+      String service, String name, Penalty penalty, boolean role, long nowNanos) {
     return new ApplicationStatus.Check(
         service,
         name,
         verdict.state().word(),
-        verdict.state().isGood(),
+        verdict.state().isGood() || verdict.state() == Verdict.State.REPLICA,
+        role ? roleOf(verdict.state()) : "",
         (nowNanos - sinceNanos) / 1_000_000,
         penalty.health() == ServiceHealth.EXCLUDED ? "exclude" : "demote",
         penalty.points(),
@@ -51,11 +52,19 @@ public record CheckState(
         failures == 0 ? -1 : (nowNanos - lastErrorNanos) / 1_000_000);
   }
 
+  private static String roleOf(Verdict.State state) {
+    return switch (state) {
+      case PASSING -> ApplicationStatus.PRIMARY;
+      case REPLICA -> ApplicationStatus.REPLICA;
+      default -> "unknown";
+    };
+  }
+
   /** Counts a run, which has led to the verdict {@code next}. */
   CheckState after(CheckResult result, Verdict next, long startNanos, long nowNanos) {
     long since = with(next, nowNanos).sinceNanos;
     long took = nowNanos - startNanos;
-    return result.kind() == CheckResult.Kind.PASSED
+    return result.kind() == CheckResult.Kind.PASSED || result.kind() == CheckResult.Kind.REPLICA
         ? new CheckState(next, since, passes + 1, failures, took, lastError, lastErrorNanos)
         : new CheckState(next, since, passes, failures + 1, took, result.error(), nowNanos);
   }

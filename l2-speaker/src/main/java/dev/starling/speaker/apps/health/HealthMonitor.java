@@ -177,7 +177,13 @@ public final class HealthMonitor {
         (service, checks) -> {
           for (Check check : checks) {
             status.add(
-                stateOf(check).report(service, check.name(), check.penalty(), System.nanoTime()));
+                stateOf(check)
+                    .report(
+                        service,
+                        check.name(),
+                        check.penalty(),
+                        check.test().role(),
+                        System.nanoTime()));
           }
         });
     return status;
@@ -216,7 +222,7 @@ public final class HealthMonitor {
     for (Check check : checks) {
       Verdict.State state = stateOf(check).verdict().state();
       range = range.with(state, check.penalty());
-      failing |= state == Verdict.State.FAILING ? Reruns.bit(check.name()) : 0;
+      failing |= state.isPenalized() ? Reruns.bit(check.name()) : 0;
       lag = Math.max(lag, lagNanos(check.test()));
     }
     Penalty now = range.resolve(health.get(service));
@@ -253,7 +259,7 @@ public final class HealthMonitor {
   }
 
   private static void log(String service, Check check, CheckState state) {
-    boolean passing = state.verdict().state().isGood();
+    boolean passing = state.verdict().state() != Verdict.State.FAILING;
     String error = state.lastError().reveal();
     String effect =
         check.onFailure() == ServiceHealth.EXCLUDED
@@ -272,6 +278,7 @@ public final class HealthMonitor {
             service,
             switch (state.verdict().state()) {
               case STANDBY -> "waits until this node is the owner";
+              case REPLICA -> "finds a replica";
               case STARTING -> "waits for the application to start";
               default -> passing ? "passes" : "fails, so " + effect + ": " + error;
             });

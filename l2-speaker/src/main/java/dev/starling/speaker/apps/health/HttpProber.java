@@ -6,6 +6,7 @@ import dev.starling.speaker.core.health.PrivateText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,11 +30,13 @@ final class HttpProber implements Prober {
   private final Probe.Http probe;
   private final Dialer dialer;
   private final Duration timeout;
+  private final boolean role;
   private final byte[] request;
   private final @Nullable TlsClient tls;
   private boolean warm;
 
-  HttpProber(Probe.Http probe, Dialer dialer, Duration timeout, Path settingsFile) {
+  HttpProber(Probe.Http probe, Dialer dialer, Duration timeout, Path settingsFile, boolean role) {
+    this.role = role;
     this.probe = probe;
     this.dialer = dialer;
     this.timeout = timeout;
@@ -81,6 +84,9 @@ final class HttpProber implements Prober {
     skipBody(socket, in);
     if (probe.expected().stream().anyMatch(range -> range.contains(status))) {
       return CheckResult.PASSED;
+    }
+    if (role && status == HttpURLConnection.HTTP_UNAVAILABLE) {
+      return CheckResult.REPLICA;
     }
     String expected =
         probe.expected().stream().map(Object::toString).collect(Collectors.joining(", "));

@@ -30,17 +30,23 @@ interface Prober {
         yield () -> dialer.call(timeout, _ -> CheckResult.PASSED);
       }
       case Probe.Http http ->
-          new HttpProber(http, new Dialer(http.endpoint(), bind), timeout, settingsFile);
+          new HttpProber(
+              http, new Dialer(http.endpoint(), bind), timeout, settingsFile, test.role());
       case Probe.Dns dns -> new DnsProber(dns, new Dialer(dns.server(), bind), timeout);
       case Probe.Exec(Program program) ->
-          () -> result(Launcher.run(program, Map.of(), timeout, Launcher.Leftovers.KILL));
+          () ->
+              result(
+                  Launcher.run(program, Map.of(), timeout, Launcher.Leftovers.KILL), test.role());
     };
   }
 
-  private static CheckResult result(Exit exit) {
+  private static CheckResult result(Exit exit, boolean role) {
     return switch (exit.kind()) {
       case SUCCESS -> CheckResult.PASSED;
-      case EXIT_CODE -> new CheckResult(CheckResult.Kind.DOWN, exit.error());
+      case EXIT_CODE ->
+          role && exit.code() == 1
+              ? CheckResult.REPLICA
+              : new CheckResult(CheckResult.Kind.DOWN, exit.error());
       case TIMEOUT, ABORTED, STARVED, WITHDRAWN -> CheckResult.failed(exit.error());
     };
   }

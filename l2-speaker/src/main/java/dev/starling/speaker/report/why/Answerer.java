@@ -324,9 +324,15 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
   private Optional<String> failedCheck(String service) {
     return node.applications().checks().stream()
         .filter(it -> it.service().equals(service))
-        .filter(ApplicationStatus.Check::isFailing)
+        .filter(it -> it.isFailing() || it.role().equals(ApplicationStatus.REPLICA))
         .findFirst()
-        .map(it -> cut("check " + it.name() + ": " + it.lastError()));
+        .map(
+            it ->
+                cut(
+                    "check "
+                        + it.name()
+                        + ": "
+                        + (it.isFailing() ? it.lastError() : "it finds a replica")));
   }
 
   private static String cut(String text) {

@@ -4,12 +4,16 @@ import dev.starling.speaker.apps.hooks.ReportedStates;
 import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.kernel.KernelRequest;
 import dev.starling.speaker.core.kernel.RingMemory;
 import dev.starling.speaker.core.restart.RestartState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -23,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The speaker's side of {@code starling drain}, and the files that outlast the speaker. */
+/**
+ * The speaker's side of {@code starling drain} and {@code pause}, and the files that outlast the
+ * speaker.
+ */
 public final class Control implements AutoCloseable {
   /** Names a folder that outlasts a reboot. Without it a drain is stored beside the socket. */
   public static final String STATE_VARIABLE = "STARLING_STATE_DIR";
@@ -37,6 +44,7 @@ public final class Control implements AutoCloseable {
   private final @Nullable DrainFile file;
   private final @Nullable RestartFile restartFile;
   private final @Nullable RingWriter ring;
+  private final @Nullable PauseSwitch pauses;
   private final ReportedStates states;
   private @Nullable ControlSocket socket;
   private Supplier<Map<String, Object>> details = Map::of;
@@ -59,6 +67,9 @@ public final class Control implements AutoCloseable {
         stored.isEmpty()
             ? null
             : new RingWriter(new RingFile(Path.of(stored), self.cluster(), self.node(), BOOT_ID));
+    String pauseFile = "pause-" + URLEncoder.encode(self.cluster(), StandardCharsets.UTF_8);
+    pauses =
+        stored.isEmpty() ? null : new PauseSwitch(self.node(), Path.of(stored, pauseFile), BOOT_ID);
     states =
         stored.isEmpty()
             ? ReportedStates.NONE
@@ -76,6 +87,20 @@ public final class Control implements AutoCloseable {
     return states;
   }
 
+  /** Takes the owners, on the loop's thread. It never blocks. */
+  public void ownersChanged(Owners owners) {
+    if (pauses != null) {
+      pauses.ownersChanged(owners);
+    }
+  }
+
+  /** Follows the ends of pauses. It may wait for the disk. */
+  public void onNote(Note note) {
+    if (pauses != null && note instanceof Note.PauseEnded ended) {
+      pauses.ended(ended);
+    }
+  }
+
   /** Passes a plan on to the loop, with the drain if there is one. */
   public void post(Event.PlanChanged plan) {
     plans.post(plan);
@@ -83,6 +108,9 @@ public final class Control implements AutoCloseable {
 
   /** Posts what the previous speaker left at its restart, if anything. */
   public void restore(Consumer<Event> loop) {
+    if (pauses != null) {
+      pauses.restore(loop);
+    }
     RingMemory memory = ring == null ? RingMemory.NONE : ring.load();
     if (!memory.equals(RingMemory.NONE)) {
       loop.accept(new Event.KernelReported(new KernelReport.Recalled(memory)));
@@ -150,7 +178,13 @@ public final class Control implements AutoCloseable {
     }
   }
 
-  private ControlReply answer(ControlRequest request, DrainFile stored) {
+  private ControlReply answer(ControlRequest.Call call, DrainFile stored) {
+    ControlRequest request = call.request();
+    String refusal =
+        request == ControlRequest.PAUSE && pauses != null ? pauses.ask(call.argument()) : "";
+    if (!refusal.isEmpty()) {
+      return new ControlReply(null, refusal);
+    }
     try {
       if (request == ControlRequest.DRAIN || request == ControlRequest.UNDRAIN) {
         change(request == ControlRequest.DRAIN, stored);

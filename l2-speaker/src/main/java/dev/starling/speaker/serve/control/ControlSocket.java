@@ -97,11 +97,11 @@ final class ControlSocket implements AutoCloseable {
   }
 
   /** Answers requests in the background until it is closed. */
-  void serve(Function<ControlRequest, ControlReply> handler) {
+  void serve(Function<ControlRequest.Call, ControlReply> handler) {
     Thread.ofPlatform().daemon().name("control").start(() -> acceptAll(handler));
   }
 
-  private void acceptAll(Function<ControlRequest, ControlReply> handler) {
+  private void acceptAll(Function<ControlRequest.Call, ControlReply> handler) {
     while (server.isOpen()) {
       try (SocketChannel client = server.accept()) {
         var request =

@@ -78,6 +78,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.SharesChanged changed -> sharesChanged(changed);
       case Note.DampingBegan began -> dampingBegan(began);
       case Note.DampingEnded(String service) -> dampingEnded(service);
+      case Note.PauseEnded ended -> pauseEnded(ended);
       case Note.GraceBegan began -> graceBegan(began);
       case Note.GraceEnded ended -> graceEnded(ended);
     };
@@ -321,6 +322,18 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
         .with("service", service)
         .says(
             "the failback delay of " + (service.isEmpty() ? "this node" : service) + " has ended");
+  }
+
+  private static NoteLine pauseEnded(Note.PauseEnded ended) {
+    return new Draft("pause-ended", Level.INFO)
+        .with("service", ended.service())
+        .with("endNanos", ended.endNanos())
+        .with("moved", ended.moved())
+        .says(
+            "the pause of "
+                + ended.service()
+                + " has ended"
+                + (ended.moved() ? ", because it has moved" : ""));
   }
 
   private static NoteLine graceBegan(Note.GraceBegan began) {

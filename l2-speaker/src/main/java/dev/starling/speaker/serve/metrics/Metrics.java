@@ -60,10 +60,15 @@ public final class Metrics {
   static final Metric CHECK_PASSING =
       TABLE.gauge(
           "starling_check_passing",
-          "1 while a health check passes, or waits for a claim or a start-up; 0 while it fails"
+          "1 while a health check passes, finds a replica, or waits for a claim or a start-up; 0 while it fails"
               + " or has no result.",
           "service",
           "check");
+  static final Metric SERVICE_PRIMARY =
+      TABLE.gauge(
+          "starling_service_primary",
+          "1 while the role checks of a service find the primary on this node, else 0.",
+          "service");
   static final Metric CHECK_RUNS =
       TABLE.counter(
           "starling_check_runs_total",

@@ -82,7 +82,7 @@ public final class SpeakerMetrics {
       case Note.StallEnded ended -> StallMetrics.count(ended, counters);
       case Note.DampingBegan _ -> counters.add(DampingMetrics.IMPOSED, 1);
       case Note.SharesChanged _ -> {}
-      case Note.GraceBegan _, Note.StallBegan _, Note.DampingEnded _ -> {}
+      case Note.GraceBegan _, Note.StallBegan _, Note.DampingEnded _, Note.PauseEnded _ -> {}
     }
   }
 
@@ -206,6 +206,14 @@ public final class SpeakerMetrics {
       sample.set(Metrics.CHECK_RUNS, check.failures(), service, check.name(), "failed");
       sample.set(Metrics.CHECK_DURATION, check.tookNanos() / 1e9, service, check.name());
     }
+    status
+        .roles()
+        .forEach(
+            (service, role) ->
+                sample.set(
+                    Metrics.SERVICE_PRIMARY,
+                    role.equals(ApplicationStatus.PRIMARY) ? 1 : 0,
+                    service));
     for (ApplicationStatus.Command hook : status.commands()) {
       String service = hook.service();
       sample.set(Metrics.COMMAND_FAILED, hook.failed() ? 1 : 0, service, hook.command());

@@ -64,6 +64,19 @@ class ProberTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"200, 0, PASSED, PASSED", "503, 1, REPLICA, REPLICA", "404, 2, FAILED, DOWN"})
+  void onlyOneAnswerOfARoleCheckMeansAReplica(int status, int code, Kind http, Kind exec)
+      throws IOException, InterruptedException {
+    byte[] bytes = ("HTTP/1.1 " + status + " -\r\n\r\n").getBytes(ISO_8859_1);
+    try (var server = new ScriptedServer(listen("127.0.0.1"), out -> out.write(bytes))) {
+      assertThat(prober("{http: 'http://:%d', role: true}", server.socket()).run().kind())
+          .isEqualTo(http);
+      String check = "{exec: [sh, -c, 'exit " + code + "'], role: true}";
+      assertThat(prober(check, server.socket()).run().kind()).isEqualTo(exec);
+    }
+  }
+
   @Test
   void theRequestHasPathQueryAndHost() throws IOException, InterruptedException {
     try (var server = new ScriptedServer(listen("127.0.0.1"), ScriptedServer.OK)) {

@@ -12,6 +12,14 @@ import java.util.List;
 public final class ApplicationSamples {
   private ApplicationSamples() {}
 
+  /** Returns a role check that finds a replica. */
+  public static ApplicationStatus replica() {
+    var state =
+        new CheckState(new Verdict(Verdict.State.REPLICA, 0), 0, 1, 0, 0, PrivateText.NONE, 0);
+    return new ApplicationStatus(
+        List.of(state.report("db", "role", new Penalty(256), true, 0)), List.of());
+  }
+
   /** One failing check, and one failed command. */
   public static ApplicationStatus failing() {
     long now = System.nanoTime();
@@ -29,7 +37,7 @@ public final class ApplicationSamples {
             .started("failover", now)
             .ended(new Exit(Exit.Kind.EXIT_CODE, "exit code 1"), now);
     return new ApplicationStatus(
-        List.of(state.report("web", "tcp localhost:80", new Penalty(255), now + 5_000_000)),
+        List.of(state.report("web", "tcp localhost:80", new Penalty(255), false, now + 5_000_000)),
         List.of(command.report(now + 5_000_000)));
   }
 }

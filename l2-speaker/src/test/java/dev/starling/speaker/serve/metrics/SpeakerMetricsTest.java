@@ -9,6 +9,7 @@ import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
+import dev.starling.speaker.apps.hooks.ApplicationSamples;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
@@ -108,9 +109,21 @@ class SpeakerMetricsTest {
   }
 
   @Test
+  void aReplicaPassesItsRoleCheckAndIsNoPrimary() {
+    status.applications(ApplicationSamples.replica());
+
+    assertThat(metrics.scrape())
+        .contains(
+            "starling_check_passing{check=\"role\",service=\"db\"} 1.0",
+            "starling_service_primary{service=\"db\"} 0.0");
+  }
+
+  @Test
   void theTableAndTheRegistryAgree() {
+    status.applications(ApplicationSamples.replica());
     String scraped =
         NodeSamples.hostMetrics()
+            + metrics.scrape()
             + BalanceSamples.metrics(BalanceSamples.node())
             + NodeSamples.podMetrics();
 

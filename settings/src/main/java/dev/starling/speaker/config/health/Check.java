@@ -24,16 +24,21 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight)
     return Penalty.of(onFailure, weight);
   }
 
-  /** What runs, and how its results count. Checks with equal tests share their runs. */
+  /**
+   * What runs, and how its results count. Checks with equal tests share their runs.
+   *
+   * @param role whether it tells the primary from the replicas
+   */
   public record Test(
       Probe probe,
       Duration interval,
       Duration timeout,
       Thresholds thresholds,
-      @Nullable Owner owner) {
+      @Nullable Owner owner,
+      boolean role) {
     /** A test that every node runs. */
     public Test(Probe probe, Duration interval, Duration timeout, Thresholds thresholds) {
-      this(probe, interval, timeout, thresholds, null);
+      this(probe, interval, timeout, thresholds, null, false);
     }
   }
 

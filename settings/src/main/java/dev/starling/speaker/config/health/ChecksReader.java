@@ -67,6 +67,7 @@ public final class ChecksReader {
       fields.refuse(HealthSettings.WEIGHT, "has no effect with onFailure: exclude", "remove it");
     }
     Check.Owner owner = owner(fields, service);
+    boolean role = isRole(fields, probe);
     String given = fields.get(HealthSettings.NAME).label();
     if (given != null && !names.add(given)) {
       fields.refuse(HealthSettings.NAME, "is given twice", "give each check its own name");
@@ -76,9 +77,27 @@ public final class ChecksReader {
     }
     return new Check(
         given == null ? unusedName(probe, names) : given,
-        new Check.Test(probe, interval, timeout, thresholds, owner),
-        "exclude".equals(action) ? ServiceHealth.EXCLUDED : ServiceHealth.DEMOTED,
+        new Check.Test(probe, interval, timeout, thresholds, owner, role),
+        role || "exclude".equals(action) ? ServiceHealth.EXCLUDED : ServiceHealth.DEMOTED,
         requireNonNullElse(weight, ServiceHealth.FULL_WEIGHT));
+  }
+
+  private static boolean isRole(Section fields, @Nullable Probe probe) {
+    if (!Boolean.TRUE.equals(fields.get(HealthSettings.ROLE).flag())) {
+      return false;
+    }
+    if (probe instanceof Probe.Tcp || probe instanceof Probe.Dns) {
+      fields.refuse(
+          HealthSettings.ROLE, "needs an answer that tells the role", "give http or exec");
+    }
+    for (var other :
+        List.of(HealthSettings.ON_FAILURE, HealthSettings.WEIGHT, HealthSettings.WHEN)) {
+      if (fields.has(other)) {
+        fields.refuse(
+            other, "does not go with role, which lets only the primary own the IPs", "remove it");
+      }
+    }
+    return true;
   }
 
   private static Check.@Nullable Owner owner(Section fields, String service) {

@@ -82,6 +82,12 @@ public final class HealthSettings {
           .doc(
               "`owner` runs the check [only on the"
                   + " owner](../guides/health-checks.md#only-on-the-owner), after `onClaim`.");
+  static final Setting ROLE =
+      ROWS.flag("checks[].role")
+          .doc(
+              "For `http` and `exec`: the check [tells the"
+                  + " primary](../guides/health-checks.md#follow-a-primary), which alone may own"
+                  + " the IPs. Status 503 or exit code 1 means a replica, which is no fault.");
   static final Setting STARTUP =
       ROWS.row("checks[].startup", Kind.DURATION, 100, HOUR_MILLIS)
           .byDefault("30s")

@@ -82,7 +82,8 @@ public final class HostAddresses implements Part {
   public void record(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.PlanChanged changed -> plan(changed);
-      case Event.HealthChanged _, Event.AddressesRefused _, Event.PermitChanged _ -> stale = true;
+      case Event.HealthChanged _, Event.Paused _, Event.AddressesRefused _, Event.PermitChanged _ ->
+          stale = true;
       case Event.LinkSeen _ -> stale |= !cards.isEmpty();
       case Event.AddressesSet(long request) -> gate.confirmed(request);
       case Event.ForeignClaim claim when claim.states() -> {

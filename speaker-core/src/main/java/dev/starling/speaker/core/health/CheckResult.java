@@ -9,13 +9,18 @@ public record CheckResult(Kind kind, PrivateText error) {
   /** A run that passed. */
   public static final CheckResult PASSED = new CheckResult(Kind.PASSED, PrivateText.NONE);
 
+  /** A run of a role check on a replica. */
+  public static final CheckResult REPLICA = new CheckResult(Kind.REPLICA, PrivateText.NONE);
+
   /** What a result says about the application. */
   public enum Kind {
     PASSED,
     /** A failure that load may cause, such as a timeout. */
     FAILED,
     /** A failure that load does not cause: a refused connection, or an exit code. */
-    DOWN
+    DOWN,
+    /** The application has answered a role check: it is not the primary. */
+    REPLICA
   }
 
   /** Returns a result of the kind {@link Kind#FAILED}. */

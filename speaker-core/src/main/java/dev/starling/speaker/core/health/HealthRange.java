@@ -17,7 +17,7 @@ public record HealthRange(Penalty best, Penalty worst) {
     return switch (state) {
       case PASSING, STANDBY, STARTING -> this;
       case UNTESTED -> new HealthRange(best, worst.plus(onFailure));
-      case FAILING -> new HealthRange(best.plus(onFailure), worst.plus(onFailure));
+      case FAILING, REPLICA -> new HealthRange(best.plus(onFailure), worst.plus(onFailure));
     };
   }
 

@@ -72,7 +72,7 @@ public final class Reruns<K> {
       int selected =
           switch (state) {
             case PASSING -> passing;
-            case FAILING -> request.failing();
+            case FAILING, REPLICA -> request.failing();
             case UNTESTED, STANDBY, STARTING -> 0;
           };
       boolean tooSlow = request.quick() && history.isSteady() && history.tookNanos() > QUICK_NANOS;

@@ -17,6 +17,8 @@ public record Verdict(State state, int streak) {
     UNTESTED("untested"),
     PASSING("passing"),
     FAILING("failing"),
+    /** A role check finds a replica. The node must not own the IPs, but has no fault. */
+    REPLICA("replica"),
     /** The check runs only on the owner, which this node is not. */
     STANDBY("standby"),
     /** The node has claimed, and its application still has time to start. */
@@ -30,7 +32,12 @@ public record Verdict(State state, int streak) {
 
     /** Whether the check leaves its node healthy. */
     public boolean isGood() {
-      return this != UNTESTED && this != FAILING;
+      return this != UNTESTED && !isPenalized();
+    }
+
+    /** Whether the check costs its node the penalty. */
+    public boolean isPenalized() {
+      return this == FAILING || this == REPLICA;
     }
 
     /** Returns the word in the status and the log. */
@@ -41,12 +48,17 @@ public record Verdict(State state, int streak) {
 
   /** Returns the verdict after one more result. The first result counts at once. */
   public Verdict after(CheckResult result, Thresholds thresholds) {
-    State suggested = result.kind() == CheckResult.Kind.PASSED ? State.PASSING : State.FAILING;
+    State suggested =
+        switch (result.kind()) {
+          case PASSED -> State.PASSING;
+          case FAILED, DOWN -> State.FAILING;
+          case REPLICA -> State.REPLICA;
+        };
     int needed =
         switch (result.kind()) {
           case PASSED -> thresholds.rise();
           case FAILED -> thresholds.fall();
-          case DOWN -> thresholds.fallWhenDown();
+          case DOWN, REPLICA -> thresholds.fallWhenDown();
         };
     boolean settles = state == State.UNTESTED || state == suggested || streak + 1 >= needed;
     return settles ? new Verdict(suggested, 0) : new Verdict(state, streak + 1);

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.placement;
 
 import dev.starling.election.ServiceIp;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -15,6 +16,8 @@ public final class LocalRank {
   private final LocalHealth health;
   private PlacementRules rules = PlacementRules.NONE;
   private Map<ServiceIp, Unfitness> probed = Map.of();
+  private Map<ServiceIp, Unfitness> verdicts = Map.of();
+  private Set<ServiceIp> ignored = Set.of();
   private Set<ServiceIp> spared = Set.of();
   private boolean hasCordon;
   private boolean cordonApplies;
@@ -54,7 +57,24 @@ public final class LocalRank {
   }
 
   /** Sets the IPs whose service probes have failed, or must pass first. */
-  public void probed(Map<ServiceIp, Unfitness> next) {
+  public void probed(Map<ServiceIp, Unfitness> latest) {
+    verdicts = latest;
+    if (ignored.isEmpty()) {
+      rankBy(latest);
+    } else {
+      Map<ServiceIp, Unfitness> counted = new HashMap<>(latest);
+      counted.keySet().removeAll(ignored);
+      rankBy(counted);
+    }
+  }
+
+  /** Sets the IPs whose service probes do not count. */
+  void ignoreProbes(Set<ServiceIp> ips) {
+    ignored = ips;
+    probed(verdicts);
+  }
+
+  private void rankBy(Map<ServiceIp, Unfitness> next) {
     if (!next.equals(probed)) {
       recoveries +=
           probed.entrySet().stream()

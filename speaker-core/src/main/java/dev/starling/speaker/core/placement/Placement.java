@@ -27,6 +27,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Declares this node's standing to its peers, and collects theirs for the election. */
@@ -43,6 +44,7 @@ public final class Placement implements Part, FieldSource {
   private final DescriptionExchange exchange;
   private final LocalHealth health = new LocalHealth();
   private final LocalRank rank = new LocalRank(health);
+  private final Pauses pauses = new Pauses(rank);
   private final LocalStanding local;
   private final UnacknowledgedStandings own = new UnacknowledgedStandings();
   private final ClaimDelays delays = new ClaimDelays();
@@ -101,13 +103,14 @@ public final class Placement implements Part, FieldSource {
   @Override
   public void derive(long nowNanos, StepEffects out) {
     var role = new HealthChallenges.Role(node, candidate, owners, inherited, own.latest().held());
+    pauses.advance(role, nowNanos, out);
     health.challenges.advance(members, declared, role, nowNanos, out);
   }
 
   /** Follows the plans, the merges and the results of the health checks. */
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
-    health.handle(event, nowNanos);
+    health.handle(pauses.filter(event), nowNanos);
 
     if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
       local.holds.merged(nowNanos);
@@ -369,9 +372,13 @@ public final class Placement implements Part, FieldSource {
     return health.challenges.bytesMax() + (local.hasFailback() ? Seniority.BYTES_MAX : 0);
   }
 
-  /** Returns why the placement settings are not in full effect. */
+  /** Returns the pauses, and why the placement settings are not in full effect. */
   @Override
   public List<Problem> problems() {
+    return Stream.concat(pauses.problems().stream(), ruleProblems().stream()).toList();
+  }
+
+  private List<Problem> ruleProblems() {
     return local.isCutShort() ? List.of(TOO_LARGE) : comparison.problems();
   }
 
@@ -380,6 +387,7 @@ public final class Placement implements Part, FieldSource {
     long next = Instants.earlier(health.deadlineNanos(), delays.deadlineNanos());
     next = Instants.earlier(next, health.challenges.deadlineNanos());
     next = Instants.earlier(next, comparison.deadlineNanos());
+    next = Instants.earlier(next, pauses.deadlineNanos());
     return Instants.earlier(next, Instants.earlier(local.deadlineNanos(), own.deadlineNanos()));
   }
 }

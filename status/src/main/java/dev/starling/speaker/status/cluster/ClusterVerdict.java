@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Judges the cluster: critical if an IP is not served, a warning if anything else is wrong. */
+/**
+ * Judges the cluster: critical if an IP is not served or has several primaries, a warning if
+ * anything else is wrong.
+ */
 final class ClusterVerdict {
   private static final int FINDINGS_MAX = 50;
   private static final int NAMED_MAX = 3;
@@ -33,6 +36,7 @@ final class ClusterVerdict {
   private long withheldServices;
   private int unannounced;
   private int idle;
+  private boolean severalPrimaries;
   private String outage = "";
 
   private ClusterVerdict(ClusterState state) {
@@ -45,6 +49,7 @@ final class ClusterVerdict {
     if (verdict.isStarting()) {
       verdict.judgeStart();
     } else {
+      verdict.severalPrimaries = Primaries.addTo(verdict.findings, state);
       verdict.judgeIps();
       verdict.judgeServices();
       verdict.judgeProviderRoutes();
@@ -392,7 +397,7 @@ final class ClusterVerdict {
   private Verdict result() {
     List<Verdict.Finding> all = findings.list();
     boolean unserved = unannounced > 0 || !outage.isEmpty();
-    String level = unserved ? CRITICAL : all.isEmpty() ? "healthy" : WARNING;
+    String level = unserved || severalPrimaries ? CRITICAL : all.isEmpty() ? "healthy" : WARNING;
     String summary = (outage + " " + summary()).strip();
     return new Verdict(level, summary, all.size(), all.stream().limit(FINDINGS_MAX).toList());
   }

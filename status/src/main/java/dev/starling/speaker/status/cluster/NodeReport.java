@@ -87,13 +87,18 @@ public record NodeReport(
       @Nullable String reaches,
       boolean dead) {}
 
-  /** The node announces the services in {@code down}, although they fail their checks there. */
+  /**
+   * The node announces the services in {@code down}, although they fail their checks there.
+   *
+   * @param roles by service: what its role checks say
+   */
   public record Checks(
       int passing,
       int failing,
       int untested,
       List<FailedCheck> failed,
-      @Json.OmitEmpty List<String> down) {}
+      @Json.OmitEmpty List<String> down,
+      @Json.OmitEmpty Map<String, String> roles) {}
 
   public record FailedCheck(String service, String name, String lastError) {}
 

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeReporter {
   private static final int LIST_MAX = 8;
   private static final int POOLS_MAX = 64;
+  private static final int ROLES_MAX = 64;
   private static final int TEXT_MAX = 400;
 
   /** Ranking an IP costs time, so only this many without an owner are examined. */
@@ -145,7 +146,8 @@ public final class NodeReporter {
         status.applications().checks().stream()
             .collect(Collectors.groupingBy(ApplicationStatus.Check::state));
     return new NodeReport.Checks(
-        byState.getOrDefault("passing", List.of()).size(),
+        byState.getOrDefault("passing", List.of()).size()
+            + byState.getOrDefault("replica", List.of()).size(),
         byState.getOrDefault("failing", List.of()).size(),
         byState.getOrDefault("untested", List.of()).size(),
         first(
@@ -154,7 +156,12 @@ public final class NodeReporter {
             check ->
                 new NodeReport.FailedCheck(
                     cut(check.service()), cut(check.name()), cut(check.lastError().toString()))),
-        byState.containsKey("failing") ? down(status) : List.of());
+        byState.containsKey("failing") ? down(status) : List.of(),
+        status.applications().roles().entrySet().stream()
+            .limit(ROLES_MAX)
+            .collect(
+                Collectors.toMap(
+                    Map.Entry::getKey, Map.Entry::getValue, (a, _) -> a, TreeMap::new)));
   }
 
   private static List<String> down(NodeStatus status) {

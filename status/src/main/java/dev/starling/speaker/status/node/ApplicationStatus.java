@@ -21,6 +21,11 @@ public record ApplicationStatus(
   /** The command that reports each change of state. */
   public static final String ON_STATE_CHANGE = "onStateChange";
 
+  /** The results of a role check. */
+  public static final String PRIMARY = "primary";
+
+  public static final String REPLICA = "replica";
+
   /** The status of a speaker that has neither. */
   public static final ApplicationStatus NONE = new ApplicationStatus(List.of(), List.of());
 
@@ -31,6 +36,15 @@ public record ApplicationStatus(
     Map<String, Boolean> down = new TreeMap<>();
     sums.forEach((service, sum) -> down.put(service, sum >= ServiceHealth.FULL_WEIGHT));
     return down;
+  }
+
+  /** Returns the role of each service with role checks. It is a primary only if all say so. */
+  public Map<String, String> roles() {
+    Map<String, String> roles = new TreeMap<>();
+    checks.stream()
+        .filter(it -> !it.role().isEmpty())
+        .forEach(it -> roles.merge(it.service(), it.role(), (a, b) -> a.equals(PRIMARY) ? b : a));
+    return roles;
   }
 
   /** Returns the failures of each service's latest claim or release, and of its latest report. */
@@ -71,8 +85,9 @@ public record ApplicationStatus(
   /**
    * One health check of one service.
    *
-   * @param state untested, passing, failing, standby or starting
-   * @param good whether that state leaves the node healthy
+   * @param state untested, passing, failing, replica, standby or starting
+   * @param good whether that state is no fault
+   * @param role primary, replica or unknown for a role check, else empty
    * @param onFailure exclude or demote
    * @param penalty the points of its {@link Penalty}
    * @param lastErrorAgoMillis -1 if no run has failed
@@ -82,6 +97,7 @@ public record ApplicationStatus(
       String name,
       String state,
       @Json.Ignore boolean good,
+      @Json.OmitEmpty String role,
       long ageMillis,
       String onFailure,
       @Json.Ignore long penalty,
