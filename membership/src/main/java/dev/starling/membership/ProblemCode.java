@@ -138,6 +138,12 @@ public enum ProblemCode {
    * Check the router and the node's uplink.
    */
   WITNESS_REPLACED(Topic.SPEAKER, Severity.FAILURE),
+  /** An old primary [may still serve](../guides/commands.md#a-failed-demotion). */
+  DEMOTION_FAILED(Topic.SPEAKER, Severity.WARNING),
+  /** Name a `witness`, or [no standby is promoted](../guides/commands.md#one-primary) in a tie. */
+  NO_TIEBREAKER(Topic.SPEAKER, Severity.WARNING),
+  /** [`starling promote`](../guides/commands.md#promote-a-lone-survivor) stands in for a quorum. */
+  QUORUM_FORCED(Topic.SPEAKER, Severity.WARNING),
   /** Correct `interfaces`, or leave the host out with `nodes`. */
   INTERFACE_MISSING(Topic.ADDRESSES, Severity.FAILURE),
   /** The kernel drops a link's clients. Set its `rp_filter` to 2. */

@@ -190,7 +190,7 @@ class ApplicationIT extends ServedCase {
   void commandsFollowEachTransitionAndDelayNone() throws IOException {
     Path command = script("command", COMMAND);
     reconfigure(
-        "%s, together: true, onClaim: [%s], onRelease: [%s], commandTimeout: 4s"
+        "%s, together: true, promotes: false, onClaim: [%s], onRelease: [%s], commandTimeout: 4s"
             .formatted(CHECK, command, command));
     awaitCommand(owner, "MASTER start ");
     awaitCommand(heir, "BACKUP start " + owner);

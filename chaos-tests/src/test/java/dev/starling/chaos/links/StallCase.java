@@ -38,7 +38,8 @@ abstract class StallCase extends ServedCase {
     String command =
         "[sh, -c, 'echo $STARLING_STATE >>%s/$STARLING_NODE.commands']".formatted(folder);
     String more =
-        "address: owner, together: true, onClaim: %1$s, onRelease: %1$s".formatted(command);
+        "address: owner, together: true, promotes: false, onClaim: %1$s, onRelease: %1$s"
+            .formatted(command);
     return LabSetup.of(count, Needs.lab())
         .withObserver()
         .with(all -> all.withoutServices().withService("web", Plan.of(count).serviceIps(), more));

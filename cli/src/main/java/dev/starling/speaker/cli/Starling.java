@@ -7,6 +7,7 @@ import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.doctor.DoctorCommand;
 import dev.starling.speaker.cli.drain.DrainCommand;
 import dev.starling.speaker.cli.drain.PauseCommand;
+import dev.starling.speaker.cli.drain.PromoteCommand;
 import dev.starling.speaker.cli.explain.OwnsCommand;
 import dev.starling.speaker.cli.explain.SimulateCommand;
 import dev.starling.speaker.cli.explain.WhyCommand;
@@ -65,6 +66,7 @@ public final class Starling {
             new DrainCommand(/* drain= */ false),
             new PauseCommand(/* pause= */ true),
             new PauseCommand(/* pause= */ false),
+            new PromoteCommand(),
             new DoctorCommand(defaultFile),
             new BundleCommand(defaultFile, this::run),
             new CleanupCommand(),

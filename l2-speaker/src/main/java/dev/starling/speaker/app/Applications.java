@@ -10,6 +10,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.health.Mandate;
 import dev.starling.speaker.core.provider.ProviderRoutes;
 import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.status.node.ApplicationStatus;
@@ -45,6 +46,7 @@ final class Applications {
             config.node(),
             () -> permit.getAsLong() - System.nanoTime() > 0,
             health::isHealthy,
+            health::isDead,
             health::isTested,
             states);
     routes = new RouteRunner(config);
@@ -63,9 +65,10 @@ final class Applications {
         });
   }
 
-  /** Connects the checks to the core, which must have the plan. */
+  /** Connects the checks and commands to the core, which must have the plan. */
   void postTo(Consumer<Event> core) {
     health.postTo(core);
+    hooks.postTo(core);
   }
 
   /** Hands a request of the core to the checks. Does not block. */
@@ -78,9 +81,10 @@ final class Applications {
     routes.start(request, core);
   }
 
-  /** Returns how long the drain of a stop may wait for a provider. */
-  synchronized Duration providerLimit() {
-    return ProviderRoutes.stopLimit(FilePlan.routeCommands(config).commands().values());
+  /** Returns how long the drain of a stop may wait for demotions, and then for a provider. */
+  synchronized Duration handoverLimit() {
+    return HookRunner.demotionLimit(config)
+        .plus(ProviderRoutes.stopLimit(FilePlan.routeCommands(config).commands().values()));
   }
 
   /** Enables the commands, once the speaker has its port and a view. */
@@ -108,8 +112,9 @@ final class Applications {
       boolean settled,
       boolean standby,
       Set<ServiceIp> draining,
-      Set<ServiceIp> takenOver) {
-    hooks.ownersChanged(owners, settled, standby, draining, takenOver);
+      Set<ServiceIp> takenOver,
+      Mandate mandate) {
+    hooks.ownersChanged(owners, settled, standby, draining, takenOver, mandate);
   }
 
   ApplicationStatus status() {

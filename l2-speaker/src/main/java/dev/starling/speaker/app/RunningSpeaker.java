@@ -440,7 +440,8 @@ final class RunningSpeaker {
         loop.knowsOwners(),
         loop.knowsOwners() && !isSettled(),
         loop.draining(),
-        loop.takenOver());
+        loop.takenOver(),
+        loop.mandate());
   }
 
   private void warmUp() {
@@ -502,7 +503,7 @@ final class RunningSpeaker {
 
   /** Returns how much longer {@link #end} may take because of commands and a shutdown. */
   Duration commandsLimit() {
-    return applications.stopLimit().plus(applications.providerLimit()).plus(shutdown.limit());
+    return applications.stopLimit().plus(applications.handoverLimit()).plus(shutdown.limit());
   }
 
   /** Returns whether this speaker should try to keep its IPs for the next one. */
@@ -530,7 +531,7 @@ final class RunningSpeaker {
     queue.post(restart ? new Event.RestartRequested() : new Event.DrainRequested());
     systemd.stopping(commandsLimit().plusSeconds(10));
     shutdown.begin();
-    long limitMillis = DRAIN_LIMIT.plus(applications.providerLimit()).toMillis();
+    long limitMillis = DRAIN_LIMIT.plus(applications.handoverLimit()).toMillis();
     boolean drained = left.await(limitMillis, TimeUnit.MILLISECONDS);
     ports.silence();
     timer.close();

@@ -194,6 +194,8 @@ public final class EventQueue {
       case Event.ProbesWanted _ -> "ProbesWanted";
       case Event.ProviderConfigured _ -> "ProviderConfigured";
       case Event.RouteCommandEnded _ -> "RouteCommandEnded";
+      case Event.RolesChanged _ -> "RolesChanged";
+      case Event.MissingNodesDismissed _ -> "MissingNodesDismissed";
       case Event.HostAnswered _ -> "HostAnswered";
       case Event.SessionsChanged _ -> "SessionsChanged";
       case Event.KernelReported _ -> "KernelReported";

@@ -8,6 +8,7 @@ import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.health.Mandate;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class Loop {
   private volatile boolean stopped;
   private volatile boolean settled;
   private volatile boolean knowsOwners;
+  private volatile Mandate mandate = Mandate.NONE;
   private volatile Set<ServiceIp> draining = Set.of();
   private volatile Set<ServiceIp> takenOver = Set.of();
   private volatile @Nullable SpeakerState transientState;
@@ -125,6 +127,11 @@ public final class Loop {
   /** Returns {@link Speaker#draining} as of the last step. */
   public Set<ServiceIp> draining() {
     return draining;
+  }
+
+  /** Returns {@link Speaker#mandate} as of the last step. */
+  public Mandate mandate() {
+    return mandate;
   }
 
   /** Returns {@link Speaker#takenOver} as of the last step. */
@@ -333,8 +340,10 @@ public final class Loop {
     draining = core.draining();
     Set<ServiceIp> taken = takenOver;
     takenOver = core.takenOver();
-    executor.owners(
-        core.owners(), knowsOwners, !drained.equals(draining) || !taken.equals(takenOver));
+    Mandate before = mandate;
+    mandate = core.mandate();
+    boolean more = !drained.equals(draining) || !taken.equals(takenOver) || !before.equals(mandate);
+    executor.owners(core.owners(), knowsOwners, more);
     transientState = core.transientState();
     diagnosis = core.diagnosis();
   }

@@ -70,6 +70,9 @@ final class MixedHistory {
     if (seed % 2 == 0 && !options.contains(Option.EVEN_SPREAD)) {
       features.add(Feature.PROVIDER);
     }
+    if (Math.floorMod(seed, 5) < 3) {
+      features.add(Feature.PROMOTES);
+    }
     List<String> prefer = names.subList(0, random.nextInt(size + 1));
     String failback = any(List.of("0s", "2s", Setup.NEVER, Setup.NEVER));
     return new Script(
@@ -230,6 +233,7 @@ final class MixedHistory {
     // On the link of the heartbeats this is a partition, whose sides cannot compare their files.
     if (hosts.stream().allMatch(each -> each.ips.equals(host.ips) && !each.sick && !each.drained)) {
       toggle(SimulatedKind.ROUTE, host);
+      pass(settings.takeoverMillis());
       if (host.isDraining()) {
         // The drain ends after the stall grace, and the route lingers for 1.5 s more.
         pass(1_000);
@@ -270,7 +274,10 @@ final class MixedHistory {
   /** Takes a host out for longer than any grace, and brings it back. */
   private void outage(MixedHost host) {
     Kind kind = any(List.of(Kind.POWER, Kind.PORT, Kind.STOP, Kind.STALL, Kind.RESTART));
-    long millis = OUTAGE_MILLIS + (kind == Kind.RESTART ? MixedSettings.GRACE_MILLIS : 0);
+    long millis =
+        OUTAGE_MILLIS
+            + settings.takeoverMillis()
+            + (kind == Kind.RESTART ? MixedSettings.GRACE_MILLIS : 0);
     MixedHost other = any(hosts);
     // A third speaker must be left that knows of the restart, and a quorum for a unique IP.
     boolean meetsRestart =

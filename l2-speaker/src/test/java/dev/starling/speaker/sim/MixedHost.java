@@ -17,6 +17,7 @@ import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.core.health.OwnerCheck;
 import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.PrivateText;
+import dev.starling.speaker.core.health.Roles;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.health.Verdict;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /** One host: its file, its applications, and the threads around the loop of its speaker. */
 final class MixedHost {
@@ -66,6 +68,17 @@ final class MixedHost {
 
   int promotions;
 
+  /** Whether the application accepts writes: from the start of a claim to a release's success. */
+  boolean writable;
+
+  /** How long {@code onRelease} takes; 0 for a random short time. */
+  long releaseMillis;
+
+  boolean releaseFails;
+
+  /** Runs just before each {@code onClaim}. */
+  Runnable beforePromotion = () -> {};
+
   /** Whether the database has left, and {@code onRelease} has waited for a drain since. */
   boolean retiring;
 
@@ -89,6 +102,7 @@ final class MixedHost {
   private boolean restarting;
   private CommandScheduler<Hooks> commands;
   private CommandScheduler.Election election = CommandScheduler.Election.NONE;
+  private @Nullable Roles roles;
   private boolean tested;
   private boolean hasRunCommand;
   private boolean sharedServerIsDown;
@@ -109,7 +123,8 @@ final class MixedHost {
   }
 
   private CommandScheduler<Hooks> newScheduler() {
-    return new CommandScheduler<>(name, _ -> !sick, _ -> tested, states::get);
+    return new CommandScheduler<>(
+        name, _ -> !sick, _ -> sick || isBackingOff(), _ -> tested, states::get);
   }
 
   void checkReportedStates() {
@@ -163,6 +178,7 @@ final class MixedHost {
   /** Starts a speaker. Half of the first checks take seconds. */
   void start() {
     tested = false;
+    roles = null;
     hasRunCommand = false;
     started.clear();
     sharedCheckFails = sharedServerIsDown;
@@ -203,6 +219,7 @@ final class MixedHost {
     cluster.addresses.clear(index);
     routeUntilNanos = cluster.nowNanos();
     promoted = false;
+    writable = false;
     states.cutPower();
   }
 
@@ -359,6 +376,7 @@ final class MixedHost {
         && (!owners.equals(election.owners())
             || settled != election.settled()
             || !node.speaker.takenOver().equals(election.takenOver())
+            || !node.speaker.mandate().equals(election.mandate())
             || !draining.equals(election.draining()))) {
       election =
           election.next(
@@ -366,7 +384,8 @@ final class MixedHost {
               settled,
               settled && !node.speaker.isSettled(),
               draining,
-              node.speaker.takenOver());
+              node.speaker.takenOver(),
+              node.speaker.mandate());
       later(node, MS / 10, this::runCommands);
     }
     for (Effect effect : effects) {
@@ -387,7 +406,7 @@ final class MixedHost {
         commands.stop();
         runCommands();
         // The process outlives its loop until its commands have ended.
-        started.forEach(commands::ended);
+        started.forEach(this::finish);
         states.run(commands);
       }
     }
@@ -440,6 +459,11 @@ final class MixedHost {
       }
     }
     states.run(commands);
+    if (!commands.roles().equals(roles)) {
+      roles = commands.roles();
+      var event = new Event.RolesChanged(roles);
+      later(node, MS / 10, () -> cluster.step(node, event));
+    }
   }
 
   private void runLate(CommandScheduler.Start<Hooks> start) {
@@ -457,6 +481,10 @@ final class MixedHost {
   }
 
   private void run(CommandScheduler.Start<Hooks> start) {
+    if (start.run().change().owned()) {
+      beforePromotion.run();
+      writable = true;
+    }
     promoted = start.run().change().owned();
     hasRunCommand = true;
     started.add(start);
@@ -468,13 +496,20 @@ final class MixedHost {
         name
             + (promoted ? " runs onClaim: " : " runs onRelease: ")
             + start.run().change().reason());
-    later(node(), random.nextLong(1, 200) * MS, () -> ended(start));
+    long millis = promoted || releaseMillis == 0 ? random.nextLong(1, 200) : releaseMillis;
+    later(node(), millis * MS, () -> ended(start));
   }
 
   private void ended(CommandScheduler.Start<Hooks> start) {
     started.remove(start);
-    commands.ended(start);
+    finish(start);
     runCommands();
+  }
+
+  private void finish(CommandScheduler.Start<Hooks> start) {
+    boolean release = !start.run().change().owned();
+    writable &= !release || releaseFails;
+    commands.ended(start, !release || !releaseFails, cluster.nowNanos());
   }
 
   private void later(SimNode node, long nanos, Runnable action) {

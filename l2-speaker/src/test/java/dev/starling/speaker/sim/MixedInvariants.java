@@ -385,11 +385,12 @@ final class MixedInvariants {
     if (settings.routed() && !hops.equals(open)) {
       return "the router uses " + hops + " in place of " + open;
     }
-    boolean quorum = 2 * where(host -> host.isAwake() && host.isConnected()).size() > hosts.size();
+    int present = where(host -> host.isAwake() && host.isConnected()).size();
     boolean silent =
         fittest.isEmpty()
             || (settings.excludes() && healthy.isEmpty())
-            || (settings.unique() && !quorum);
+            || (settings.unique() && 2 * present <= hosts.size())
+            || (settings.promotes() && 2 * present < hosts.size());
     List<MixedHost> serving = serving();
     List<MixedHost> promoted = where(host -> isPrimary(host) && host.isAwake());
     if (serving.size() != (silent ? 0 : 1)

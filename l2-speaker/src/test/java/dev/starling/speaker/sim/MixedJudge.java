@@ -7,7 +7,8 @@ import dev.starling.chaos.history.script.Line.Limit;
 import dev.starling.chaos.history.script.Line.Mark;
 import dev.starling.chaos.history.script.SimulatedKind;
 import dev.starling.chaos.history.script.Words;
-import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.chaos.search.Harm;
+import dev.starling.speaker.core.time.Delays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,33 @@ final class MixedJudge {
     invariants = new MixedInvariants(cluster, settings, hosts, excuses, findings);
     outages = new MixedOutages(cluster, settings, hosts, faults, excuses);
     clients = new MixedClients(cluster, settings, hosts, excuses);
+    if (settings.promotes() && !settings.drains()) {
+      hosts.forEach(host -> host.beforePromotion = () -> checkPromotion(host));
+    }
+  }
+
+  /** A promotion follows the demotion, unless the old primary's speaker could not run one. */
+  private void checkPromotion(MixedHost next) {
+    for (MixedHost old : hosts) {
+      if (old == next || !old.writable || (old.sick && old.releaseFails)) {
+        continue;
+      }
+      if (faults.all.stream().anyMatch(it -> hasKeptFromDemoting(it, old))) {
+        excuses.count("two primaries", "a frozen host cannot demote itself");
+      } else {
+        String text = "two primaries: %s is promoted beside %s".formatted(next, old);
+        findings.add(Harm.TWO_PRIMARIES, "two primaries", text);
+      }
+    }
+  }
+
+  private boolean hasKeptFromDemoting(MixedFault fault, MixedHost host) {
+    return fault.strikes(host)
+        && (fault.kind == Kind.STALL
+            || fault.kind == Kind.CRASH
+            || fault.kind == Kind.RESTART
+            || fault.kind == SimulatedKind.LATE_START)
+        && (fault.overMillis > faults.nowMillis() - FENCED_MILLIS || host.hasInheritedPromotion());
   }
 
   boolean isStrict() {
@@ -168,6 +196,9 @@ final class MixedJudge {
     if (!host.node().alive || (host.node().permitHeld && host.isAwake())) {
       lapsedMillis.remove(host);
     }
+    if (settings.promotes() && !strict && host.isAwake() && isOutnumbered(host)) {
+      clients.excuseDatabase(host, "a primary without a quorum is demoted");
+    }
     if (!host.node().alive || millis < FENCED_MILLIS) {
       return;
     }
@@ -180,11 +211,16 @@ final class MixedJudge {
     }
   }
 
+  private boolean isOutnumbered(MixedHost host) {
+    var view = host.node().view;
+    return view != null && 2 * view.members().size() < hosts.size();
+  }
+
   private static boolean hasEvicted(MixedHost other, MixedHost host, long lapsedMillis) {
     var view = other.node().view;
     // After so long a lapse, the owner does not wait to learn whether that peer is cut off too.
     return other.isAwake()
-        && (other.isConnected() || lapsedMillis * 1_000_000 > CommandScheduler.PERMIT_GRACE_NANOS)
+        && (other.isConnected() || lapsedMillis * 1_000_000 > Delays.RECLAIM_NANOS)
         && view != null
         && !view.members().contains(host.node().id);
   }

@@ -79,7 +79,8 @@ final class MixedMoves {
   }
 
   private @Nullable String excuse(MixedHost old) {
-    long recentMillis = Math.max(sinceMillis, faults.nowMillis() - REACTION_MILLIS);
+    long recentMillis =
+        Math.max(sinceMillis, faults.nowMillis() - REACTION_MILLIS - settings.takeoverMillis());
     if (anySince(recentMillis, fault -> fault.strikes(old) && costs(fault))) {
       return "a fault of the primary";
     }

@@ -16,6 +16,9 @@ final class MixedOutages {
   /** A move waits this long for a peer that does not acknowledge it. */
   private static final long HANDOVER_MILLIS = 1_250;
 
+  /** An {@code onClaim} that still runs, and the {@code onRelease} after it. */
+  private static final long COMMANDS_MILLIS = 450;
+
   /** A host that returns gives the last owner this head start. */
   private static final long RETURN_MILLIS = 2_000;
 
@@ -60,7 +63,7 @@ final class MixedOutages {
     afterSwitch = !isServed(ip) && (afterSwitch || faults.any(it -> it.kind == Kind.SWITCH));
     if (isServed(ip)
         || !couldBeServed(ip)
-        || (afterSwitch && awaitsFirstCheck(ip))
+        || ((afterSwitch || settings.promotes()) && awaitsFirstCheck(ip))
         || (unlisted && isPrimaryRestarting())) {
       if (causes > 0) {
         excuses.count(
@@ -77,9 +80,13 @@ final class MixedOutages {
         !unlisted && recentFaults().stream().allMatch(MixedOutages::sparesClients)
             ? 0
             : FAILOVER_MILLIS + (causes > 1 || unlisted ? HANDOVER_MILLIS : 0);
+    if (settings.promotes()) {
+      // The successor waits for onRelease, or for a silent host.
+      limit += COMMANDS_MILLIS + (limit == 0 ? 0 : MixedSettings.TAKEOVER_MILLIS);
+    }
     // An owner without a route cannot tell its peers, and its host still answers their ARP probes.
     if (recentFaults().stream().anyMatch(it -> it.kind == SimulatedKind.ROUTE)) {
-      limit = Math.max(limit, MixedSettings.STALL_MILLIS);
+      limit = Math.max(limit, MixedSettings.STALL_MILLIS + settings.takeoverMillis());
     }
     if (now - sinceMillis > limit) {
       throw new AssertionError(
@@ -145,15 +152,17 @@ final class MixedOutages {
             .toList();
     boolean quorum = 2 * spared.size() > hosts.size();
     // The database has onClaim, so a lone host needs the router for it.
-    return (quorum
-            || (!settings.unique() && recent.stream().noneMatch(it -> it.kind == Kind.ROUTER)))
+    boolean mayLackQuorum =
+        !settings.unique() && (!settings.promotes() || 2 * spared.size() == hosts.size());
+    return (quorum || (mayLackQuorum && recent.stream().noneMatch(it -> it.kind == Kind.ROUTER)))
         && spared.stream().anyMatch(host -> host.isInService() && !host.isBackingOff())
         && hosts.stream().allMatch(host -> host.ips.contains(ip));
   }
 
   private List<MixedFault> recentFaults() {
     return faults.all.stream()
-        .filter(it -> it.overMillis > faults.nowMillis() - RETURN_MILLIS)
+        .filter(
+            it -> it.overMillis > faults.nowMillis() - RETURN_MILLIS - settings.takeoverMillis())
         .toList();
   }
 }

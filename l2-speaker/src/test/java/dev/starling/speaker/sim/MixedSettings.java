@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
  * @param damping whether the file leaves {@code failbackDamping} at its default
  * @param balanced whether all fit hosts serve {@code shop}
  * @param provided whether a provider routes {@code rented}
+ * @param promotes whether the database has the default rules for a primary, or moves at once
  */
 record MixedSettings(
     Set<Service> services,
@@ -46,7 +47,8 @@ record MixedSettings(
     boolean even,
     boolean damping,
     boolean balanced,
-    boolean provided) {
+    boolean provided,
+    boolean promotes) {
   static final List<ServiceIp> OTHERS =
       IntStream.range(231, 236).mapToObj(i -> ServiceIp.of("192.0.2." + i)).toList();
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
@@ -55,6 +57,7 @@ record MixedSettings(
   static final Set<Service> BOTH = Set.of(Service.DB, Service.WEB);
   static final long GRACE_MILLIS = 15_000;
   static final long STALL_MILLIS = 3_000;
+  static final long TAKEOVER_MILLIS = 3_000;
 
   /** Reads a script's settings. {@code db} stands for each of the lab's {@code services}. */
   static MixedSettings of(Script script, Set<Service> services) {
@@ -80,13 +83,18 @@ record MixedSettings(
         setup.has(Option.EVEN_SPREAD),
         !setup.has(Option.NO_DAMPING),
         balanced,
-        simulation.has(Feature.PROVIDER));
+        simulation.has(Feature.PROVIDER),
+        db && (!web || simulation.has(Feature.PROMOTES)));
   }
 
   boolean failsTheCheck(FaultKind kind) {
     return kind == SimulatedKind.APPS
         || (kind == Kind.WEB && services.contains(Service.WEB))
         || (kind == Kind.DB && services.contains(Service.DB));
+  }
+
+  long takeoverMillis() {
+    return promotes ? TAKEOVER_MILLIS : 0;
   }
 
   boolean failsBack() {
@@ -115,7 +123,7 @@ record MixedSettings(
         connections: %s
         services:
           - {name: db, ips: %s, interfaces: [eth0], together: true, address: %s,
-             prefer: %s, failback: %s, policy: %s, onClaim: [promote], onRelease: [demote],
+             prefer: %s, %s policy: %s, onClaim: [promote], onRelease: [demote],
              connections: {%s}, routes: [{to: 198.51.100.0/24, interface: eth0}],
              onStateChange: [report],
              checks: [{tcp: 5432, timeout: 7s, onFailure: %s}, {tcp: 5433, when: owner}]}
@@ -130,7 +138,9 @@ record MixedSettings(
                 host.ips.stream().map(ip -> "'" + ip.text() + "'").toList(),
                 address,
                 prefer,
-                failback,
+                promotes && !failsBack()
+                    ? ""
+                    : "failback: %s, promotes: %s,".formatted(failback, promotes),
                 unique ? "unique" : "available",
                 drains ? "drain: 1h" : "",
                 excludes ? "exclude" : "demote");

@@ -7,6 +7,8 @@ import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.address.ServiceRoute;
 import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.core.placement.Takeover;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param routes the kernel routes of its owner
  * @param balance null if only the owner serves
  * @param probePorts null if the file names none
+ * @param promotes whether its {@code onClaim} makes a primary
  */
 public record ServiceSettings(
     String name,
@@ -52,7 +55,9 @@ public record ServiceSettings(
     Map<ServiceIp, ServiceIp> gateways,
     List<ServiceRoute> routes,
     @Nullable BalanceSettings balance,
-    @Nullable List<Integer> probePorts) {
+    @Nullable List<Integer> probePorts,
+    boolean promotes,
+    Duration takeoverDelay) {
   /** Copies the collections. */
   public ServiceSettings {
     ips = List.copyOf(ips);
@@ -63,6 +68,11 @@ public record ServiceSettings(
   /** Whether the node may own or announce its IPs. */
   public boolean allows(String node) {
     return nodes == null || nodes.contains(node);
+  }
+
+  /** Returns how another node takes its IPs over. */
+  public Takeover takeover() {
+    return new Takeover(takeoverDelay.toNanos(), promotes, promotes && connections.drains());
   }
 
   /** Whether a check has {@code when: owner}. */
@@ -109,6 +119,8 @@ public record ServiceSettings(
         gateways,
         routes,
         balance,
-        probePorts);
+        probePorts,
+        promotes,
+        takeoverDelay);
   }
 }

@@ -10,6 +10,7 @@ import dev.starling.speaker.config.health.ChecksReader;
 import dev.starling.speaker.config.health.CommandReader;
 import dev.starling.speaker.config.health.HealthSettings;
 import dev.starling.speaker.config.health.Hooks;
+import dev.starling.speaker.config.health.TakeoverReader;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.address.AddressMode;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -38,6 +40,7 @@ final class ServicesReader {
           RoutesReader.ROUTES,
           HealthSettings.ON_CLAIM,
           HealthSettings.ON_RELEASE,
+          HealthSettings.TAKEOVER_DELAY,
           HealthSettings.ON_STATE_CHANGE);
 
   private record Ips(
@@ -109,6 +112,11 @@ final class ServicesReader {
     Value prefer = section.get(Settings.SERVICE_PREFER);
     Value failback = section.get(Settings.SERVICE_FAILBACK);
     Hooks hooks = CommandReader.hooks(section);
+    boolean promotes = TakeoverReader.promotes(section, balance != null);
+    // Otherwise each IP of a database would promote a host of its own.
+    boolean together =
+        Objects.requireNonNullElse(
+            section.get(Settings.SERVICE_TOGETHER).flag(), promotes && ips.all.size() > 1);
     var service =
         new ServiceSettings(
             name,
@@ -116,7 +124,7 @@ final class ServicesReader {
             interfaces,
             nodes,
             unique,
-            section.isSet(Settings.SERVICE_TOGETHER),
+            together,
             PreferenceReader.read(prefer, failback, knownNodes, nodes),
             address,
             !needsAddress && !section.has(Settings.SERVICE_ADDRESS),
@@ -134,7 +142,9 @@ final class ServicesReader {
             gateways.ofService(section.get(Settings.SERVICE_GATEWAY), ips.all),
             kernelRoutes.read(section, name, ips.all, address),
             balance,
-            PortsReader.probePorts(section.get(Settings.SERVICE_PROBE_PORTS)));
+            PortsReader.probePorts(section.get(Settings.SERVICE_PROBE_PORTS)),
+            promotes,
+            TakeoverReader.delay(section, promotes));
     checkConflicts(section, service);
     return service;
   }

@@ -125,14 +125,16 @@ public final class Settings {
               "Where the speaker [adds the IPs](../guides/addresses.md). All modes but"
                   + " `none` need CAP_NET_ADMIN.");
   static final Setting SERVICE_TOGETHER =
-      ROWS.flag("services[].together").doc("Gives all IPs of the service one owner.");
+      ROWS.row("services[].together", Kind.FLAG)
+          .byDefault("false", "`true` with `promotes`, else `false`")
+          .doc("Gives all IPs of the service one owner.");
   static final Setting SERVICE_PREFER =
       ROWS.row("services[].prefer", Kind.NAMES, 0, PREFER_MAX)
           .otherwise("`prefer`")
           .doc("Preferred owners, best first. The other nodes follow in hash order.");
   static final Setting SERVICE_FAILBACK =
       ROWS.row("services[].failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
-          .otherwise("`failback`")
+          .otherwise("`never` with `promotes`, else `failback`")
           .doc(
               "How long a node that returns or recovers leaves the IPs with a healthy"
                   + " owner, or `never`. If neither is set, `when: owner` selects `never`.");

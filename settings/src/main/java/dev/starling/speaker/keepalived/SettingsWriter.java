@@ -77,7 +77,7 @@ final class SettingsWriter {
     if (!directors.isEmpty()) {
       out.append("\n# IPVS would pass the probes on to the real servers.\nserviceProbes: false\n");
     }
-    out.append(patience.settings()).append("\nservices:");
+    out.append("\nservices:");
     drafts.forEach(draft -> service(draft, directors));
     return out.toString();
   }
@@ -124,9 +124,9 @@ final class SettingsWriter {
     elements.addAll(ChecksWriter.elements(own.checks()));
     boolean testsOwner = checks.testsOwner() || own.has("when: owner");
     List<String> failback = lines.stream().filter(it -> it.startsWith("failback:")).toList();
-    patience.add(
-        service,
-        failback.isEmpty() ? testsOwner : failback.getFirst().startsWith("failback: never"));
+    boolean permanent =
+        failback.isEmpty() ? testsOwner : failback.getFirst().startsWith("failback: never");
+    lines.addAll(patience.lines(service, permanent));
     String conflict = address.equals("link") ? "address: link" : testsOwner ? "when: owner" : null;
     var balanced =
         balance.write(

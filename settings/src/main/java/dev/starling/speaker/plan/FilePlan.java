@@ -187,7 +187,12 @@ public final class FilePlan {
     for (ServiceSettings service : config.services()) {
       // The first IP leads, so that an IP which is appended later moves nothing.
       ServiceIp leader = service.together() ? service.ips().getFirst() : null;
-      var rule = new ServiceRule(preference(service, config.defaults()), leader, untested(service));
+      var rule =
+          new ServiceRule(
+              preference(service, config.defaults()),
+              leader,
+              untested(service),
+              service.takeover());
       if (!rule.equals(ServiceRule.NONE)) {
         rules.put(service.name(), rule);
       }

@@ -40,6 +40,8 @@ class ChecksConfigTest {
       onClaim: [/bin/sh, -c, "echo ${STARLING_IP} {{.State}}", "", 007]
       onRelease: /etc/starling/demote
       onStateChange: [/etc/starling/report]
+      promotes: true
+      takeoverDelay: 5s
       commandTimeout: 1m
       commandUser: postgres:adm
       """;

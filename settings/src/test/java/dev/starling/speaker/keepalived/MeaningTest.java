@@ -149,10 +149,10 @@ class MeaningTest {
           nopreempt; advert_int 0.5                  | 5 | 2500  |
           nopreempt; down_timer_adverts 9            | 5 | 9000  |
           priority 100                               | 3 | 3000  |
-          nopreempt; advert_int 30                   | 3 | 60000 | after 60s, not 90s
-          nopreempt; advert_int 0.01                 | 3 | 200   | after 200ms, not 30ms
-          advert_int 1                               | 3 | 200   | set detection.timeout: 3s
-          preempt_delay 9; smtp_alert; advert_int 4  | 3 | 200   | set detection.timeout: 12s
+          nopreempt; advert_int 250                  | 3 | 600000 | after 600s, not 750s
+          nopreempt; advert_int 0.01                 | 3 | 0     | after 200ms, not 30ms
+          advert_int 1                               | 3 | 0     | set takeoverDelay: 3s
+          preempt_delay 9; smtp_alert; advert_int 4  | 3 | 0     | set takeoverDelay: 12s
           """)
   void aCostlyMoveWaitsAsLongAsInKeepalived(
       String lines, int adverts, long millis, @Nullable String note) {
@@ -160,7 +160,7 @@ class MeaningTest {
     Result result =
         ImportCheck.hosts(global + instance("priority 101; " + lines), global + instance(lines));
 
-    assertThat(ImportCheck.filled(result).detection().timeout()).hasMillis(millis);
+    assertThat(ImportCheck.filled(result).services().getFirst().takeoverDelay()).hasMillis(millis);
     assertThat(report(result).contains(Objects.toString(note, "silent host")))
         .isEqualTo(note != null);
   }

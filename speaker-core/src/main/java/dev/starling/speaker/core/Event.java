@@ -9,6 +9,7 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.address.ServiceRoute;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.health.Roles;
 import dev.starling.speaker.core.kernel.ConnectionRule;
 import dev.starling.speaker.core.kernel.KernelReport;
 import dev.starling.speaker.core.link.LinkAddress;
@@ -197,6 +198,12 @@ public sealed interface Event {
 
   /** The end of an {@link Effect.RouteIp}; {@code error} is empty after a success. */
   record RouteCommandEnded(ServiceIp ip, String error) implements Event {}
+
+  /** The commands have changed a role, or have seen a new claim. */
+  record RolesChanged(Roles roles) implements Event {}
+
+  /** The operator declares that the nodes outside the view serve nothing. */
+  record MissingNodesDismissed() implements Event {}
 
   /** The kernel of a node has answered an {@link Effect.PingHost}. */
   record HostAnswered(String node) implements Event {}

@@ -4,7 +4,7 @@ package dev.starling.speaker.core;
 public enum Silence {
   /** No node passed the election's filters. */
   NO_CANDIDATE,
-  /** The policy is {@code unique}, and the view has no quorum. */
+  /** The service promotes or is {@code unique}, and the view has no quorum. */
   NO_MAJORITY,
   /** See {@link SpeakerState#ISOLATED}. */
   ISOLATED,
@@ -53,5 +53,9 @@ public enum Silence {
   /** The IP is new, and {@code spread: even} is about to choose its owner. */
   SPREADING,
   /** The IP is new, and the service proxy of this node has no rule for it yet. */
-  AWAITING_PROXY
+  AWAITING_PROXY,
+  /** This node has won the IP, and waits for the old primary's {@code onRelease}. */
+  AWAITING_DEMOTION,
+  /** The old primary's {@code onRelease} has failed, and its application may still serve. */
+  DEMOTION_FAILED
 }

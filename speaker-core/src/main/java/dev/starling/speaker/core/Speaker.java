@@ -5,6 +5,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.health.Mandate;
 import dev.starling.speaker.core.pipeline.Inspector;
 import dev.starling.speaker.core.pipeline.Pipeline;
 import dev.starling.speaker.core.tenure.Reservation;
@@ -115,6 +116,11 @@ public final class Speaker {
   /** Returns the IPs of this node that a member has announced during a start or a lost lease. */
   public Set<ServiceIp> takenOver() {
     return inspector.takenOver();
+  }
+
+  /** Returns what the commands of services with a takeover delay must know of the group. */
+  public Mandate mandate() {
+    return inspector.mandate();
   }
 
   /** Returns the IPs that this node has won and leaves free, each with its reason. */

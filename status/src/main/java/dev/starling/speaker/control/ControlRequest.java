@@ -15,6 +15,7 @@ public enum ControlRequest {
   DETAILS("details"),
   /** Its argument is a number of milliseconds, a space and a service. 0 ends the pause. */
   PAUSE("pause"),
+  PROMOTE("promote"),
   DRAIN("drain"),
   UNDRAIN("undrain");
 

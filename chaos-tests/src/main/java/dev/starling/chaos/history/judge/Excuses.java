@@ -100,9 +100,13 @@ final class Excuses {
     return hosts.stream().anyMatch(host -> had(host, CUT_OFF, from, to));
   }
 
-  /** A unique IP needs a quorum, and a lone host its router. */
+  /** A unique IP needs a quorum, the database half of the hosts, and a lone host its router. */
   boolean lacksQuorumOrWitness(Service service, double from, double to) {
     return (setup.isUnique(service) && !hasQuorum(from, to))
+        || (service == Service.DB && 2 * present(from, to).count() < hosts.size())
+        || (service == Service.DB
+            && !hasQuorum(from, to)
+            && had(Step.ALL, Set.of(Kind.ROUTER), from, to))
         || (present(from, to).count() < 2 && had(Step.ALL, Set.of(Kind.ROUTER), from, to));
   }
 

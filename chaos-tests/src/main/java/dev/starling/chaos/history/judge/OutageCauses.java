@@ -86,8 +86,16 @@ final class OutageCauses {
         || servers.stream().anyMatch(fault::strikes);
   }
 
+  private boolean mustMove() {
+    double since = excuses.recentSince(spell.from());
+    return servers.stream().anyMatch(host -> excuses.mayLose(host, service, since, spell.to()));
+  }
+
   private void addFaults() {
     List<Episode> others = new ArrayList<>(seen.episodes());
+    if (service == Service.DB) {
+      seen.episodes().forEach(this::addTakeover);
+    }
     for (Episode fault : seen.episodes()) {
       if (strikesAServer(fault)) {
         boolean explained = isStartExplained();
@@ -97,18 +105,53 @@ final class OutageCauses {
         }
       }
     }
-    double since = excuses.recentSince(spell.from());
-    boolean mustMove =
-        servers.stream().anyMatch(host -> excuses.mayLose(host, service, since, spell.to()));
+    boolean mustMove = mustMove();
     if (mustMove && isStartExplained()) {
       others.forEach(this::addSecondFault);
     }
     for (Sample sample : spell.samples()) {
-      double from = excuses.recentSince(sample.at());
+      double from =
+          excuses.recentSince(sample.at()) - (service == Service.DB ? Timers.TAKEOVER : 0);
       if (excuses.lacksQuorumOrWitness(service, from, sample.at())
           || (mustMove && !excuses.hasFitHost(service, from, sample.at()))) {
         allowed.add(after(Excuse.WITHOUT_A_FIT_HOST, sample.at(), 0));
       }
+    }
+  }
+
+  /** The database waits for the old primary's demotion, and for each host that falls silent. */
+  private void addTakeover(Episode fault) {
+    boolean ofPrimary = strikesAServer(fault);
+    double delay = Timers.TAKEOVER + failover(fault);
+    double wait =
+        switch (fault.kind()) {
+          case POWER, CABLE, PORT, SWITCH, LINK, MUTE, DEAF, SPLIT -> delay;
+          case STALL, DATAGRAMS, FIREWALL ->
+              fault.seconds() > Timers.STALL_GRACE - Timers.FAILOVER
+                  ? Timers.STALL_GRACE + delay
+                  : 0;
+          default -> 0;
+        };
+    if (wait > 0 && ofPrimary) {
+      // A primary that returns within the delay also gets the time to settle.
+      double until = fault.from() + wait;
+      double settled = fault.to() < until + Timers.HEAD_START ? fault.to() + Timers.HEAD_START : 0;
+      until = Math.max(until, settled);
+      allowed.add(new Allowance(Excuse.IN_A_TAKEOVER_DELAY, fault.from(), until, 0));
+    }
+    if (!mustMove()) {
+      return;
+    }
+    if (!ofPrimary && fault.kind().strikesOneHost() && !Excuses.unfits(fault.kind(), service)) {
+      double until = Math.max(fault.from() + Math.max(wait, delay), fault.to() + Timers.TAKEOVER);
+      allowed.add(new Allowance(Excuse.IN_A_TAKEOVER_DELAY, fault.from(), until, 0));
+    } else if (ofPrimary && (fault.kind() == Kind.STOP || Excuses.unfits(fault.kind(), service))) {
+      double check = fault.kind() == Kind.DB ? Timers.CHECK_INTERVAL : 0;
+      allowed.add(
+          after(
+              Excuse.UNTIL_A_DEMOTION_HAS_ENDED,
+              spell.from(),
+              check + Timers.DEMOTION + Timers.KERNEL));
     }
   }
 

@@ -4,14 +4,14 @@ import static dev.starling.chaos.history.judge.Allowance.after;
 import static dev.starling.chaos.history.judge.Allowance.during;
 
 import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup.Option;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Which faults explain that two hosts answered for an IP, or were promoted. */
 final class OverlapCauses {
-  /** Two hosts start their shells at the same moment, and either may write its line first. */
+  /** A shell starts, and writes its line. */
   private static final double COMMAND_SECONDS = 0.1;
 
   private OverlapCauses() {}
@@ -68,44 +68,13 @@ final class OverlapCauses {
     return allowed;
   }
 
-  /**
-   * Commands are not fencing: the old primary runs {@code onRelease} when it learns of its loss.
-   */
-  static List<Allowance> ofPrimaries(Observations seen, Excuses excuses, Spell two) {
-    List<Allowance> allowed = new ArrayList<>();
-    for (Episode fault : faultsOf(seen, two)) {
-      if (fault.kind().strikesOneHost()
-          && two.before().hosts().stream().noneMatch(fault::strikes)) {
-        continue;
-      }
-      switch (fault.kind()) {
-        case POWER, CABLE, PORT, SWITCH ->
-            allowed.add(
-                after(
-                    Excuse.WITH_ONE_CUT_OFF,
-                    fault.from(),
-                    Timers.CUT_OFF_RELEASE
-                        + (seen.setup().hostCount() > 2 ? Timers.TIMEOUT : 0)
-                        + COMMAND_SECONDS));
-        case DATAGRAMS, FIREWALL ->
-            allowed.add(
-                after(
-                    Excuse.WITH_ONE_CUT_OFF,
-                    fault.from(),
-                    Timers.TIMEOUT + Timers.LEASE_RELEASE + COMMAND_SECONDS));
-        case STALL, CRASH, RESTART ->
-            allowed.add(
-                during(Excuse.WITH_ONE_SPEAKER_AWAY, fault, Timers.TIMEOUT + COMMAND_SECONDS));
-        default -> {}
-      }
-    }
-    if (two.before().hosts().stream()
-        .anyMatch(
-            host ->
-                excuses.mayLose(host, Service.DB, excuses.recentSince(two.from()), two.from()))) {
-      allowed.add(after(Excuse.WHILE_COMMANDS_START, two.from(), COMMAND_SECONDS));
-    }
-    return allowed;
+  /** A promotion follows the demotion, unless the old primary has no running speaker. */
+  static List<Allowance> ofPrimaries(Observations seen, Spell two) {
+    return faultsOf(seen, two).stream()
+        .filter(fault -> two.before().hosts().stream().anyMatch(fault::strikes))
+        .filter(fault -> Set.of(Kind.STALL, Kind.CRASH, Kind.RESTART).contains(fault.kind()))
+        .map(fault -> during(Excuse.WITH_ONE_SPEAKER_AWAY, fault, Timers.TIMEOUT + COMMAND_SECONDS))
+        .toList();
   }
 
   /** In a soak, the faults of a round limit the sum of its overlaps. */

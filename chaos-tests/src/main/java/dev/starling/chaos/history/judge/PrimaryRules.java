@@ -27,7 +27,7 @@ final class PrimaryRules {
                 Rule.TWO_PRIMARIES,
                 two.hosts() + " were promoted",
                 two,
-                OverlapCauses.ofPrimaries(seen, excuses, two))
+                OverlapCauses.ofPrimaries(seen, two))
             .ifPresent(found::add);
       }
     }

@@ -34,11 +34,11 @@ final class Timers {
   /** failures.md: two nodes answer when a partition heals, with up to two nodes without power. */
   static final double HEALING = 0.1;
 
-  /** failover.md: an owner that is cut off runs {@code onRelease}. */
-  static final double CUT_OFF_RELEASE = 1.7;
+  /** The database's {@code takeoverDelay}. */
+  static final double TAKEOVER = 3;
 
-  /** commands.md: an owner without a lease runs {@code onRelease}. */
-  static final double LEASE_RELEASE = STALL_GRACE + 0.4;
+  /** The lab's {@code onRelease} has ended, and the successor has heard of that. */
+  static final double DEMOTION = 0.2;
 
   private Timers() {}
 }

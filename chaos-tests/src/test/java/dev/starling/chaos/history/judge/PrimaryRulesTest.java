@@ -91,6 +91,14 @@ class PrimaryRulesTest {
     assertThat(three.broken()).containsExactly(Rule.TWO_PRIMARIES, Rule.NEEDLESS_PROMOTION);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CABLE", "PORT", "DATAGRAMS", "DRAIN", "STOP", "DB"})
+  void aRunningSpeakerDemotesItsHostBeforeThePromotion(Kind kind) {
+    three.fault(kind, "n1", 10, 14).claim(10.5, "n2").move(Service.DB, 10.5, "n2");
+
+    assertThat(three.release(10.55, "n1").broken()).containsExactly(Rule.TWO_PRIMARIES);
+  }
+
   @Test
   void thePrimaryMayResume() {
     assertThat(three.release(10, "n1").claim(12, "n1").claim(20, "n1").broken()).isEmpty();

@@ -69,11 +69,12 @@ public final class DrainCommand implements Command {
       change.run();
       throw new Failure("the change is made, but the move cannot be watched: " + e.getMessage());
     }
-    return new DrainProcedure(client, request).run(change, console);
+    return new DrainProcedure(client, request)
+        .run(change, () -> ControlOption.send(arguments, ControlRequest.UNDRAIN, ""), console);
   }
 
   /* The speaker may have lost its HTTP port to the speaker of another cluster. */
-  private static SpeakerClient clientOf(ControlReply.Speaker speaker) {
+  static SpeakerClient clientOf(ControlReply.Speaker speaker) {
     String host = speaker.httpAddress();
     if (host.matches("[0:.]*")) {
       host = "127.0.0.1";

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Drains or undrains a node: refuses a drain that would lose an IP, has the caller make the change,
@@ -49,11 +50,25 @@ public final class DrainProcedure {
    *     also if the node is already in that state
    */
   public int run(Runnable change, Console console) {
+    return run(change, null, console);
+  }
+
+  /**
+   * The same for a host, whose commands may fail.
+   *
+   * @param undo ends the drain, so that a primary that could not be demoted serves on
+   */
+  int run(Runnable change, @Nullable Runnable undo, Console console) {
     ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
     boolean cutOff = !cluster.majority();
     var audit = new ConnectionAudit(client, request);
     var connections = new ConnectionWait(client, request, cluster, audit, this::pause);
     DrainResult result = result(change, cluster, connections, audit);
+    if (result.outcome() == Outcome.DEMOTION_FAILED && undo != null && !request.force()) {
+      undo.run();
+      result =
+          result.with(result.outcome(), "The drain is lifted, so the node takes its IPs back.");
+    }
     if (request.drain() && result.outcome() == Outcome.DONE) {
       result = connections.after(result, console.err());
     }
@@ -152,6 +167,8 @@ public final class DrainProcedure {
    */
   private DrainResult await(DrainProgress progress) {
     long deadlineNanos = System.nanoTime() + request.timeout().toNanos();
+    // The default timeout is also that of onRelease, whose result is worth four more polls.
+    long lastNanos = deadlineNanos + 4 * poll.toNanos();
     DrainResult previous = progress.unknown("the speaker has not answered");
     boolean extended = false;
     while (true) {
@@ -162,6 +179,10 @@ public final class DrainProcedure {
         return result;
       }
       if (System.nanoTime() - deadlineNanos >= 0) {
+        if (!finished && progress.isHandingOver() && System.nanoTime() - lastNanos < 0) {
+          previous = result;
+          continue;
+        }
         if (!finished) {
           return result;
         }

@@ -30,6 +30,7 @@ final class DrainProgress {
   private final Observation before;
   private final long acceptedLosses;
   private final boolean cutOff;
+  private boolean handingOver;
 
   /** A forced drain does not wait for the {@code acceptedLosses} IPs that cannot move. */
   DrainProgress(DrainRequest request, Observation before, long acceptedLosses, boolean cutOff) {
@@ -45,6 +46,11 @@ final class DrainProgress {
     return request.drain() ? judgeDrain(now) : judgeUndrain(now);
   }
 
+  /** Whether the node was still handing over at the last observation. */
+  boolean isHandingOver() {
+    return handingOver;
+  }
+
   /** Returns the result of a wait that ends without news from the speaker. */
   DrainResult unknown(String cause) {
     return pending(cause, List.of(), List.of());
@@ -57,6 +63,12 @@ final class DrainProgress {
             .filter(ip -> ip.problem() && before.held.contains(ip.ip()) && wasAnnounced(ip))
             .map(ip -> new Lost(ip.ip(), ip.service(), Lost.UNANNOUNCED))
             .toList();
+    handingOver = now.node.isDraining() && now.node.isHandingOver();
+    if (now.node.isDraining() && !handingOver && !now.node.failedDemotions().isEmpty()) {
+      String summary = "The drain of " + name + " has failed, and no other node was promoted.";
+      return new DrainResult(
+          Outcome.DEMOTION_FAILED, summary, List.of(), List.of(), 0, now.node.failedDemotions());
+    }
     String obstacle = drainObstacle(now, lost.size());
     if (!obstacle.isEmpty()) {
       return pending(obstacle, moves, lost);

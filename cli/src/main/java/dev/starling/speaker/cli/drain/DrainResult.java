@@ -30,6 +30,7 @@ record DrainResult(
     REFUSED("refused", SpeakerOption.BAD_FINDING),
     TIMEOUT("timeout", SpeakerOption.BAD_FINDING),
     BROKEN("broken", SpeakerOption.BAD_FINDING),
+    DEMOTION_FAILED("demotionFailed", SpeakerOption.BAD_FINDING),
     STILL_DRAINED("stillDrained", 4);
 
     final String word;

@@ -1,5 +1,7 @@
 package dev.starling.speaker.cli.drain;
 
+import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.status.cluster.ClusterStatus;
@@ -47,6 +49,22 @@ record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
 
   boolean isHandingOver() {
     return Drain.parse(report().why()).handingOver();
+  }
+
+  /**
+   * Returns what the node says of its failed {@code onRelease}; empty if no demotion has failed.
+   */
+  List<String> failedDemotions() {
+    if (report().obstacles().noneMatch(it -> it.code() == ProblemCode.DEMOTION_FAILED)) {
+      return List.of();
+    }
+    return report()
+        .obstacles()
+        .filter(
+            it ->
+                it.code() == ProblemCode.DEMOTION_FAILED || it.code() == ProblemCode.COMMAND_FAILED)
+        .map(Problem::message)
+        .toList();
   }
 
   /** Whether the node's own election gives it as many IPs as that of the speaker that answered. */

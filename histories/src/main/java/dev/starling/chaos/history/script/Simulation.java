@@ -29,7 +29,9 @@ public record Simulation(Set<Feature> features, OptionalLong timing) {
     /** A provider routes a further IP through its API. */
     PROVIDER,
     /** The top of the file has the section {@code connections}. */
-    CONNECTIONS
+    CONNECTIONS,
+    /** With {@link #ONE_SERVICE}: the service promotes, as the database does. */
+    PROMOTES
   }
 
   /** Copies the set. */

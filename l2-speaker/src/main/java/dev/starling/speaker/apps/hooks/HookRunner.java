@@ -6,15 +6,20 @@ import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.core.health.HostState;
+import dev.starling.speaker.core.health.Mandate;
+import dev.starling.speaker.core.health.Roles;
 import dev.starling.speaker.core.health.StateChange;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Transitions;
+import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -66,27 +72,34 @@ public final class HookRunner {
   private volatile LongSupplier stallGraceNanos = () -> 0;
   private volatile Runnable beforeClaim = () -> {};
   private OwedReleases owed = OwedReleases.none();
+  private Consumer<Event> core = _ -> {};
+  private @Nullable Roles posted;
+  private boolean promotes;
+  private long claimsEndNanos = Instants.NEVER;
   private boolean stopped;
 
   /**
    * Creates a runner without services.
    *
    * @param healthy tests whether the checks of a service pass
+   * @param dead tests whether they fail with their full weight
    * @param tested tests whether they have a result
    */
   public HookRunner(
       String node,
       BooleanSupplier permitHeld,
       Predicate<String> healthy,
+      Predicate<String> dead,
       Predicate<String> tested,
       ReportedStates states) {
-    this(node, permitHeld, healthy, tested, states, Invocation::execute);
+    this(node, permitHeld, healthy, dead, tested, states, Invocation::execute);
   }
 
   HookRunner(
       String node,
       BooleanSupplier permitHeld,
       Predicate<String> healthy,
+      Predicate<String> dead,
       Predicate<String> tested,
       ReportedStates states,
       BiFunction<Invocation, BooleanSupplier, Exit> executor) {
@@ -94,7 +107,7 @@ public final class HookRunner {
     this.permitHeld = permitHeld;
     this.states = states;
     this.executor = executor;
-    scheduler = new CommandScheduler<>(node, healthy, tested, states::get);
+    scheduler = new CommandScheduler<>(node, healthy, dead, tested, states::get);
   }
 
   /** Returns the services of a file as the scheduler takes them. */
@@ -112,9 +125,25 @@ public final class HookRunner {
               hooks.onRelease() != null,
               hooks.onStateChange() != null,
               each.hasOwnerChecks(),
+              each.takeover(),
               hooks));
     }
     return services;
+  }
+
+  /** Returns how long a stop may take until its successors know the result of each demotion. */
+  public static Duration demotionLimit(SpeakerSettings config) {
+    return config.services().stream()
+        .filter(service -> service.takeover().isOrdered())
+        .map(service -> service.hooks().timeout().plus(STOP_LIMIT.dividedBy(2)))
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  /** Sets where the roles go. */
+  public synchronized void postTo(Consumer<Event> loop) {
+    core = loop;
+    posted = null;
   }
 
   /** Sets how long the peers wait for this speaker, so that a shorter pause releases nothing. */
@@ -137,6 +166,7 @@ public final class HookRunner {
     long now = System.nanoTime();
     List<CommandScheduler.Service<Hooks>> services = services(config);
     scheduler.configure(services, config.settle(), config.restartGrace(), now);
+    promotes |= services.stream().anyMatch(each -> each.takeover().promotes());
     for (CommandScheduler.Service<Hooks> each : services) {
       list(HookStatus.unused(each.name(), Invocation.ON_CLAIM, now), each.hasOnClaim());
       list(HookStatus.unused(each.name(), Invocation.ON_RELEASE, now), each.hasOnRelease());
@@ -168,8 +198,10 @@ public final class HookRunner {
       boolean settled,
       boolean standby,
       Set<ServiceIp> draining,
-      Set<ServiceIp> takenOver) {
-    election.updateAndGet(last -> last.next(latest, settled, standby, draining, takenOver));
+      Set<ServiceIp> takenOver,
+      Mandate mandate) {
+    election.updateAndGet(
+        last -> last.next(latest, settled, standby, draining, takenOver, mandate));
     LockSupport.unpark(thread);
   }
 
@@ -192,9 +224,10 @@ public final class HookRunner {
     return thread != null;
   }
 
-  /** Gives each later release the reason {@code stop}. */
+  /** Gives each later release the reason {@code stop}, and ends the claims that hold one up. */
   public synchronized void expectStop() {
     scheduler.expectStop();
+    claimsEndNanos = System.nanoTime() + STOP_LIMIT.toNanos() / 2;
   }
 
   /** Keeps the stop from releasing the services that survive a restart. */
@@ -272,7 +305,20 @@ public final class HookRunner {
     owed.follow(name -> scheduler.tenure(name, held).phase() != Tenure.Phase.STANDBY);
     unstarted.start(System.nanoTime());
     status.keySet().retainAll(scheduler.names());
+    if (Instants.hasCome(claimsEndNanos, System.nanoTime())) {
+      claimsEndNanos = Instants.NEVER;
+      running.forEach((worker, invocation) -> interruptIf(invocation.isClaim(), worker));
+    }
+    postRoles();
     return !stopped;
+  }
+
+  private void postRoles() {
+    Roles roles = promotes && !stopped ? scheduler.roles() : null;
+    if (roles != null && !roles.equals(posted)) {
+      core.accept(new Event.RolesChanged(roles));
+    }
+    posted = roles;
   }
 
   private void start(CommandScheduler.Start<Hooks> start) {
@@ -291,7 +337,10 @@ public final class HookRunner {
             beforeClaim.run();
           }
           Exit exit = executor.apply(invocation, () -> confirm(start));
-          ended(invocation, exit, () -> scheduler.ended(start));
+          ended(
+              invocation,
+              exit,
+              () -> scheduler.ended(start, exit.kind() == Exit.Kind.SUCCESS, System.nanoTime()));
         });
   }
 

@@ -47,6 +47,7 @@ public final class Control implements AutoCloseable {
   private final @Nullable PauseSwitch pauses;
   private final ReportedStates states;
   private @Nullable ControlSocket socket;
+  private volatile Consumer<Event> core = _ -> {};
   private Supplier<Map<String, Object>> details = Map::of;
 
   /** What a client needs to find this speaker's HTTP port, and to recognize the speaker there. */
@@ -108,6 +109,7 @@ public final class Control implements AutoCloseable {
 
   /** Posts what the previous speaker left at its restart, if anything. */
   public void restore(Consumer<Event> loop) {
+    core = loop;
     if (pauses != null) {
       pauses.restore(loop);
     }
@@ -184,6 +186,10 @@ public final class Control implements AutoCloseable {
         request == ControlRequest.PAUSE && pauses != null ? pauses.ask(call.argument()) : "";
     if (!refusal.isEmpty()) {
       return new ControlReply(null, refusal);
+    }
+    if (request == ControlRequest.PROMOTE) {
+      LOG.warn("'starling promote' was run");
+      core.accept(new Event.MissingNodesDismissed());
     }
     try {
       if (request == ControlRequest.DRAIN || request == ControlRequest.UNDRAIN) {

@@ -12,7 +12,8 @@ import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
-import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.Mandate;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,8 @@ class HookRunnerTest {
   private final Semaphore finish = new Semaphore(0);
   private volatile boolean permit = true;
   private final HookRunner runner =
-      new HookRunner("n1", () -> permit, _ -> true, _ -> true, ReportedStates.NONE, this::execute);
+      new HookRunner(
+          "n1", () -> permit, _ -> true, _ -> false, _ -> true, ReportedStates.NONE, this::execute);
 
   @AfterEach
   void stop() throws InterruptedException {
@@ -93,7 +95,7 @@ class HookRunnerTest {
     long lost = System.nanoTime();
     permit = false;
     assertThat(next()).isEqualTo("web release BACKUP permit-lost");
-    assertThat(System.nanoTime() - lost).isGreaterThan(CommandScheduler.PERMIT_GRACE_NANOS / 2);
+    assertThat(System.nanoTime() - lost).isGreaterThan(Delays.RECLAIM_NANOS / 2);
     permit = true;
     assertThat(next()).isEqualTo("web claim MASTER resumed");
     await().until(() -> runner.status().getFirst().successes() == 2);
@@ -101,7 +103,7 @@ class HookRunnerTest {
 
   @Test
   void aPermitThatIsLostReleasesOnlyAfterTheStallGrace() throws InterruptedException {
-    long graceNanos = 3 * CommandScheduler.PERMIT_GRACE_NANOS / 2;
+    long graceNanos = 3 * Delays.RECLAIM_NANOS / 2;
     finish.release(100);
     runner.tolerate(() -> graceNanos);
     runner.configure(config(web(BOTH)));
@@ -202,8 +204,7 @@ class HookRunnerTest {
     permit = false;
     runner.configure(with("restartGrace: 30s", web(BOTH)));
     own("n2", false);
-    assertThat(started.poll(CommandScheduler.PERMIT_GRACE_NANOS * 3 / 2, TimeUnit.NANOSECONDS))
-        .isNull();
+    assertThat(started.poll(Delays.RECLAIM_NANOS * 3 / 2, TimeUnit.NANOSECONDS)).isNull();
 
     permit = true;
     own("n1");
@@ -246,7 +247,8 @@ class HookRunnerTest {
         settled,
         false,
         Set.of(),
-        Set.of());
+        Set.of(),
+        Mandate.NONE);
   }
 
   private @Nullable String next() throws InterruptedException {

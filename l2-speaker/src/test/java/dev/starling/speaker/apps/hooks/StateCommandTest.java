@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.health.Mandate;
 import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.ApplicationStatus;
@@ -39,7 +40,7 @@ class StateCommandTest {
   @TempDir Path folder;
   private volatile boolean healthy = true;
   private final HookRunner runner =
-      new HookRunner("n1", () -> true, _ -> healthy, _ -> true, ReportedStates.NONE);
+      new HookRunner("n1", () -> true, _ -> healthy, _ -> false, _ -> true, ReportedStates.NONE);
 
   record Message(String text) {}
 
@@ -145,7 +146,7 @@ class StateCommandTest {
     var byIp = new TreeMap<>(Map.of(config.services().getFirst().ips().getFirst(), owner));
     var nodes = new TreeSet<>(Set.of("n1", "n2"));
     var owners = new Owners(byIp, new TreeSet<>(), FilePlan.of(config).plan(), nodes, false);
-    runner.ownersChanged(owners, true, false, Set.of(), Set.of());
+    runner.ownersChanged(owners, true, false, Set.of(), Set.of(), Mandate.NONE);
   }
 
   private void awaitSuccesses(int count) {

@@ -139,6 +139,17 @@ public final class HealthSettings {
   public static final Setting ON_RELEASE =
       ROWS.row("onRelease", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc("Command that runs after a release, or a start as a standby.");
+  public static final Setting PROMOTES =
+      ROWS.row("promotes", Kind.FLAG)
+          .otherwise("`true` with `onClaim` and without `balance`")
+          .doc(
+              "`onClaim` makes [the one primary](../guides/commands.md#one-primary): it follows the"
+                  + " old one's `onRelease`, and needs a quorum.");
+  public static final Setting TAKEOVER_DELAY =
+      ROWS.row("takeoverDelay", Kind.DURATION, 0, TIMEOUT_MILLIS_MAX)
+          .otherwise("`3s` with `promotes`, else `0s`")
+          .doc(
+              "How long the IPs wait for an owner that falls silent. At least `2s` with `promotes`.");
   public static final Setting ON_STATE_CHANGE =
       ROWS.row("onStateChange", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc(

@@ -49,6 +49,7 @@ public final class IsolationDetector {
   private boolean lacksWitness;
   private long unansweredNanos = NEVER;
   private boolean cutOff;
+  private boolean promotes;
 
   /**
    * The links that a departing peer's last message has shown to work, in their state at that time.
@@ -60,11 +61,14 @@ public final class IsolationDetector {
    * The state of the group, and whether this speaker has a valid lease.
    *
    * @param peerLeaving whether a peer drains or restarts
+   * @param tied whether the view has half of the nodes
    */
-  public record GroupState(boolean alone, boolean pair, boolean peerLeaving, boolean leased) {}
+  public record GroupState(
+      boolean alone, boolean pair, boolean peerLeaving, boolean leased, boolean tied) {}
 
   public void plan(Plan plan, LinkPolicy policy) {
     neighbours.plan(plan, policy);
+    promotes = !policy.withOnClaim().isEmpty();
   }
 
   /** Records the reply to any probe of a link. */
@@ -175,7 +179,7 @@ public final class IsolationDetector {
     // A speaker of a pair probes its witness as soon as its peer is suspected or leaving. If it
     // began only when alone, the wait for the reply would delay its claims.
     boolean probesEarly = group.pair() && (suspicionUntilNanos != NEVER || group.peerLeaving());
-    boolean needed = group.alone() || probesEarly || !group.leased();
+    boolean needed = group.alone() || probesEarly || !group.leased() || (promotes && group.tied());
     List<Effect> effects = new ArrayList<>();
     if (leaveHeard && group.alone()) {
       links.forEach(link -> provenByLeave.put(link.name(), link));

@@ -38,8 +38,13 @@ public record QuorumStatus(
   }
 
   /** Whether the view is too small for a quorum, even with all descriptions. */
-  boolean isOutnumbered() {
+  public boolean isOutnumbered() {
     return 2 * members <= expected;
+  }
+
+  /** Whether the view has exactly half of the nodes. */
+  public boolean isTie() {
+    return 2 * members == expected;
   }
 
   /** Whether the missing nodes are enough for a quorum of their own. */

@@ -1,6 +1,8 @@
 package dev.starling.speaker.core.cluster;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Problem;
+import dev.starling.membership.ProblemCode;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.step.Part;
@@ -10,6 +12,7 @@ import dev.starling.speaker.core.time.Instants;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link QuorumStatus} from the current view, its age and the way it came about. */
@@ -28,6 +31,11 @@ public final class QuorumTracker implements Part {
   private final long keepNanos;
   private boolean viewIsTrusted;
   private boolean hadQuorum;
+
+  /**
+   * The nodes that count for no quorum, on the operator's word, until they or enough others join.
+   */
+  private final Set<String> dismissed = new TreeSet<>();
 
   /** The most members that have confirmed a view. */
   private record Peak(@Nullable View view, Set<String> expected, int confirmed) {}
@@ -54,7 +62,25 @@ public final class QuorumTracker implements Part {
     } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
       View view = step.viewChange().view();
       holdDown.outsiderHeard(outsider, view, at(nowNanos).hasQuorum(), nowNanos);
+    } else if (event instanceof Event.MissingNodesDismissed) {
+      dismissed.addAll(step.expected());
     }
+    if (!dismissed.isEmpty()) {
+      dismissed.retainAll(isQuorum(members.members()) ? Set.of() : step.expected());
+      dismissed.remove(step.node());
+      members.names(members.members()).forEach(dismissed::remove);
+    }
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return dismissed.isEmpty()
+        ? List.of()
+        : List.of(
+            ProblemCode.QUORUM_FORCED.of(
+                "After `starling promote`, this node acts as a quorum without %s."
+                    .formatted(String.join(", ", dismissed)),
+                "Start those nodes only when they can reach this one. That ends the exception."));
   }
 
   @Override
@@ -117,7 +143,7 @@ public final class QuorumTracker implements Part {
     return new QuorumStatus(
         members.expectedMembers(),
         confirmed(nowNanos),
-        step.expected().size(),
+        step.expected().size() - dismissed.size(),
         isolation.mayClaimAlone(),
         holdDown.isActive(nowNanos),
         viewIsTrusted && ageNanos < keepNanos,

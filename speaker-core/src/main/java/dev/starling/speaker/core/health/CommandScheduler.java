@@ -2,6 +2,8 @@ package dev.starling.speaker.core.health;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.placement.Takeover;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,9 +30,6 @@ public final class CommandScheduler<T> {
   /** The longest time between two calls of {@link #update}. */
   public static final long TICK_NANOS = 200_000_000;
 
-  /** A permit that returns sooner releases nothing: one late heartbeat must demote no database. */
-  public static final long PERMIT_GRACE_NANOS = 1_000_000_000;
-
   /** The reason of a release when the speaker stops. */
   public static final String STOP = "stop";
 
@@ -53,6 +52,7 @@ public final class CommandScheduler<T> {
       boolean hasOnRelease,
       boolean hasOnStateChange,
       boolean watched,
+      Takeover takeover,
       T commands) {
     boolean hasCommands() {
       return hasOnClaim || hasOnRelease;
@@ -75,8 +75,10 @@ public final class CommandScheduler<T> {
       long unsettled,
       boolean standby,
       Set<ServiceIp> draining,
-      Set<ServiceIp> takenOver) {
-    public static final Election NONE = new Election(null, false, 0, false, Set.of(), Set.of());
+      Set<ServiceIp> takenOver,
+      Mandate mandate) {
+    public static final Election NONE =
+        new Election(null, false, 0, false, Set.of(), Set.of(), Mandate.NONE);
 
     /** Returns the state after a step of the core. */
     public Election next(
@@ -84,9 +86,16 @@ public final class CommandScheduler<T> {
         boolean nowSettled,
         boolean nowStandby,
         Set<ServiceIp> drains,
-        Set<ServiceIp> taken) {
+        Set<ServiceIp> taken,
+        Mandate nowMandate) {
       return new Election(
-          latest, nowSettled, nowSettled ? unsettled : unsettled + 1, nowStandby, drains, taken);
+          latest,
+          nowSettled,
+          nowSettled ? unsettled : unsettled + 1,
+          nowStandby,
+          drains,
+          taken,
+          nowMandate);
     }
   }
 
@@ -98,6 +107,7 @@ public final class CommandScheduler<T> {
 
   private final class Entry {
     final ServiceTracker tracker = new ServiceTracker(node);
+    final Promotion promotion = new Promotion();
     Service<T> service;
     boolean removed;
     long term;
@@ -115,13 +125,14 @@ public final class CommandScheduler<T> {
 
   private final String node;
   private final Predicate<String> healthy;
+  private final Predicate<String> dead;
   private final Predicate<String> tested;
   private final Function<String, HostState> reported;
   private final Map<StateChanges, Report<T>> reporting = new HashMap<>();
   private final SortedMap<String, Entry> entries = new TreeMap<>();
   private final Map<Entry, Start<T>> running = new HashMap<>();
   private Election observed = Election.NONE;
-  private long unsettledWithPermit;
+  private final Lapses lapses = new Lapses();
   private boolean awaitsPermit;
   private boolean begun;
   private boolean stopping;
@@ -134,21 +145,23 @@ public final class CommandScheduler<T> {
 
   private long observedNanos;
   private long decidedNanos;
-  private long permitNanos;
   private long terms;
 
   /**
    * Creates a scheduler without services.
    *
    * @param healthy tests whether the checks of a service pass
+   * @param dead tests whether they fail with their full weight
    * @param tested tests whether they have a result
    * @param reported returns the last state that {@code onStateChange} got, also before a restart
    */
   public CommandScheduler(
       String node,
       Predicate<String> healthy,
+      Predicate<String> dead,
       Predicate<String> tested,
       Function<String, HostState> reported) {
+    this.dead = dead;
     this.tested = tested;
     this.reported = reported;
     this.node = node;
@@ -181,7 +194,7 @@ public final class CommandScheduler<T> {
     }
     if (!begun && !entries.isEmpty()) {
       begun = true;
-      permitNanos = nowNanos;
+      lapses.reset(nowNanos);
       quietUntilNanos = nowNanos + restartGrace.toNanos();
     }
   }
@@ -278,8 +291,11 @@ public final class CommandScheduler<T> {
   }
 
   /** Records the end of a command, also of one that was not confirmed. */
-  public void ended(Start<T> start) {
+  public void ended(Start<T> start, boolean succeeded, long nowNanos) {
     for (Entry entry : running.keySet()) {
+      if (start.equals(running.get(entry)) && !start.run.change().owned()) {
+        entry.promotion.released(start.run, succeeded, nowNanos);
+      }
       if (start.equals(running.get(entry)) && entry.states != null && !entry.withdrawn) {
         // Without a link onRelease gets BACKUP, and its scripts rely on that.
         boolean linkless = start.state == HostState.STANDBY && lacksLink(entry.service);
@@ -407,7 +423,7 @@ public final class CommandScheduler<T> {
     }
     if (quietUntilNanos != Instants.NEVER) {
       // The previous speaker's claims may still stand, and this one must not release them unasked.
-      permitNanos = nowNanos;
+      lapses.reset(nowNanos);
       Owners owners = election.owners;
       if (owners == null || election.takenOver.isEmpty()) {
         return List.of();
@@ -419,28 +435,38 @@ public final class CommandScheduler<T> {
     }
     // A speaker has no permit to lose before its first election.
     boolean held = election.owners == null || permitHeld;
-    boolean evicted = election.unsettled != unsettledWithPermit;
-    // The permit is read up to a tick before a pause, and up to a tick after its return.
-    long stallNanos = evicted ? 0 : stallGraceNanos + 2 * TICK_NANOS;
-    // This also catches a pause of the whole process, during which a peer ran its onClaim.
-    boolean lapsed = nowNanos - permitNanos > Math.max(PERMIT_GRACE_NANOS, stallNanos);
-    awaitsPermit = !held && !lapsed;
-    if (held) {
-      permitNanos = nowNanos;
-      unsettledWithPermit = election.unsettled;
-    }
-    if (stopped || lapsed) {
-      observe(election, stopped ? STOP : "permit-lost", nowNanos);
-    }
-    boolean news =
-        lapsed
-            || !election.equals(observed)
-            || decidedNanos - observedNanos > 0
-            || entries.values().stream().anyMatch(entry -> entry.tracker.hasDoubts());
-    if (!stopped && news && (held || !lapsed)) {
-      observe(election, null, nowNanos);
+    lapses.update(election, held, stallGraceNanos, nowNanos);
+    boolean news = !election.equals(observed) || decidedNanos - observedNanos > 0;
+    observed = election;
+    observedNanos = nowNanos;
+    awaitsPermit = false;
+    for (Entry entry : entries.values()) {
+      if (!isKept(entry)) {
+        follow(entry, held, news, nowNanos);
+      }
     }
     return dispatch(held);
+  }
+
+  private void follow(Entry entry, boolean held, boolean news, long nowNanos) {
+    Takeover takeover = entry.service.takeover;
+    if (takeover.promotes()
+        && !stopped
+        && !running.containsKey(entry)
+        && entry.tracker.transitions().isIdle()) {
+      entry.promotion.retain(entry.service.ips);
+      entry.promotion.review(entry.tracker.transitions(), dead.test(entry.service.name), nowNanos);
+    }
+    boolean lapsed = lapses.lostLease(takeover);
+    awaitsPermit |= !held && !lapsed;
+    if (stopped || lapsed) {
+      observe(entry, stopped ? STOP : "permit-lost", nowNanos);
+    } else if (lapses.lostBacking(takeover) && !entry.tracker.transitions().owned().isEmpty()) {
+      observe(entry, ServiceTracker.SILENT, nowNanos);
+    }
+    if (!stopped && (lapsed ? held : news || entry.tracker.hasDoubts())) {
+      observe(entry, null, nowNanos);
+    }
   }
 
   /** Returns the time until the next {@link #update}. A late release prolongs two primaries. */
@@ -455,26 +481,38 @@ public final class CommandScheduler<T> {
     return next - nowNanos;
   }
 
-  private void observe(Election election, @Nullable String silence, long nowNanos) {
-    observed = election;
-    observedNanos = nowNanos;
-    Owners owners = election.owners;
+  private void observe(Entry entry, @Nullable String silence, long nowNanos) {
+    Owners owners = observed.owners;
     var situation =
         owners == null
             ? new ServiceTracker.Situation(Map.of(), Set.of(), false, silence, Set.of(), Set.of())
             : new ServiceTracker.Situation(
                 owners.byIp(),
                 owners.nodes(),
-                election.settled,
+                observed.settled,
                 silence,
-                silence == null || (stopped && leavesDrains) ? election.draining : Set.of(),
-                election.takenOver);
-    entries.forEach(
-        (name, entry) -> {
-          if (!isKept(entry)) {
-            entry.tracker.update(situation, healthy.test(name), nowNanos);
-          }
-        });
+                silence == null || (stopped && leavesDrains) ? observed.draining : Set.of(),
+                observed.takenOver);
+    boolean fit = healthy.test(entry.service.name);
+    Takeover takeover = entry.service.takeover;
+    boolean stays = takeover.waits() && !stopping && (fit || !observed.settled);
+    // The successor waits for onRelease, so a link that soon returns need not cost the primary.
+    boolean linkless = stays && takeover.isOrdered() && lacksLink(entry.service);
+    entry.tracker.waitFor(
+        stays ? lapses.patienceNanos(takeover, linkless) : Delays.RECLAIM_NANOS, linkless);
+    entry.tracker.update(situation, fit, nowNanos);
+  }
+
+  /** Returns the roles of the services that promote. Call it after each {@link #update}. */
+  public Roles roles() {
+    Map<ServiceIp, Roles.Role> roles = new HashMap<>();
+    for (Entry entry : entries.values()) {
+      if (entry.service.takeover.promotes()) {
+        List<ServiceIp> ips = entry.removed ? List.of() : entry.service.ips;
+        entry.promotion.addTo(roles, ips, entry.tracker.transitions());
+      }
+    }
+    return new Roles(observed.mandate.claims(), roles);
   }
 
   private List<Start<T>> dispatch(boolean leased) {
@@ -504,6 +542,7 @@ public final class CommandScheduler<T> {
         return;
       }
       entry.term = ++terms;
+      entry.promotion.began(run);
       run = stopping ? run.releasedFor(STOP) : run;
       boolean exists = run.change().owned() ? entry.service.hasOnClaim : entry.service.hasOnRelease;
       if (entry.states != null) {
@@ -514,6 +553,8 @@ public final class CommandScheduler<T> {
         entry.withdrawn = false;
         starts.add(new Start<>(entry.service, run, state));
         running.put(entry, starts.getLast());
+      } else if (!run.change().owned()) {
+        entry.promotion.released(run, true, observedNanos);
       }
     }
   }

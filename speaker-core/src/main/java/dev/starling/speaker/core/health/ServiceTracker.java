@@ -30,6 +30,7 @@ public final class ServiceTracker {
       Set<ServiceIp> takenOver) {}
 
   static final String START = "start";
+  static final String SILENT = "silent";
   static final String UNHEALTHY = "unhealthy";
   static final String NOT_CONFIGURED = "not-configured";
 
@@ -39,7 +40,9 @@ public final class ServiceTracker {
   private final Map<ServiceIp, Long> doubtedNanos = new HashMap<>();
   private List<ServiceIp> ips = List.of();
   private boolean together;
+  private boolean despiteWinner;
   private long decidedNanos;
+  private long patienceNanos = Delays.RECLAIM_NANOS;
 
   /** Creates the tracker of a service without IPs. */
   public ServiceTracker(String node) {
@@ -77,6 +80,16 @@ public final class ServiceTracker {
     decidedNanos = nanos;
   }
 
+  /**
+   * Sets how long an IP without another owner may be away before it counts as released.
+   *
+   * @param despiteWinner whether that also applies if another node has won, because it waits
+   */
+  void waitFor(long nanos, boolean despiteWinner) {
+    this.despiteWinner = despiteWinner;
+    patienceNanos = nanos;
+  }
+
   /** Records each IP whose state has changed. */
   public void update(Situation now, boolean healthy, long nowNanos) {
     String shared = together ? sharedOwner(now.owners()) : null;
@@ -102,7 +115,7 @@ public final class ServiceTracker {
       } else if (node.equals(owner)) {
         transitions.record(ip, claim(lastOwners.get(ip), now.members()));
       } else if (!first || (owner != null && now.settled()) || nowNanos - decidedNanos >= 0) {
-        String reason = first ? START : !healthy ? UNHEALTHY : owner == null ? "silent" : "moved";
+        String reason = first ? START : !healthy ? UNHEALTHY : owner == null ? SILENT : "moved";
         transitions.record(ip, new Change(false, reason, owner == null ? "" : owner));
       }
       // A win without a permit is no ownership, and a starting speaker names false owners.
@@ -132,8 +145,8 @@ public final class ServiceTracker {
   private boolean isInDoubt(ServiceIp ip, @Nullable String owner, boolean settled, long nowNanos) {
     boolean lost = Boolean.TRUE.equals(transitions.owns(ip)) && !node.equals(owner);
     return lost
-        && (owner == null || !settled)
-        && nowNanos - doubtedNanos.computeIfAbsent(ip, _ -> nowNanos) < Delays.RECLAIM_NANOS;
+        && (owner == null || !settled || despiteWinner)
+        && nowNanos - doubtedNanos.computeIfAbsent(ip, _ -> nowNanos) < patienceNanos;
   }
 
   /** Returns whether {@link #update} may record a change by time alone. */
@@ -145,7 +158,7 @@ public final class ServiceTracker {
   long deadlineNanos() {
     long next = Instants.NEVER;
     for (long sinceNanos : doubtedNanos.values()) {
-      next = Instants.earlier(next, sinceNanos + Delays.RECLAIM_NANOS);
+      next = Instants.earlier(next, sinceNanos + patienceNanos);
     }
     return next;
   }

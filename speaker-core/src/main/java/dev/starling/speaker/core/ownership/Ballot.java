@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.ownership;
 
+import dev.starling.election.Election;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
@@ -65,12 +66,20 @@ final class Ballot {
 
   /** Finds the winner of each IP. */
   static Ballot propose(
-      String node, SortedMap<String, NodeFacts> facts, OwnerTable table, Retention retention) {
+      String node,
+      SortedMap<String, NodeFacts> facts,
+      OwnerTable table,
+      ClaimRule takeover,
+      Retention retention) {
     var ballot = new Ballot(node, facts, table);
     var winners = new Winners(facts);
     SortedMap<ServiceIp, Proposal> grouped = new TreeMap<>();
     for (IpRanking ranking : table.rankings().values()) {
-      Proposal proposal = ballot.propose(ranking, winners.of(ranking), retention);
+      String incumbent = takeover.incumbent(ranking.ip());
+      String winner =
+          incumbent == null ? null : Election.owner(ranking.demand(), List.of(incumbent), facts);
+      Proposal proposal =
+          ballot.propose(ranking, winner == null ? winners.of(ranking) : winner, retention);
       if (proposal != null && table.standings().together(ranking.ip()).size() > 1) {
         grouped.put(ranking.ip(), proposal);
       } else if (proposal != null) {

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.ownership;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
 import org.jspecify.annotations.Nullable;
 
@@ -9,12 +10,19 @@ import org.jspecify.annotations.Nullable;
  * state needs a revision counter instead. {@link ClaimRules} lists all rules.
  */
 public interface ClaimRule {
+  ClaimRule NONE = _ -> null;
+
   /** Returns why the winner may not own the IP yet, or null. The status shows this reason. */
   @Nullable Silence objection(Proposal proposal);
 
   /** Whether this node probes the segment for an IP while this rule still delays the claim. */
   default boolean allowsProbes() {
     return false;
+  }
+
+  /** Returns a node that wins the IP whatever its rank, if it is a candidate; usually null. */
+  default @Nullable String incumbent(ServiceIp ip) {
+    return null;
   }
 
   /** Whether an objection also forbids answers for a restarting owner's unique IP. */

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class ClaimRules implements ElectionPart {
   private final Placement placement;
   private final Reservations reservations;
   private final SegmentProbe segment;
+  private final Supplier<ClaimRule> takeover;
   private final BootstrapBarrier bootstrap;
   private final FencingDelay fencing;
   private SortedSet<String> namedLinks = new TreeSet<>();
@@ -44,7 +46,9 @@ public final class ClaimRules implements ElectionPart {
       UniqueGuard guard,
       Placement placement,
       Reservations reservations,
-      SegmentProbe segment) {
+      SegmentProbe segment,
+      Supplier<ClaimRule> takeover) {
+    this.takeover = takeover;
     this.step = step;
     this.members = members;
     this.guard = guard;
@@ -72,6 +76,7 @@ public final class ClaimRules implements ElectionPart {
         new Descriptions(inputs.described(), quorum),
         new LastOwners(reservations.all(), inputs.weak().pastHeadStart()),
         quorum,
+        takeover.get(),
         segment.probeRule());
   }
 
@@ -260,6 +265,10 @@ public final class ClaimRules implements ElectionPart {
     fencing.leaveDeparturesToGuard(guard.isSparse());
     fencing.update(inputs.quorum().hasQuorum(), nowNanos);
     bootstrap.update(inputs.facts(), members.isEstablished(), nowNanos);
+  }
+
+  ClaimRule takeover() {
+    return takeover.get();
   }
 
   BootstrapBarrier bootstrap() {

@@ -228,6 +228,7 @@ public final class OwnershipReconciler implements ElectionPart {
             node,
             inputs.facts(),
             table,
+            rules.takeover(),
             (ranking, owner, winner) ->
                 owner.equals(node)
                     ? carryOver.keeps(ranking)

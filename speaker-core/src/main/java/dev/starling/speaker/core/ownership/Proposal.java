@@ -3,6 +3,7 @@ package dev.starling.speaker.core.ownership;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.ServicePlan;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +39,25 @@ public final class Proposal {
     return winner.equals(round.node);
   }
 
+  /** Returns the IPs that must have this IP's owner, by any member's file; at least this one. */
+  public List<ServiceIp> together() {
+    List<ServiceIp> all = round.table.standings().together(ip());
+    return all.isEmpty() ? List.of(ip()) : all;
+  }
+
+  /** Whether the winner has lost its address or route in the IP's subnet, and is a last resort. */
+  public boolean isImpaired() {
+    NodeFacts facts = round.facts.get(winner);
+    return facts != null && round.table.hasLostSubnet(facts, ip());
+  }
+
   /** Whether the winner owns the IP already. */
   boolean stays() {
     return winner.equals(previous);
   }
 
   /** Whether this node would claim an IP that it does not own yet. */
-  boolean isLocalGain() {
+  public boolean isLocalGain() {
     return isLocal() && !stays();
   }
 

@@ -124,7 +124,8 @@ final class Connectivity implements Part, FieldSource {
             alone,
             members.expectedMembers() == 2,
             members.isAnyPeerDraining() || restarts.isAnyPeerRestarting(),
-            step.hasLease());
+            step.hasLease(),
+            quorums.at(nowNanos).isTie());
     isolation
         .update(group, links.isolationLinks(), linkChecks::isProven, step.listening().at(nowNanos))
         .forEach(out::send);

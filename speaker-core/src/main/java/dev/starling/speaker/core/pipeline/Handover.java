@@ -10,9 +10,15 @@ import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.provider.ProviderRoutes;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.takeover.Takeovers;
 
 /** Decides when a drain is finished, and when the speaker may end or restart. */
-record Handover(LocalNode local, RestartGrace restarts, OwnerTable table, ProviderRoutes provider)
+record Handover(
+    LocalNode local,
+    RestartGrace restarts,
+    OwnerTable table,
+    ProviderRoutes provider,
+    Takeovers takeovers)
     implements ElectionPart {
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
@@ -26,6 +32,7 @@ record Handover(LocalNode local, RestartGrace restarts, OwnerTable table, Provid
     DrainState drain = local.drain();
     if (drain.isDraining()
         && local.own().effective().draining()
+        && !takeovers.delaysDrain()
         && !provider.delaysDrain(nowNanos)) {
       drain.handedOver(local.own().missedAcks(), table.unowned(), nowNanos).forEach(out::note);
     }

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.explain.Diagnosis;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.explain.StatusWriter;
+import dev.starling.speaker.core.health.Mandate;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.step.ViewChange;
 import dev.starling.speaker.core.tenure.Reservation;
@@ -73,6 +74,10 @@ public final class Inspector {
 
   public Set<ServiceIp> takenOver() {
     return parts.ownership.takenOver();
+  }
+
+  public Mandate mandate() {
+    return parts.takeovers.mandate();
   }
 
   public Map<ServiceIp, Reservation> reserved() {

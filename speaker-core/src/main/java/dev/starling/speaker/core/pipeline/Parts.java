@@ -38,6 +38,7 @@ import dev.starling.speaker.core.stale.StalePlans;
 import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
+import dev.starling.speaker.core.takeover.Takeovers;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -58,6 +59,7 @@ final class Parts {
   final ProviderRoutes provider;
   final RestartGrace restarts;
   final StallGrace stalls;
+  final Takeovers takeovers;
   final OwnershipReconciler ownership;
   final Continuity continuity;
   final ServiceLists serviceLists;
@@ -110,7 +112,8 @@ final class Parts {
             () -> List.of(stalls.proxiedIps(), l2.proxiedIps()),
             stalls::stalledNodes);
     var carryOver = new MergeCarryOver(node, members, local.own(), placement);
-    var rules = new ClaimRules(step, members, guard, placement, table.reservations, l2.segment());
+    takeovers = new Takeovers(step, local, table, placement, surroundings());
+    var rules = newRules();
     ownership =
         new OwnershipReconciler(
             step, local, table, placement, rules, carryOver, proxies, failovers);
@@ -131,7 +134,7 @@ final class Parts {
     describer = new Describer(step, local, links, placement, spread, ownership, this::fields);
     candidacy = newCandidacy();
     provider = new ProviderRoutes(step, local, table.tenures, restarts::isInGrace);
-    handover = new Handover(local, restarts, table, provider);
+    handover = new Handover(local, restarts, table, provider, takeovers);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
     all = inOrder(rules, proxies, hidden);
     electionParts = ofType(ElectionPart.class);
@@ -166,6 +169,7 @@ final class Parts {
         candidacy,
         spread,
         stale,
+        takeovers,
         // What this node answers, announces and asks of its kernel.
         stalls,
         hidden,
@@ -184,6 +188,16 @@ final class Parts {
 
   private <T> List<T> ofType(Class<T> type) {
     return all.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private Takeovers.Surroundings surroundings() {
+    return new Takeovers.Surroundings(
+        links::hasWitness, restarts::isInGrace, () -> l2.answeredElsewhere() > 0);
+  }
+
+  private ClaimRules newRules() {
+    return new ClaimRules(
+        step, local.members(), guard, placement, table.reservations, l2.segment(), takeovers::rule);
   }
 
   private Candidacy newCandidacy() {

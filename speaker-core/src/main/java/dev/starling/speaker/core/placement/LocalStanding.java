@@ -194,7 +194,7 @@ final class LocalStanding {
               .computeIfAbsent(Bid.NEUTRAL.withProbe(probeOf(service)), _ -> new TreeSet<>())
               .addAll(service.ips());
         } else if (demotion != null) {
-          Preference preference = ruleOf(service).preference().orElse(rules.defaults());
+          Preference preference = ruleOf(service).inEffect(rules.defaults());
           Bid bid = bid(ServiceHealth.DEMOTED, preference, damped.all(), fitNanos, nowNanos);
           ServiceIp key = service.ips().first();
           Demoted before = demoted.get(key);
@@ -236,7 +236,7 @@ final class LocalStanding {
     } else if (since != Instants.NEVER && recovered != Instants.NEVER && recovered - since > 0) {
       since = recovered;
     }
-    Preference preference = rule.preference().orElse(rules.defaults());
+    Preference preference = rule.inEffect(rules.defaults());
     boolean recoversInPause =
         state == ServiceHealth.HEALTHY
             && recovered != Instants.NEVER

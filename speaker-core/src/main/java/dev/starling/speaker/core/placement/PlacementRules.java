@@ -52,10 +52,13 @@ public record PlacementRules(
     this(defaults, services, false);
   }
 
+  public Takeover takeover(String service) {
+    return services.getOrDefault(service, ServiceRule.NONE).takeover();
+  }
+
   /** Returns the failback time of a service. */
   public Duration failback(String service) {
-    Duration own =
-        services.getOrDefault(service, ServiceRule.NONE).preference().orElse(defaults).failback();
+    Duration own = services.getOrDefault(service, ServiceRule.NONE).inEffect(defaults).failback();
     return own == null ? Duration.ZERO : own;
   }
 }

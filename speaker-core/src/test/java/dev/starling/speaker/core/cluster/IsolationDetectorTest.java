@@ -38,7 +38,7 @@ class IsolationDetectorTest {
     if (suspected) {
       isolation.suspected(0);
     }
-    var group = new IsolationDetector.GroupState(alone, pair, drains, held);
+    var group = new IsolationDetector.GroupState(alone, pair, drains, held, false);
     List<Effect> effects = isolation.update(group, WITNESSED, _ -> false, 0);
     assertThat(effects).isEqualTo(asks ? List.of(ASK) : List.of());
   }
@@ -51,7 +51,7 @@ class IsolationDetectorTest {
     "360, 5000, 350"
   })
   void aBacklogExcusesASilentWitnessForABoundedTime(int begins, int ends, int last) {
-    var alone = new IsolationDetector.GroupState(true, false, false, true);
+    var alone = new IsolationDetector.GroupState(true, false, false, true, false);
     isolation.witnessHeard(0);
     isolation.update(alone, WITNESSED, _ -> false, 0);
     for (int millis = 30; millis < 2_000; millis++) {
@@ -71,7 +71,7 @@ class IsolationDetectorTest {
 
   @Test
   void foresightEndsASecondAfterTheSuspicion() {
-    var pair = new IsolationDetector.GroupState(false, true, false, true);
+    var pair = new IsolationDetector.GroupState(false, true, false, true, false);
     isolation.suspected(0);
     assertThat(isolation.update(pair, WITNESSED, _ -> false, 999 * MILLI_NANOS))
         .containsExactly(ASK);
@@ -129,6 +129,6 @@ class IsolationDetectorTest {
   }
 
   private static IsolationDetector.GroupState alone() {
-    return new IsolationDetector.GroupState(true, false, false, true);
+    return new IsolationDetector.GroupState(true, false, false, true, false);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.placement.Takeover;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,33 +70,38 @@ class CommandSchedulerTest {
 
   @Test
   void aStartingSpeakerReleasesOnlyWhatAPeerHasTakenOver() {
-    var scheduler = new CommandScheduler<String>("a", _ -> true, _ -> true, _ -> HostState.STOPPED);
+    var scheduler =
+        new CommandScheduler<String>("a", _ -> true, _ -> false, _ -> true, _ -> HostState.STOPPED);
     List<ServiceIp> ips = List.of(IP, ServiceIp.of("192.0.2.101"));
-    var web = new CommandScheduler.Service<>("web", ips, false, true, true, true, false, false, "");
+    var web =
+        new CommandScheduler.Service<>(
+            "web", ips, false, true, true, true, false, false, Takeover.AT_ONCE, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ofSeconds(30), 0);
     var starting =
         new CommandScheduler.Election(
-            election("b", Set.of()).owners(), false, 1, false, Set.of(), Set.of(IP));
+            election("b", Set.of()).owners(), false, 1, false, Set.of(), Set.of(IP), Mandate.NONE);
 
     var starts = scheduler.update(starting, true, 0, 0);
 
     assertThat(starts).extracting(it -> it.run().change().owned()).containsExactly(false);
     assertThat(starts.getFirst().run().ips()).containsExactly(IP);
-    scheduler.ended(starts.getFirst());
+    scheduler.ended(starts.getFirst(), true, 0);
     assertThat(scheduler.update(starting, true, 0, Duration.ofSeconds(10).toNanos())).isEmpty();
   }
 
   private static CommandScheduler.Election vacant(Set<ServiceIp> takenOver) {
     SortedSet<String> nodes = Cast.setOf("a");
     var owners = new Owners(new TreeMap<>(), new TreeSet<>(), Cast.plan(nodes), nodes, false);
-    return CommandScheduler.Election.NONE.next(owners, true, false, Set.of(), takenOver);
+    return CommandScheduler.Election.NONE.next(
+        owners, true, false, Set.of(), takenOver, Mandate.NONE);
   }
 
   private static CommandScheduler<String> started() {
-    var scheduler = new CommandScheduler<String>("a", _ -> true, _ -> true, _ -> HostState.STOPPED);
+    var scheduler =
+        new CommandScheduler<String>("a", _ -> true, _ -> false, _ -> true, _ -> HostState.STOPPED);
     var web =
         new CommandScheduler.Service<>(
-            "web", List.of(IP), false, true, true, true, false, false, "");
+            "web", List.of(IP), false, true, true, true, false, false, Takeover.AT_ONCE, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ZERO, 0);
     return scheduler;
   }
@@ -112,13 +118,14 @@ class CommandSchedulerTest {
     var owners =
         new Owners(
             new TreeMap<>(Map.of(IP, owner)), new TreeSet<>(), Cast.plan(nodes), nodes, false);
-    return CommandScheduler.Election.NONE.next(owners, true, false, draining, Set.of());
+    return CommandScheduler.Election.NONE.next(
+        owners, true, false, draining, Set.of(), Mandate.NONE);
   }
 
   private static List<String> commands(
       CommandScheduler<String> scheduler, String owner, Set<ServiceIp> draining) {
     var starts = scheduler.update(election(owner, draining), true, 0, 0);
-    starts.forEach(scheduler::ended);
+    starts.forEach(it -> scheduler.ended(it, true, 0));
     return starts.stream().map(it -> it.run().change().owned() ? "onClaim" : "onRelease").toList();
   }
 }

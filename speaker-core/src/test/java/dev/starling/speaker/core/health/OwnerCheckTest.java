@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.placement.Takeover;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ class OwnerCheckTest {
   private static final CheckResult DOWN = CheckResult.down("refused");
 
   private final CommandScheduler<String> scheduler =
-      new CommandScheduler<>("a", _ -> true, _ -> true, _ -> HostState.STOPPED);
+      new CommandScheduler<>("a", _ -> true, _ -> false, _ -> true, _ -> HostState.STOPPED);
   private final OwnerCheck check =
       new OwnerCheck(Thresholds.DEFAULT, Duration.ofSeconds(5), Duration.ofSeconds(10));
   private final List<CommandScheduler.Start<String>> running = new ArrayList<>();
@@ -41,7 +42,7 @@ class OwnerCheckTest {
     configure(true);
     elect("b");
     run(1_000, DOWN);
-    running.forEach(scheduler::ended);
+    running.forEach(it -> scheduler.ended(it, true, 0));
     running.clear();
     permit = false;
     elect("a");
@@ -59,7 +60,7 @@ class OwnerCheckTest {
     assertThat(run(60_000, DOWN)).isEqualTo("standby");
     elect("a");
     assertThat(run(20_000, DOWN)).isEqualTo("starting");
-    running.forEach(scheduler::ended);
+    running.forEach(it -> scheduler.ended(it, true, 0));
     assertThat(run(5_000, DOWN)).isEqualTo("starting");
     assertThat(run(100, DOWN)).isEqualTo("failing");
   }
@@ -139,7 +140,7 @@ class OwnerCheckTest {
   private void configure(boolean onClaim) {
     var web =
         new CommandScheduler.Service<>(
-            "web", List.of(IP), false, false, onClaim, false, false, true, "");
+            "web", List.of(IP), false, false, onClaim, false, false, true, Takeover.AT_ONCE, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ZERO, now);
   }
 
@@ -156,7 +157,8 @@ class OwnerCheckTest {
             true,
             false,
             draining,
-            Set.of());
+            Set.of(),
+            Mandate.NONE);
   }
 
   /** Lets time pass with a run every 100 ms, and returns the state. */

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.health.CommandScheduler.Election;
 import dev.starling.speaker.core.health.CommandScheduler.Report;
 import dev.starling.speaker.core.health.CommandScheduler.Service;
 import dev.starling.speaker.core.health.CommandScheduler.Start;
+import dev.starling.speaker.core.placement.Takeover;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +101,7 @@ class StateChangesTest {
     commandsHang = true;
     configure("web", true);
     assertThat(pass(5)).containsExactly("MASTER");
-    scheduler.ended(slowCommands.getFirst());
+    scheduler.ended(slowCommands.getFirst(), true, 0);
     assertThat(pass(1)).containsExactly("stopped owner start handled");
   }
 
@@ -115,7 +116,7 @@ class StateChangesTest {
     commandsHang = false;
     pass(1);
     assertThat(scheduler.confirm(slowCommands.getFirst(), true)).isFalse();
-    scheduler.ended(slowCommands.getFirst());
+    scheduler.ended(slowCommands.getFirst(), true, 0);
     assertThat(pass(1)).containsExactly("BACKUP");
   }
 
@@ -136,7 +137,7 @@ class StateChangesTest {
     assertThat(scheduler.isOutdated(slowReports.getFirst())).isTrue();
     reportsHang = false;
     scheduler.ended(slowReports.getFirst());
-    scheduler.ended(slowCommands.getFirst());
+    scheduler.ended(slowCommands.getFirst(), true, 0);
     assertThat(pass(1))
         .containsExactly("faulty standby recovered handled", "standby owner moved handled");
   }
@@ -286,12 +287,13 @@ class StateChangesTest {
   }
 
   private CommandScheduler<String> newScheduler() {
-    return new CommandScheduler<>("a", _ -> healthy, _ -> tested, _ -> stored);
+    return new CommandScheduler<>("a", _ -> healthy, _ -> false, _ -> tested, _ -> stored);
   }
 
   private void configure(String name, boolean commands) {
     var service =
-        new Service<>(name, List.of(IP), false, true, commands, commands, true, false, "");
+        new Service<>(
+            name, List.of(IP), false, true, commands, commands, true, false, Takeover.AT_ONCE, "");
     scheduler.configure(List.of(service), Duration.ZERO, Duration.ZERO, nowNanos);
   }
 
@@ -307,7 +309,7 @@ class StateChangesTest {
             nodes,
             false,
             unreachable);
-    Election election = Election.NONE.next(owners, true, false, draining, Set.of());
+    Election election = Election.NONE.next(owners, true, false, draining, Set.of(), Mandate.NONE);
     for (long end = nowNanos + seconds * 1_000_000_000L; nowNanos < end; ) {
       nowNanos += CommandScheduler.TICK_NANOS;
       scheduler.update(election, true, 0, nowNanos).forEach(this::run);
@@ -321,7 +323,7 @@ class StateChangesTest {
     if (commandsHang) {
       slowCommands.add(start);
     } else {
-      scheduler.ended(start);
+      scheduler.ended(start, true, 0);
     }
   }
 

@@ -89,7 +89,7 @@ class ClaimRulesTest {
   }
 
   private Ballot propose() {
-    return Ballot.propose("a", facts("a", "b"), table, (_, _, _) -> false);
+    return Ballot.propose("a", facts("a", "b"), table, ClaimRule.NONE, (_, _, _) -> false);
   }
 
   private Map<ServiceIp, Silence> objections(ClaimRule... rules) {

@@ -21,7 +21,12 @@ final class Elections {
       long nowNanos) {
     var quorum = ClaimRules.Quorum.of(status, Set.of());
     Ballot ballot =
-        Ballot.propose(Objects.requireNonNullElse(waiting, "a"), facts, table, (_, _, _) -> false);
+        Ballot.propose(
+            Objects.requireNonNullElse(waiting, "a"),
+            facts,
+            table,
+            ClaimRule.NONE,
+            (_, _, _) -> false);
     ballot.decide(List.of(new ClaimRules.Descriptions(waiting == null, quorum), quorum));
     table.apply(ballot, nowNanos);
     return ballot;

@@ -42,8 +42,8 @@ public final class ElectionReasons {
           new Reason("no node may own it", "Make one of the excluded nodes eligible.");
       case "NO_MAJORITY" ->
           new Reason(
-              "its policy is unique, and the group has no quorum",
-              "Start the missing speakers, or repair the partition.");
+              "it has a primary or the policy unique, and the group has no quorum",
+              "Start the missing speakers, or repair the partition. If they are off for long, run starling promote.");
       case "ISOLATED" ->
           new Reason(
               "the speaker hears neither a peer nor its witness",
@@ -68,6 +68,11 @@ public final class ElectionReasons {
           new Reason(
               "the speaker has lost its lease",
               "Look for CPU starvation or packet loss: run starling doctor there.");
+      case "DEMOTION_FAILED" ->
+          new Reason(
+              "the old primary's onRelease has failed, and its application may still serve",
+              "Repair the command or stop the application there. If its speaker has stopped,"
+                  + " stop the application and run starling promote on the successor.");
       case "STALE_PLAN" -> OWNER_UNKNOWN;
       case "OWNER_LACKS_IP" -> OWNER_LACKS_IP;
       case "IP_OF_GATEWAY" ->
@@ -100,6 +105,10 @@ public final class ElectionReasons {
           new Reason(
               "the speakers have lost contact, and the last owner may resume first",
               "Ask again; another node claims the IP if the last owner does not.");
+      case "AWAITING_DEMOTION" ->
+          new Reason(
+              "the old primary's onRelease has not ended yet",
+              "Ask again; commandTimeout limits that command.");
       case "AWAITING_PEERS" ->
           new Reason(
               "the group has just changed, and a member has not reported its state yet",

@@ -40,6 +40,7 @@ public record Suspect(String code, boolean routed) {
           "ASKING",
           "SUCCESSION",
           "AWAITING_OWNER",
+          "AWAITING_DEMOTION",
           "AWAITING_PEERS",
           "AWAITING_HEALTHY_NODE",
           "SPREADING",
