@@ -1,6 +1,5 @@
 package dev.starling.election;
 
-import java.util.Collections;
 import java.util.SortedSet;
 
 /**
@@ -12,11 +11,6 @@ import java.util.SortedSet;
  *     copied: nobody may change it
  */
 public record Demand(ServiceIp ip, Eligibility eligibility, SortedSet<ServiceIp> companions) {
-  /** Of an IP that is elected by itself. */
-  public Demand(ServiceIp ip, Eligibility eligibility) {
-    this(ip, eligibility, Collections.emptySortedSet());
-  }
-
   /** Whether the IP, or one that goes with it, is in one of {@code subnets}. */
   public boolean touches(SortedSet<Subnet> subnets) {
     if (subnets.isEmpty()) {

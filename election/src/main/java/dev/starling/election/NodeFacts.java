@@ -27,14 +27,4 @@ public record NodeFacts(
     usableLinks = Collections.unmodifiableSortedSet(new TreeSet<>(usableLinks));
     lostSubnets = Collections.unmodifiableSortedSet(new TreeSet<>(lostSubnets));
   }
-
-  /** Of a node that has lost no subnet. */
-  public NodeFacts(
-      String node,
-      boolean member,
-      boolean settled,
-      boolean draining,
-      SortedSet<String> usableLinks) {
-    this(node, member, settled, draining, usableLinks, Collections.emptySortedSet());
-  }
 }

@@ -8,6 +8,7 @@ import static dev.starling.election.Exclusion.SETTLING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -23,7 +24,8 @@ class ElectionTest {
   private static final ServiceIp IP = ServiceIp.of("10.0.0.1");
   private static final List<String> NODES = List.of("node-a", "node-b", "node-c");
   private static final List<String> ORDER = Rendezvous.order(IP, NODES);
-  private static final Demand ANYWHERE = new Demand(IP, Eligibility.alike(null, set("eth0")));
+  private static final Demand ANYWHERE =
+      new Demand(IP, Eligibility.alike(null, set("eth0")), Collections.emptySortedSet());
 
   @Test
   void theFirstOfTheOrderOwnsWhenAllMay() {
@@ -44,14 +46,19 @@ class ElectionTest {
   @Test
   void eachFilterNamesItsReason() {
     Demand demand =
-        new Demand(IP, Eligibility.alike(set("a", "b", "c", "d", "e"), set("eth0", "eth1")));
+        new Demand(
+            IP,
+            Eligibility.alike(set("a", "b", "c", "d", "e"), set("eth0", "eth1")),
+            Collections.emptySortedSet());
     SortedMap<String, NodeFacts> facts = new TreeMap<>();
-    put(facts, new NodeFacts("a", false, true, false, set("eth0")));
-    put(facts, new NodeFacts("b", true, false, true, set()));
-    put(facts, new NodeFacts("c", true, true, true, set()));
-    put(facts, new NodeFacts("d", true, true, false, set("eth2")));
-    put(facts, new NodeFacts("e", true, true, false, set("eth1", "eth2")));
-    put(facts, new NodeFacts("f", true, false, true, set()));
+    put(facts, new NodeFacts("a", false, true, false, set("eth0"), Collections.emptySortedSet()));
+    put(facts, new NodeFacts("b", true, false, true, set(), Collections.emptySortedSet()));
+    put(facts, new NodeFacts("c", true, true, true, set(), Collections.emptySortedSet()));
+    put(facts, new NodeFacts("d", true, true, false, set("eth2"), Collections.emptySortedSet()));
+    put(
+        facts,
+        new NodeFacts("e", true, true, false, set("eth1", "eth2"), Collections.emptySortedSet()));
+    put(facts, new NodeFacts("f", true, false, true, set(), Collections.emptySortedSet()));
     Ranking ranking = Election.rank(demand, Rendezvous.order(IP, facts.keySet()), facts);
     assertThat(ranking.owner()).isEqualTo("e");
     assertThat(ranking.excluded())
@@ -66,7 +73,8 @@ class ElectionTest {
 
   @Test
   void anEmptyListOfNodesLetsNobodyOwn() {
-    Demand nowhere = new Demand(IP, Eligibility.alike(set(), set("eth0")));
+    Demand nowhere =
+        new Demand(IP, Eligibility.alike(set(), set("eth0")), Collections.emptySortedSet());
     Ranking ranking = Election.rank(nowhere, ORDER, good("node-a", "node-b", "node-c"));
     assertThat(ranking.owner()).isNull();
     assertThat(ranking.excluded().values()).containsOnly(NODE_NOT_LISTED);
@@ -95,7 +103,7 @@ class ElectionTest {
     assertThat(Election.rank(ANYWHERE, ORDER, facts).excluded())
         .isEqualTo(Map.of("node-a", Exclusion.SUBNET_LOST, "node-b", Exclusion.SUBNET_LOST));
 
-    put(facts, new NodeFacts("node-c", true, true, false, set()));
+    put(facts, new NodeFacts("node-c", true, true, false, set(), Collections.emptySortedSet()));
     assertThat(Election.owner(ANYWHERE, ORDER, facts)).isEqualTo("node-b");
     assertThat(Election.rank(ANYWHERE, ORDER, facts).candidates())
         .containsExactly("node-b", "node-a");
@@ -166,7 +174,10 @@ class ElectionTest {
     SortedSet<String> nodes = random.nextInt(3) == 0 ? randomSubset(random, "n", 8) : null;
     SortedSet<String> links = randomSubset(random, "eth", 3);
     links.add("eth1");
-    return new Demand(RendezvousTest.randomIp(random), Eligibility.alike(nodes, links));
+    return new Demand(
+        RendezvousTest.randomIp(random),
+        Eligibility.alike(nodes, links),
+        Collections.emptySortedSet());
   }
 
   private static SortedMap<String, NodeFacts> randomFacts(Random random) {
@@ -180,7 +191,8 @@ class ElectionTest {
               random.nextInt(5) > 0,
               random.nextInt(5) > 0,
               random.nextInt(5) == 0,
-              randomSubset(random, "eth", 3)));
+              randomSubset(random, "eth", 3),
+              Collections.emptySortedSet()));
     }
     return facts;
   }
@@ -198,7 +210,7 @@ class ElectionTest {
   private static SortedMap<String, NodeFacts> good(String... nodes) {
     SortedMap<String, NodeFacts> facts = new TreeMap<>();
     for (String node : nodes) {
-      put(facts, new NodeFacts(node, true, true, false, set("eth0")));
+      put(facts, new NodeFacts(node, true, true, false, set("eth0"), Collections.emptySortedSet()));
     }
     return facts;
   }

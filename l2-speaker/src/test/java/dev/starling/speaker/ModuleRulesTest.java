@@ -313,7 +313,9 @@ final class ModuleRulesTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "dev.starling.arpndp.pcap..", "dev.starling.speaker.serve.systemd")
+              "dev.starling.arpndp.pcap..",
+              "dev.starling.arpndp.libc",
+              "dev.starling.speaker.serve.systemd")
           .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.(net)?link\\.(Netlink|Echo|Raw)Socket.*")
           .and()
@@ -431,7 +433,7 @@ final class ModuleRulesTest {
           .that()
           .resideOutsideOfPackage("dev.starling.speaker.app")
           .and()
-          .doNotHaveSimpleName("SpeakerRun")
+          .doNotHaveSimpleName("Main")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("dev.starling.speaker.app");
@@ -504,10 +506,7 @@ final class ModuleRulesTest {
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
-      // SpeakerRun is an entry point that stays in loop for compatibility.
-      return type.getName().startsWith("dev.starling.speaker.loop.SpeakerRun")
-          ? SliceIdentifier.ignore()
-          : SliceIdentifier.of(PART.matcher(type.getPackageName()).replaceFirst(""));
+      return SliceIdentifier.of(PART.matcher(type.getPackageName()).replaceFirst(""));
     }
 
     @Override

@@ -95,7 +95,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.assign.PoolAddresses", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Encodings", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.ConfigFile", "ConfigFileFuzzTest"),
-          Map.entry(SPEAKER + "config.Durations", "LiteralsFuzzTest"),
+          Map.entry(SPEAKER + "core.time.Durations", "LiteralsFuzzTest"),
           Map.entry(SPEAKER + "config.PortsReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.RedactedSettings", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.RoutesReader", "ConfigFileFuzzTest"),

@@ -66,12 +66,8 @@ public final class LinkWatcher implements AutoCloseable {
    * Starts a watcher with no interfaces.
    *
    * @param linkChanged runs on the watcher's thread and must not block; retried if it throws
+   * @param hostChanged runs whenever any interface or address may have changed
    */
-  public LinkWatcher(Consumer<LinkInfo> linkChanged) {
-    this(linkChanged, () -> {});
-  }
-
-  /** Also runs {@code hostChanged} whenever any interface or address may have changed. */
   public LinkWatcher(Consumer<LinkInfo> linkChanged, Runnable hostChanged) {
     this(SYSFS, AddressEvents::withLinks, linkChanged, hostChanged);
   }

@@ -1,10 +1,8 @@
 package dev.starling.arpndp.link;
 
 import com.sun.jna.Memory;
-import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
-import com.sun.jna.Platform;
-import com.sun.jna.Pointer;
+import dev.starling.arpndp.libc.Libc;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -20,18 +18,6 @@ public final class Offloads {
   private static final int IFNAMSIZ = 16;
   private static final int IFREQ_BYTES = 40;
   private static final int DRVINFO_BYTES = 196;
-
-  private static final class Libc {
-    static {
-      Native.register(Libc.class, Platform.C_LIBRARY_NAME);
-    }
-
-    static native int socket(int domain, int type, int protocol);
-
-    static native int ioctl(int socket, NativeLong command, Pointer request);
-
-    static native int close(int socket);
-  }
 
   private Offloads() {}
 

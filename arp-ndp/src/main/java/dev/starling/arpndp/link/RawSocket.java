@@ -3,7 +3,7 @@ package dev.starling.arpndp.link;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
-import com.sun.jna.Platform;
+import dev.starling.arpndp.libc.Libc;
 import dev.starling.arpndp.netlink.NetlinkSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,31 +21,6 @@ public final class RawSocket implements AutoCloseable {
   private static final int SO_RCVBUFFORCE = 33;
 
   private final int descriptor;
-
-  private static final class Libc {
-    static {
-      Native.register(Libc.class, Platform.C_LIBRARY_NAME);
-    }
-
-    static native int socket(int domain, int type, int protocol);
-
-    static native int setsockopt(int socket, int level, int name, byte[] value, int length);
-
-    static native int getsockopt(int socket, int level, int name, int[] value, int[] length);
-
-    static native int bind(int socket, byte[] address, int length);
-
-    static native NativeLong sendto(
-        int socket, byte[] data, NativeLong length, int flags, byte[] to, int toLength);
-
-    static native NativeLong recv(int socket, byte[] data, NativeLong length, int flags);
-
-    static native int connect(int socket, byte[] address, int length);
-
-    static native int listen(int socket, int backlog);
-
-    static native int close(int socket);
-  }
 
   public RawSocket(int family, int type, int protocol) throws IOException {
     try {

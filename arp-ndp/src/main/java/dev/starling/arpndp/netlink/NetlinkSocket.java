@@ -2,7 +2,7 @@ package dev.starling.arpndp.netlink;
 
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
-import com.sun.jna.Platform;
+import dev.starling.arpndp.libc.Libc;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -21,29 +21,6 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int NETLINK_GET_STRICT_CHK = 12;
 
   private final int socket;
-
-  /** JNA is loaded for pcap4j anyway; the JDK's own linker would cost some megabytes. */
-  private static final class Libc {
-    static {
-      Native.register(Libc.class, Platform.C_LIBRARY_NAME);
-    }
-
-    static native int socket(int domain, int type, int protocol);
-
-    static native int bind(int socket, byte[] address, int length);
-
-    static native NativeLong send(int socket, byte[] buffer, NativeLong length, int flags);
-
-    static native NativeLong recv(int socket, ByteBuffer buffer, NativeLong length, int flags);
-
-    static native int poll(int[] sockets, NativeLong count, int millis);
-
-    static native int setsockopt(int socket, int level, int name, int[] value, int length);
-
-    static native int close(int socket);
-
-    static native String strerror(int errno);
-  }
 
   private NetlinkSocket(int protocol, int groups) throws NetlinkException {
     try {
@@ -94,7 +71,8 @@ public final class NetlinkSocket implements AutoCloseable {
 
   /** Enables dump filtering in the kernel. Has no effect before Linux 4.20. */
   public void filterDumps() {
-    Libc.setsockopt(socket, SOL_NETLINK, NETLINK_GET_STRICT_CHK, new int[] {1}, Integer.BYTES);
+    byte[] on = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder()).putInt(1).array();
+    Libc.setsockopt(socket, SOL_NETLINK, NETLINK_GET_STRICT_CHK, on, on.length);
   }
 
   public void send(Request request) throws NetlinkException {

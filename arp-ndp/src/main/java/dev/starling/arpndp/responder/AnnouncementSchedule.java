@@ -121,13 +121,6 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
     }
   }
 
-  public void cancelAll() {
-    entries.clear();
-    firstTurns.clear();
-    repetitions.clear();
-    reminders.clear();
-  }
-
   /** How many IPs are announced. */
   public int size() {
     return entries.size();

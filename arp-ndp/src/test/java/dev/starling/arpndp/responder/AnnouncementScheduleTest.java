@@ -57,7 +57,7 @@ class AnnouncementScheduleTest {
 
     assertThat(keys(schedule.due(START, ANY))).containsExactly("b", "b");
     assertThat(schedule.remind("a", START)).isFalse();
-    schedule.cancelAll();
+    schedule.cancel("b");
     assertThat(schedule.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(schedule.due(after(100), ANY)).isEmpty();
   }

@@ -37,24 +37,12 @@ public final class KubeWrites implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Creates a writer for layer 2 that has not started.
-   *
-   * @param api stays open when this is closed
-   * @param tell receives the log messages, on the writer's thread
-   */
-  public KubeWrites(
-      ApiConnection api,
-      KubeTimes times,
-      WriterRules rules,
-      WriterPlace place,
-      Consumer<WriteNote> tell) {
-    this(api, times, rules, Protocol.LAYER2, place, tell);
-  }
-
-  /**
    * Creates a writer that has not started. For BGP it watches only this node's objects and those
    * that {@link #watchOrphans} selects: one {@code ServiceBGPStatus} for each node and Service is
    * too many for every speaker to cache.
+   *
+   * @param api stays open when this is closed
+   * @param tell receives the log messages, on the writer's thread
    */
   public KubeWrites(
       ApiConnection api,

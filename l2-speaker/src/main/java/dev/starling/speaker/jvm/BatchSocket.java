@@ -3,6 +3,7 @@ package dev.starling.speaker.jvm;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
+import dev.starling.arpndp.libc.Libc;
 import dev.starling.membership.jgroups.HeartbeatSocket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -116,7 +117,7 @@ public final class BatchSocket implements HeartbeatSocket {
     SocketCalls.set(first, SO_REUSEPORT, 1);
     byte[] name = SocketCalls.nameOf(first);
     int family = SocketCalls.familyOf(name);
-    int socket = SocketCalls.socket(family, SOCK_DGRAM_NONBLOCK | SocketCalls.SOCK_CLOEXEC, 0);
+    int socket = Libc.socket(family, SOCK_DGRAM_NONBLOCK | SocketCalls.SOCK_CLOEXEC, 0);
     SocketCalls.check("socket", socket);
     int[][] steering = {
       {0x30, 0, 0, 0}, // A = first byte of the payload
@@ -132,11 +133,11 @@ public final class BatchSocket implements HeartbeatSocket {
       SocketCalls.set(socket, SO_REUSEPORT, 1);
       SocketCalls.set(socket, SO_TIMESTAMPNS, 1);
       SocketCalls.set(socket, SO_RCVBUF, BUFFER_BYTES);
-      SocketCalls.check("bind", SocketCalls.bind(socket, name, name.length));
+      SocketCalls.check("bind", Libc.bind(socket, name, name.length));
       // This fails unless the kernel has put both sockets into one group.
       SocketCalls.attach(first, SO_ATTACH_REUSEPORT_CBPF, steering);
     } catch (IOException e) {
-      SocketCalls.close(socket);
+      Libc.close(socket);
       throw e;
     }
     // See PortDescriptor: the port is open until both sockets are closed.
@@ -144,7 +145,7 @@ public final class BatchSocket implements HeartbeatSocket {
     if (high < 0) {
       return socket;
     }
-    SocketCalls.close(socket);
+    Libc.close(socket);
     return high;
   }
 
@@ -207,6 +208,6 @@ public final class BatchSocket implements HeartbeatSocket {
   @Override
   public void close() {
     refusals.close();
-    SocketCalls.close(socket);
+    Libc.close(socket);
   }
 }

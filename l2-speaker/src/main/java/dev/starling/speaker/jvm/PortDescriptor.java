@@ -2,6 +2,7 @@ package dev.starling.speaker.jvm;
 
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
+import dev.starling.arpndp.libc.Libc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.slf4j.Logger;
@@ -52,7 +53,7 @@ public final class PortDescriptor implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     if (duplicate >= 0) {
-      SocketCalls.close(duplicate);
+      Libc.close(duplicate);
       duplicate = -1;
     }
   }

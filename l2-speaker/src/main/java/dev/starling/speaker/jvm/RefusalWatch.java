@@ -1,5 +1,6 @@
 package dev.starling.speaker.jvm;
 
+import dev.starling.arpndp.libc.Libc;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -30,7 +31,7 @@ final class RefusalWatch implements AutoCloseable {
   RefusalWatch(InetSocketAddress local, Consumer<InetAddress> refused) throws IOException {
     boolean ipv6 = local.getAddress() instanceof Inet6Address;
     socket =
-        SocketCalls.socket(
+        Libc.socket(
             ipv6 ? SocketCalls.AF_INET6 : SocketCalls.AF_INET,
             SOCK_RAW | SocketCalls.SOCK_CLOEXEC,
             ipv6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
@@ -48,7 +49,7 @@ final class RefusalWatch implements AutoCloseable {
       SocketCalls.attach(socket, SO_ATTACH_FILTER, filter);
       SocketCalls.set(socket, SO_RCVBUF, BUFFER_BYTES);
     } catch (IOException e) {
-      SocketCalls.close(socket);
+      Libc.close(socket);
       throw e;
     }
     Thread.ofPlatform().daemon().name("refusals").start(() -> run(refused));
@@ -63,7 +64,7 @@ final class RefusalWatch implements AutoCloseable {
       }
       LockSupport.parkNanos(GAP_NANOS);
     }
-    SocketCalls.close(socket);
+    Libc.close(socket);
   }
 
   private synchronized boolean isClosed() {

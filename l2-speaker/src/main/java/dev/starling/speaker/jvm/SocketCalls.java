@@ -4,6 +4,7 @@ import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
+import dev.starling.arpndp.libc.Libc;
 import dev.starling.arpndp.link.RawSocket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 
-/** The calls of the C library that Java's sockets lack. For 64-bit Linux. */
+/** Calls and helpers for the gossip port's sockets, beyond {@link Libc}. For 64-bit Linux. */
 final class SocketCalls {
   static final int AF_INET = 2;
   static final int AF_INET6 = 10;
@@ -31,14 +32,6 @@ final class SocketCalls {
 
   private SocketCalls() {}
 
-  static native int socket(int family, int type, int protocol);
-
-  static native int bind(int socket, byte[] address, int length);
-
-  static native int setsockopt(int socket, int level, int name, byte[] value, int length);
-
-  static native int getsockopt(int socket, int level, int name, int[] value, int[] length);
-
   static native int getsockname(int socket, byte[] address, int[] length);
 
   /** Pointers are passed as numbers, because JNA copies an array for each call. */
@@ -53,8 +46,6 @@ final class SocketCalls {
 
   static native int shutdown(int socket, int how);
 
-  static native int close(int descriptor);
-
   /** Returns the lowest descriptor of a UDP socket at {@code local}, or -1. Java hides it. */
   static int find(InetSocketAddress local) {
     return IntStream.range(0, PortDescriptor.NUMBER)
@@ -65,7 +56,7 @@ final class SocketCalls {
 
   private static boolean isUdp(int descriptor) {
     int[] protocol = {0};
-    getsockopt(descriptor, SOL_SOCKET, SO_PROTOCOL, protocol, new int[] {Integer.BYTES});
+    Libc.getsockopt(descriptor, SOL_SOCKET, SO_PROTOCOL, protocol, new int[] {Integer.BYTES});
     return protocol[0] == IPPROTO_UDP;
   }
 
@@ -106,7 +97,7 @@ final class SocketCalls {
 
   static void set(int socket, int level, int option, int value) throws IOException {
     byte[] bytes = RawSocket.struct(Integer.BYTES).putInt(value).array();
-    check("setsockopt " + option, setsockopt(socket, level, option, bytes, bytes.length));
+    check("setsockopt " + option, Libc.setsockopt(socket, level, option, bytes, bytes.length));
   }
 
   /** Sets an option whose value is a classic BPF program. */
@@ -116,7 +107,8 @@ final class SocketCalls {
       memory.write(0, program, 0, program.length);
       byte[] bytes = new byte[2 * Long.BYTES];
       wrap(bytes).putShort((short) lines.length).putLong(Long.BYTES, Pointer.nativeValue(memory));
-      check("setsockopt " + option, setsockopt(socket, SOL_SOCKET, option, bytes, bytes.length));
+      check(
+          "setsockopt " + option, Libc.setsockopt(socket, SOL_SOCKET, option, bytes, bytes.length));
     }
   }
 

@@ -63,7 +63,14 @@ class ClusterOutputTest {
       case "drain" -> {
         var request =
             new DrainRequest(
-                "n2", "starling drain", true, false, Duration.ZERO, rest.equals("json"), null);
+                "n2",
+                "starling drain",
+                true,
+                false,
+                Duration.ZERO,
+                rest.equals("json"),
+                null,
+                /* strict= */ false);
         var procedure = new DrainProcedure(new SpeakerClient(List.of(address), _ -> {}), request);
         yield printed(console -> procedure.run(() -> {}, console));
       }

@@ -45,7 +45,7 @@ class LogSurfaceTest {
     NoteLog log =
         new NoteLog(new EventRecordingLogger(new SubstituteLogger("log", logged, false), logged));
     for (int i = 0; i <= NoteLog.LINES_PER_SECOND; i++) {
-      log.write(new Note.UnknownMember("n9"), 0);
+      log.write(NoteLine.of(new Note.UnknownMember("n9")), 0);
     }
     logged.clear();
     log.finish(0);

@@ -48,12 +48,10 @@ public final class Detector {
   private boolean acksAwaited;
   private final LeaseEnd leaseEnd = new LeaseEnd();
 
-  /** Creates a detector whose view contains only {@code self}. */
-  public Detector(MemberId self, DetectorSettings settings) {
-    this(self, settings, false);
-  }
-
-  /** With {@code hostProbe}, the caller must also call {@link #hostRepliesRead}. */
+  /**
+   * Creates a detector whose view contains only {@code self}. With {@code hostProbe}, the caller
+   * must also call {@link #hostRepliesRead}.
+   */
   public Detector(MemberId self, DetectorSettings settings, boolean hostProbe) {
     this.self = self;
     this.settings = settings;
@@ -69,12 +67,10 @@ public final class Detector {
     members = List.of(self);
   }
 
-  /** Installs a view. It lists the members oldest first, and must contain this member. */
-  public List<Effect> viewInstalled(List<MemberId> view, long nowNanos) {
-    return viewInstalled(view, 0, /* merge= */ true, nowNanos);
-  }
-
-  /** Installs a view with its sequence number, which quorum leases need. */
+  /**
+   * Installs a view. It lists the members oldest first, and must contain this member. Quorum leases
+   * need the sequence number.
+   */
   public List<Effect> viewInstalled(
       List<MemberId> view, long sequence, boolean merge, long nowNanos) {
     if (!view.contains(self)) {

@@ -59,9 +59,4 @@ public record DetectorSettings(
   long congestedNanos() {
     return Math.max(2 * intervalNanos, timeoutNanos / 2);
   }
-
-  /** The timeout for a CPU-starved member; see {@link Detector#isStrained}. */
-  public Duration strainedTimeout() {
-    return Duration.ofNanos(StarvationDetector.TIMEOUTS * timeoutNanos);
-  }
 }

@@ -91,12 +91,10 @@ public final class JGroupsMembership implements Membership {
   private boolean diagnosisFailed;
   private boolean strainLogged;
 
-  /** Creates a membership that does nothing until {@link #start}. */
-  public JGroupsMembership(Config config, Listener listener) {
-    this(config, listener, false);
-  }
-
-  /** With {@code fewerObservers}, this speaker accepts {@link Observers#REDUCED} observers. */
+  /**
+   * Creates a membership that does nothing until {@link #start}. With {@code fewerObservers}, this
+   * speaker accepts {@link Observers#REDUCED} observers.
+   */
   public JGroupsMembership(Config config, Listener listener, boolean fewerObservers) {
     this(config, listener, fewerObservers, SealedTransport::new);
   }

@@ -148,8 +148,4 @@ final class Sessions {
     bySender.keySet().retainAll(kept.keySet());
     bySender.putAll(kept);
   }
-
-  int size() {
-    return sessions.size();
-  }
 }

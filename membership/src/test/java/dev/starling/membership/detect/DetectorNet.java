@@ -140,7 +140,7 @@ final class DetectorNet {
       if (!hostProbe.test(members.indexOf(member)) && (seed % 3 != 0 || member.node() % 2 == 0)) {
         batching.add(member);
       }
-      run(member, detector.viewInstalled(members, nowNanos));
+      run(member, detector.viewInstalled(members, 0, /* merge= */ true, nowNanos));
       detector.viewTaken(members, nowNanos);
       schedule(member);
     }
@@ -203,7 +203,7 @@ final class DetectorNet {
   void install(List<MemberId> reached, List<MemberId> view) {
     for (MemberId member : reached) {
       readBatch(member);
-      run(member, of(member).viewInstalled(view, nowNanos));
+      run(member, of(member).viewInstalled(view, 0, /* merge= */ true, nowNanos));
       of(member).viewTaken(view, nowNanos);
       schedule(member);
     }

@@ -272,13 +272,13 @@ class DetectorTest {
   void aLostPermitDoesNotComeBackWithAViewBeforeTheViewIsTaken() {
     MemberId one = MemberId.of("n1", 1);
     MemberId other = MemberId.of("n2", 1);
-    var detector = new Detector(one, STANDARD);
+    var detector = new Detector(one, STANDARD, /* hostProbe= */ false);
     long now = 0;
-    detector.viewInstalled(List.of(one, other), now);
+    detector.viewInstalled(List.of(one, other), 0, /* merge= */ true, now);
     detector.viewTaken(List.of(one, other), now);
     now += 300 * MS;
     assertThat(detector.permitUntilNanos() - now).isNegative();
-    detector.viewInstalled(List.of(one), now);
+    detector.viewInstalled(List.of(one), 0, /* merge= */ true, now);
     assertThat(detector.permitUntilNanos() - now).isNegative();
     detector.viewTaken(List.of(one, other), now);
     assertThat(detector.permitUntilNanos() - now).isNegative();
@@ -310,7 +310,7 @@ class DetectorTest {
 
   @Test
   void aLonelyMemberHasAPermitWithoutEnd() {
-    var detector = new Detector(MemberId.of("n1", 1), STANDARD);
+    var detector = new Detector(MemberId.of("n1", 1), STANDARD, /* hostProbe= */ false);
     assertThat(detector.permitUntilNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(detector.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
   }

@@ -33,13 +33,13 @@ final class LoneDetector {
   /** The detector of the first of {@code members}. */
   LoneDetector(DetectorSettings settings, List<MemberId> members) {
     self = members.getFirst();
-    detector = new Detector(self, settings);
+    detector = new Detector(self, settings, /* hostProbe= */ false);
     install(members);
   }
 
   void install(List<MemberId> members) {
     view = List.copyOf(members);
-    perform(detector.viewInstalled(view, nowNanos));
+    perform(detector.viewInstalled(view, 0, /* merge= */ true, nowNanos));
     detector.viewTaken(view, nowNanos);
   }
 

@@ -20,7 +20,8 @@ class OverloadTest {
 
   private final Map<MemberId, List<Long>> heartbeats = new HashMap<>();
   private final MemberId self = MemberId.of("n0", 1);
-  private final Detector detector = new Detector(self, DetectorSettings.standard());
+  private final Detector detector =
+      new Detector(self, DetectorSettings.standard(), /* hostProbe= */ false);
   private long nowNanos;
   private long number;
   private boolean kernelsLive;
@@ -60,7 +61,7 @@ class OverloadTest {
     start(6);
     assertThat(detector.delayNanos()).isGreaterThan(1_000 * MS);
 
-    var _ = detector.viewInstalled(List.of(self), nowNanos);
+    var _ = detector.viewInstalled(List.of(self), 0, /* merge= */ true, nowNanos);
 
     assertThat(detector.delayNanos()).isLessThanOrEqualTo(100 * MS);
   }
@@ -68,7 +69,7 @@ class OverloadTest {
   private void start(int size) {
     List<MemberId> view = IntStream.range(0, size).mapToObj(i -> MemberId.of("n" + i, 1)).toList();
     detector.stallPolicy(new StallPolicy(3_000 * MS, false), nowNanos);
-    var _ = detector.viewInstalled(view, nowNanos);
+    var _ = detector.viewInstalled(view, 0, /* merge= */ true, nowNanos);
     detector.viewTaken(view, nowNanos);
     var _ = run(20, true);
   }

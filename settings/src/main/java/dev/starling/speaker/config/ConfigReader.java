@@ -10,6 +10,7 @@ import dev.starling.speaker.config.bgp.Speakers;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.core.time.Durations;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

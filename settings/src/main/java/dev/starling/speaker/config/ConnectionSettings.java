@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.core.time.Durations;
 import java.time.Duration;
 
 /**

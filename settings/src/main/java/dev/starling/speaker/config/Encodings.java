@@ -1,9 +1,12 @@
 package dev.starling.speaker.config;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/** Decodes the settings file and the key file, in each encoding of YAML 1.2, section 5.2. */
+/** Decodes the settings file and the key file, as UTF-8 unless a byte order mark says otherwise. */
 public final class Encodings {
   /** U+FFFD, which stands in the text for bytes that are not valid in the encoding. */
   public static final char REPLACEMENT = 0xfffd;
@@ -18,24 +21,14 @@ public final class Encodings {
     return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
   }
 
-  /** The encoding by the byte order mark, or else by the zero bytes of an ASCII first character. */
+  /** Returns the encoding that the byte order mark names, or else UTF-8. */
   static Charset of(byte[] bytes) {
-    int first = at(bytes, 0);
-    int second = at(bytes, 1);
-    if (first == 0 && second == 0) {
-      return StandardCharsets.UTF_32BE;
+    // The reader itself would refuse Latin-1 in a comment, so it reads no character.
+    try (var reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+      var _ = reader.read(new char[0]);
+      return reader.getEncoding();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    if (first == 0 || (first == 0xfe && second == 0xff)) {
-      return StandardCharsets.UTF_16BE;
-    }
-    if (second == 0 || (first == 0xff && second == 0xfe)) {
-      boolean wide = at(bytes, 2) == 0 && at(bytes, 3) == 0;
-      return wide ? StandardCharsets.UTF_32LE : StandardCharsets.UTF_16LE;
-    }
-    return StandardCharsets.UTF_8;
-  }
-
-  private static int at(byte[] bytes, int index) {
-    return index < bytes.length ? bytes[index] & 0xff : -1;
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.core.time.Durations;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,6 +8,7 @@ import dev.starling.speaker.config.bgp.ClusterTable;
 import dev.starling.speaker.config.health.HealthSettings;
 import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.speaker.core.time.Durations;
 import java.time.Duration;
 import java.util.List;
 

@@ -8,6 +8,7 @@ import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.config.yaml.YamlNode.Entries;
 import dev.starling.speaker.config.yaml.YamlNode.Items;
 import dev.starling.speaker.config.yaml.YamlNode.Scalar;
+import dev.starling.speaker.core.time.Durations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.starling.speaker.config;
 import static java.util.stream.Collectors.joining;
 
 import dev.starling.speaker.config.Setting.Kind;
+import dev.starling.speaker.core.time.Durations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -35,12 +35,10 @@ public record ApiServerSettings(
    */
   public record Ingress(List<ServiceIp> ips, String check) {}
 
-  /** Returns the file. The caller validates it with the settings parser. */
-  public String text() {
-    return text(false);
-  }
-
-  /** As {@link #text()}; with {@code balances}, all ready API servers share the connections. */
+  /**
+   * Returns the file. The caller validates it with the settings parser. With {@code balances}, all
+   * ready API servers share the connections.
+   */
   public String text(boolean balances) {
     StringBuilder text = new StringBuilder();
     text.append(

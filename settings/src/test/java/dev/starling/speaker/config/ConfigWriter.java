@@ -2,6 +2,7 @@ package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.SpeakerSettings.Peer;
+import dev.starling.speaker.core.time.Durations;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;

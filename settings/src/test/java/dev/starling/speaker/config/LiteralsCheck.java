@@ -3,6 +3,7 @@ package dev.starling.speaker.config;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.core.time.Durations;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;

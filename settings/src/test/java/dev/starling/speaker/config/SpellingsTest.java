@@ -4,9 +4,9 @@ import static dev.starling.speaker.config.ConfigFileTest.good;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.speaker.core.time.Durations;
 import java.nio.charset.Charset;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -179,11 +179,18 @@ class SpellingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void eachEncodingIsReadWithAndWithoutAByteOrderMark(String encoding) {
-    for (String text : List.of(PLAIN, "\ufeff" + PLAIN.replace("\n", "\r\n"))) {
-      assertThat(ConfigFile.read(text.getBytes(Charset.forName(encoding)), HOST).config())
-          .isEqualTo(good(PLAIN));
-    }
+  void eachEncodingIsReadWithAByteOrderMark(String encoding) {
+    String text = "\ufeff" + PLAIN.replace("\n", "\r\n");
+    assertThat(ConfigFile.read(text.getBytes(Charset.forName(encoding)), HOST).config())
+        .isEqualTo(good(PLAIN));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void aMissingByteOrderMarkIsNamed(String encoding) {
+    assertThat(ConfigFile.read(PLAIN.getBytes(Charset.forName(encoding)), HOST).faults())
+        .singleElement()
+        .satisfies(fault -> assertThat(fault.text("f")).contains("without a byte order mark"));
   }
 
   @Test

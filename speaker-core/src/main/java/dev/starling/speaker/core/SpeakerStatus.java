@@ -1,6 +1,5 @@
 package dev.starling.speaker.core;
 
-import dev.starling.speaker.core.explain.MappedList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -44,15 +43,6 @@ public record SpeakerStatus(
         otherLinks,
         otherIps,
         failovers);
-  }
-
-  /**
-   * Returns a copy in which this speaker does not answer for some of the IPs that it owns.
-   *
-   * @param taken the reason for each such IP, by the IP as text
-   */
-  public SpeakerStatus without(SortedMap<String, Silence> taken) {
-    return taken.isEmpty() ? this : with(new MappedList<>(ips, ip -> ip.without(taken)));
   }
 
   /**
@@ -130,23 +120,5 @@ public record SpeakerStatus(
       List<String> candidates,
       SortedMap<String, String> excluded,
       SortedSet<String> links,
-      long sinceMillis) {
-    private IpStatus without(SortedMap<String, Silence> taken) {
-      Silence why = owned ? taken.get(ip) : null;
-      return why == null
-          ? this
-          : new IpStatus(
-              ip,
-              service,
-              policy,
-              owner,
-              true,
-              false,
-              why,
-              candidates,
-              excluded,
-              links,
-              sinceMillis);
-    }
-  }
+      long sinceMillis) {}
 }

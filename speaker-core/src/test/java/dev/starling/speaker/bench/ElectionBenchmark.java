@@ -8,6 +8,7 @@ import dev.starling.election.Ranking;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -34,11 +35,12 @@ public class ElectionBenchmark {
     for (int i = 0; i < NODES; i++) {
       String node = "node-" + i;
       nodes.add(node);
-      facts.put(node, new NodeFacts(node, i % 10 != 0, true, false, links));
+      facts.put(
+          node, new NodeFacts(node, i % 10 != 0, true, false, links, Collections.emptySortedSet()));
     }
     for (int i = 0; i < IPS; i++) {
       ServiceIp ip = ServiceIp.of("10.1." + i / 250 + "." + (1 + i % 250));
-      demands.add(new Demand(ip, Eligibility.alike(null, links)));
+      demands.add(new Demand(ip, Eligibility.alike(null, links), Collections.emptySortedSet()));
       orders.add(Rendezvous.order(ip, nodes));
     }
   }

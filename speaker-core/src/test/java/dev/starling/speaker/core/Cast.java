@@ -17,6 +17,7 @@ import dev.starling.speaker.core.wire.Protocol;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -114,7 +115,8 @@ public final class Cast {
   public static SortedMap<String, NodeFacts> facts(String... nodes) {
     SortedMap<String, NodeFacts> facts = new TreeMap<>();
     for (String node : nodes) {
-      facts.put(node, new NodeFacts(node, true, true, false, setOf(ETH0)));
+      facts.put(
+          node, new NodeFacts(node, true, true, false, setOf(ETH0), Collections.emptySortedSet()));
     }
     return facts;
   }

@@ -43,19 +43,6 @@ class SpeakerStatusTest {
   }
 
   @Test
-  void whatIsSomebodyElsesOnOurLinksIsOwnedAndNotAnswered() {
-    SpeakerStatus status = Hand.settled(PLAN, "a", "b", "c").status();
-    SortedMap<String, Silence> taken = new TreeMap<>();
-    taken.put(OURS.text(), Silence.IP_OF_GATEWAY);
-    taken.put(LOCK.text(), Silence.IP_OF_LINK);
-    assertThat(status.without(taken).ips())
-        .extracting(IpStatus::service, IpStatus::owned, IpStatus::answering, IpStatus::silence)
-        .containsExactlyInAnyOrder(
-            tuple("web", true, false, Silence.IP_OF_GATEWAY), tuple("lock", false, false, null));
-    assertThat(status.without(new TreeMap<>())).isSameAs(status);
-  }
-
-  @Test
   void aLinkThatIsNotCapturedIsExplained() {
     SortedMap<String, String> obstacles = new TreeMap<>(Map.of(ETH0, "port of br0"));
     SpeakerStatus status = Hand.settled(PLAN, "a", "b", "c").status();

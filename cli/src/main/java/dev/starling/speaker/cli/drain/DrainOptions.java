@@ -1,7 +1,7 @@
 package dev.starling.speaker.cli.drain;
 
 import dev.starling.speaker.cli.client.SpeakerOption;
-import dev.starling.speaker.config.Durations;
+import dev.starling.speaker.core.time.Durations;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

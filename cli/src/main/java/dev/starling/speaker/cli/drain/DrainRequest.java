@@ -21,16 +21,4 @@ public record DrainRequest(
     Duration timeout,
     boolean json,
     @Nullable Duration connectionWait,
-    boolean strict) {
-  /** A request without {@code --strict}. */
-  public DrainRequest(
-      String node,
-      String reason,
-      boolean drain,
-      boolean force,
-      Duration timeout,
-      boolean json,
-      @Nullable Duration connectionWait) {
-    this(node, reason, drain, force, timeout, json, connectionWait, /* strict= */ false);
-  }
-}
+    boolean strict) {}

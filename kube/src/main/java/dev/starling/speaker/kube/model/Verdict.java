@@ -1,8 +1,6 @@
 package dev.starling.speaker.kube.model;
 
-import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -38,21 +36,6 @@ public sealed interface Verdict {
      */
     public ServiceIp decidingIp() {
       return ips.getFirst();
-    }
-
-    /**
-     * Returns the candidates in MetalLB's election order: by score, then by {@link
-     * Rendezvous#order} of {@link #decidingIp}. Each call hashes every candidate.
-     */
-    public List<String> order() {
-      List<String> order = new ArrayList<>(Rendezvous.order(decidingIp(), candidates.keySet()));
-      order.sort((a, b) -> Long.compare(scoreOf(b), scoreOf(a)));
-      return List.copyOf(order);
-    }
-
-    private long scoreOf(String node) {
-      Candidate candidate = candidates.get(node);
-      return candidate == null ? 0 : candidate.score();
     }
   }
 

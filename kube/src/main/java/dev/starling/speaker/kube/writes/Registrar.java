@@ -49,15 +49,10 @@ public final class Registrar {
   private boolean leaving;
 
   /**
-   * Creates a registrar for layer 2.
+   * Creates a registrar for the status objects and the Events of one protocol.
    *
    * @param seed the source of jitter and Event names; must differ between speakers and incarnations
    */
-  public Registrar(WriterRules rules, long seed, long nowNanos) {
-    this(rules, Protocol.LAYER2, seed, nowNanos);
-  }
-
-  /** Creates a registrar for the status objects and the Events of one protocol. */
   public Registrar(WriterRules rules, Protocol protocol, long seed, long nowNanos) {
     this.rules = rules;
     startNanos = nowNanos;

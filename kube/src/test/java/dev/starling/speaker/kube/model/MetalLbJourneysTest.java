@@ -209,7 +209,7 @@ class MetalLbJourneysTest {
   void serviceSelectors() {
     Ad one = new Ad("one").on("worker-1").services(labels("app", "web"));
     Ad two = new Ad("two").on("worker-2").services(labels("app", "web"));
-    assertThat(world(one.build(), two.build()).announced("web").order())
+    assertThat(World.order(world(one.build(), two.build()).announced("web")))
         .containsExactlyInAnyOrder("worker-1", "worker-2");
     one.services(labels("app", "other"));
     two.on("ghost");

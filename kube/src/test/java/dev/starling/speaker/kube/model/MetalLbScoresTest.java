@@ -43,7 +43,7 @@ class MetalLbScoresTest {
       }
     }
     world.ad(ad.build()).service(cluster("web", ip), ready("elsewhere"));
-    assertThat(world.announced("web").order()).containsExactly(order.split(" ", -1));
+    assertThat(World.order(world.announced("web"))).containsExactly(order.split(" ", -1));
   }
 
   /** TestPreferredScoresFor: preferences across ads sum. */

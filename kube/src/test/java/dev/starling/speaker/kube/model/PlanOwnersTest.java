@@ -12,6 +12,7 @@ import dev.starling.speaker.kube.model.Verdict.Announced;
 import dev.starling.speaker.kube.plan.Planner;
 import dev.starling.speaker.kube.plan.Self;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,8 @@ class PlanOwnersTest {
     for (String node : nodes) {
       if (random.nextInt(4) != 0) {
         var links = new TreeSet<>(List.of("*", "eth0", "eth1", "bond0"));
-        facts.put(node, new NodeFacts(node, true, true, false, links));
+        facts.put(
+            node, new NodeFacts(node, true, true, false, links, Collections.emptySortedSet()));
       }
     }
     Set<ServiceIp> shared = new HashSet<>();
@@ -54,7 +56,11 @@ class PlanOwnersTest {
           ServiceIp key = Objects.requireNonNull(service.key());
           List<String> order =
               Rendezvous.preferring(Rendezvous.order(key, nodes), service.eligibility());
-          String owner = Election.owner(new Demand(ip, service.eligibility()), order, facts);
+          String owner =
+              Election.owner(
+                  new Demand(ip, service.eligibility(), Collections.emptySortedSet()),
+                  order,
+                  facts);
           assertThat(owner)
               .as("seed %d: %s", seed, ip)
               .isEqualTo(metalLbs(resolution, service.name(), facts));
@@ -76,7 +82,7 @@ class PlanOwnersTest {
       Resolution resolution, String service, SortedMap<String, NodeFacts> facts) {
     for (Verdict verdict : named(resolution, service)) {
       if (verdict instanceof Announced announced) {
-        for (String node : announced.order()) {
+        for (String node : World.order(announced)) {
           if (facts.containsKey(node)) {
             return node;
           }

@@ -108,7 +108,7 @@ class ResolverPropertyTest {
               if (verdict instanceof Announced announced) {
                 assertThat(announced.ips()).doesNotHaveDuplicates().isNotEmpty();
                 assertThat(announced.candidates()).as("seed %d", seed).isNotEmpty();
-                assertThat(announced.order())
+                assertThat(World.order(announced))
                     .containsExactlyInAnyOrderElementsOf(announced.candidates().keySet());
                 assertThat(told)
                     .as("seed %d", seed)
@@ -133,11 +133,11 @@ class ResolverPropertyTest {
         .forEach(
             (name, verdict) -> {
               if (verdict instanceof Announced was) {
-                List<String> left = new ArrayList<>(was.order());
+                List<String> left = new ArrayList<>(World.order(was));
                 left.remove(gone);
                 Verdict is = after.services().get(name);
                 List<String> order =
-                    is instanceof Announced announced ? announced.order() : List.of();
+                    is instanceof Announced announced ? World.order(announced) : List.of();
                 assertThat(order).as("seed %d: %s without %s", seed, name, gone).isEqualTo(left);
               }
             });
@@ -197,7 +197,10 @@ class ResolverPropertyTest {
 
   private static @Nullable String owner(Verdict verdict, SortedSet<String> members) {
     return verdict instanceof Announced announced
-        ? announced.order().stream().filter(node -> members.contains(node)).findFirst().orElse(null)
+        ? World.order(announced).stream()
+            .filter(node -> members.contains(node))
+            .findFirst()
+            .orElse(null)
         : null;
   }
 

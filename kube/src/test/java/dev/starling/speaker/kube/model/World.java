@@ -1,5 +1,6 @@
 package dev.starling.speaker.kube.model;
 
+import dev.starling.election.Rendezvous;
 import dev.starling.speaker.kube.model.Advertisement.Preference;
 import dev.starling.speaker.kube.model.KubeEndpoints.Endpoint;
 import dev.starling.speaker.kube.model.LabelSelector.Requirement;
@@ -9,8 +10,10 @@ import dev.starling.speaker.kube.model.Verdict.Withheld;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -99,7 +102,7 @@ final class World {
 
   /** The owner if all candidates live, or null if nobody announces. */
   @Nullable String owner(String service) {
-    return verdict(service) instanceof Announced announced ? announced.order().getFirst() : null;
+    return verdict(service) instanceof Announced announced ? order(announced).getFirst() : null;
   }
 
   static KubeNode node(String name, String... labels) {
@@ -260,5 +263,14 @@ final class World {
       return new Advertisement(
           name, pools, poolSelectors, nodes, services, interfaces, preferences);
     }
+  }
+
+  /** Returns the candidates in MetalLB's order: by score, then by the hash of the deciding IP. */
+  public static List<String> order(Announced announced) {
+    var candidates = announced.candidates();
+    return Rendezvous.order(announced.decidingIp(), candidates.keySet()).stream()
+        .sorted(
+            Comparator.comparingLong(node -> -Objects.requireNonNull(candidates.get(node)).score()))
+        .toList();
   }
 }

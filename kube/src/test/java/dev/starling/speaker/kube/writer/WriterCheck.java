@@ -7,6 +7,7 @@ import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import dev.starling.speaker.kube.writes.KeySecret;
 import dev.starling.speaker.kube.writes.Outcome;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.Registrar;
 import dev.starling.speaker.kube.writes.SeenStatus;
 import dev.starling.speaker.kube.writes.Write;
@@ -46,7 +47,8 @@ final class WriterCheck {
   }
 
   private static Registrar registrar() {
-    return new Registrar(new WriterRules("n1", true, true, Duration.ofHours(24)), 1, 0);
+    return new Registrar(
+        new WriterRules("n1", true, true, Duration.ofHours(24)), Protocol.LAYER2, 1, 0);
   }
 
   private static void answer(int code, String text) {

@@ -31,7 +31,7 @@ class KeyRotationSimTest {
     chance = new SplittableRandom(seed);
     for (int i = 0; i < SPEAKERS; i++) {
       WriterRules rules = new WriterRules("n" + i, false, false, DAY);
-      speakers.add(new Registrar(rules, chance.nextLong(), 0));
+      speakers.add(new Registrar(rules, Protocol.LAYER2, chance.nextLong(), 0));
     }
     for (int step = 0; step < STEPS; step++) {
       step(step);

@@ -14,7 +14,7 @@ abstract class RegistrarCase {
   long nowNanos;
 
   static Registrar registrar(boolean status, boolean events, @Nullable Duration period) {
-    return new Registrar(new WriterRules("n1", status, events, period), 1, 0);
+    return new Registrar(new WriterRules("n1", status, events, period), Protocol.LAYER2, 1, 0);
   }
 
   void pass(long millis) {

@@ -89,11 +89,6 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   /** Serves the pages of a speaker that cannot start yet: healthy, not ready, and the cause. */
-  public static HttpEndpoint startWaiting(InetSocketAddress address, Supplier<Problem> cause) {
-    return startWaiting(address, cause, HostGuard.DEFAULT);
-  }
-
-  /** Like {@link #startWaiting(InetSocketAddress, Supplier)}, with the settings' host names. */
   public static HttpEndpoint startWaiting(
       InetSocketAddress address, Supplier<Problem> cause, HostGuard guard) {
     return serve(address, () -> guard, uri -> answerWhileWaiting(uri.getPath(), cause.get()));

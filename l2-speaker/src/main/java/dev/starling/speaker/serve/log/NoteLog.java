@@ -1,6 +1,5 @@
 package dev.starling.speaker.serve.log;
 
-import dev.starling.speaker.core.Note;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -37,12 +36,7 @@ public final class NoteLog {
     this.logger = logger;
   }
 
-  /** Writes the line of a note, or counts it. */
-  public void write(Note note, long nowNanos) {
-    write(NoteLine.of(note), nowNanos);
-  }
-
-  /** Writes a line that is no note of the core, or counts it. */
+  /** Writes a line, or counts it. */
   public void write(NoteLine line, long nowNanos) {
     settle(nowNanos);
     if (!logger.isEnabledForLevel(line.level())) {

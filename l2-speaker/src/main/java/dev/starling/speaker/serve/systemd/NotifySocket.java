@@ -1,9 +1,8 @@
 package dev.starling.speaker.serve.systemd;
 
-import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
-import com.sun.jna.Platform;
+import dev.starling.arpndp.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -17,21 +16,6 @@ final class NotifySocket implements SystemdNotifier.Sender {
   private static final int PATH_BYTES_MAX = 107;
 
   private final byte[] address;
-
-  /** JNA is loaded for pcap4j anyway; the JDK's own linker would cost some megabytes. */
-  private static final class Libc {
-    static {
-      Native.register(Libc.class, Platform.C_LIBRARY_NAME);
-    }
-
-    static native int socket(int domain, int type, int protocol) throws LastErrorException;
-
-    static native NativeLong sendto(
-        int socket, byte[] data, NativeLong length, int flags, byte[] address, int addressLength)
-        throws LastErrorException;
-
-    static native int close(int socket);
-  }
 
   /**
    * Creates a sender.
@@ -66,14 +50,22 @@ final class NotifySocket implements SystemdNotifier.Sender {
     byte[] data = message.getBytes(StandardCharsets.UTF_8);
     try {
       int socket = Libc.socket(AF_UNIX, SOCK_DGRAM_NONBLOCK_CLOEXEC, 0);
+      check(socket);
       try {
         var length = new NativeLong(data.length);
-        Libc.sendto(socket, data, length, MSG_NOSIGNAL, address, address.length);
+        check(Libc.sendto(socket, data, length, MSG_NOSIGNAL, address, address.length).intValue());
       } finally {
         Libc.close(socket);
       }
-    } catch (LastErrorException | LinkageError e) {
+    } catch (LinkageError e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static void check(int result) throws IOException {
+    if (result < 0) {
+      int errno = Native.getLastError();
+      throw new IOException("[" + errno + "] " + Libc.strerror(errno));
     }
   }
 }

@@ -67,7 +67,8 @@ class StatusPageIT {
   @Test
   void aSpeakerWithoutAKeyServesThePageAndTheCause() throws IOException {
     Problem cause = new Problem("noKey", "", "The Secret is empty.", "Fill it.");
-    try (HttpEndpoint waiting = HttpEndpoint.startWaiting(ANY_PORT, () -> cause)) {
+    try (HttpEndpoint waiting =
+        HttpEndpoint.startWaiting(ANY_PORT, () -> cause, HostGuard.DEFAULT)) {
       assertThat(read(send(waiting, "/", HTML))).contains("<title>Starling</title>");
       // The page looks for these words.
       assertThat(read(send(waiting, "/api/cluster")))

@@ -43,7 +43,7 @@ class NoteLogTest {
   @Test
   void kindsDoNotCrowdOneAnotherOut() {
     claim(1_000, 0);
-    log.write(new Note.Suspected("n2", 200), 1);
+    log.write(NoteLine.of(new Note.Suspected("n2", 200)), 1);
     assertThat(messages()).hasSize(21).last().isEqualTo("n2 suspected after 200 ms of silence");
   }
 
@@ -97,7 +97,7 @@ class NoteLogTest {
 
   private void claim(int times, long nanos) {
     for (int i = 0; i < times; i++) {
-      log.write(new Note.Claimed("10.0.0.80", "web", Cause.DEATH, "n2"), nanos);
+      log.write(NoteLine.of(new Note.Claimed("10.0.0.80", "web", Cause.DEATH, "n2")), nanos);
     }
   }
 

@@ -13,6 +13,7 @@ import dev.starling.speaker.apps.hooks.ApplicationSamples;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.node.BalanceSamples;
@@ -198,9 +199,23 @@ class SpeakerMetricsTest {
   /** Or the sum of all speakers' owned IPs would tell of two owners. */
   @Test
   void anIpWhoseOwnerIsSilentIsNotCountedAsOneWithoutOwner() {
-    var silent =
-        new StatusAssembler(
-            Samples.status().without(new TreeMap<>(Map.of("10.0.0.80", Silence.IP_OF_GATEWAY))));
+    var ips = new ArrayList<>(Samples.status().ips());
+    SpeakerStatus.IpStatus web = ips.getFirst();
+    ips.set(
+        0,
+        new SpeakerStatus.IpStatus(
+            web.ip(),
+            web.service(),
+            web.policy(),
+            web.owner(),
+            /* owned= */ true,
+            /* answering= */ false,
+            Silence.IP_OF_GATEWAY,
+            web.candidates(),
+            web.excluded(),
+            web.links(),
+            web.sinceMillis()));
+    var silent = new StatusAssembler(Samples.status().with(ips));
     assertThat(new SpeakerMetrics(silent::build, this::counters).scrape().lines())
         .contains(
             "starling_owned_ips 1.0",

@@ -280,7 +280,11 @@ public final class YamlTree {
       column = c == '\n' ? 1 : column + 1;
     }
     String problem = String.format(Locale.ROOT, "not YAML: character U+%04X", e.getCodePoint());
-    return new Fault(line, column, "", problem, "remove it, or spell it in double quotes as \\u");
+    String remedy =
+        e.getCodePoint() == 0
+            ? "the file is binary, or UTF-16 without a byte order mark; save it as UTF-8"
+            : "remove it, or spell it in double quotes as \\u";
+    return new Fault(line, column, "", problem, remedy);
   }
 
   private static Fault fault(Optional<Mark> mark, String problem, String remedy) {

@@ -1,4 +1,4 @@
-/** Arithmetic on the nanosecond times that events carry. Pure: it reads no clock. */
+/** Arithmetic on the times that events carry, and durations as text. Pure: it reads no clock. */
 @NullMarked
 package dev.starling.speaker.core.time;
 

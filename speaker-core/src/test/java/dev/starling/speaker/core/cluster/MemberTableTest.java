@@ -14,6 +14,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.Description;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -251,10 +252,12 @@ class MemberTableTest {
     memberTable.install(view);
     memberTable.describe(older, said(1, view, GOOD));
     assertThat(memberTable.facts(GOOD))
-        .containsEntry("b", new NodeFacts("b", true, false, false, setOf()));
+        .containsEntry(
+            "b", new NodeFacts("b", true, false, false, setOf(), Collections.emptySortedSet()));
     memberTable.describe(younger, said(1, view, DRAINING));
     assertThat(memberTable.facts(GOOD))
-        .containsEntry("b", new NodeFacts("b", true, true, true, setOf("eth0")));
+        .containsEntry(
+            "b", new NodeFacts("b", true, true, true, setOf("eth0"), Collections.emptySortedSet()));
     assertThat(memberTable.expectedMembers()).isEqualTo(2);
     assertThat(memberTable.confirmedMembers()).isEqualTo(2);
     assertThat(memberTable.isReplaced()).isFalse();

@@ -9,6 +9,7 @@ import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.time.Instants;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -70,7 +71,7 @@ class BootstrapBarrierTest {
   @Test
   void whoeverHasNoLinkYetIsTakenToGetThoseThatAreNamed() {
     var facts = facts(true, true, true);
-    facts.put("a", new NodeFacts("a", true, true, false, setOf()));
+    facts.put("a", new NodeFacts("a", true, true, false, setOf(), Collections.emptySortedSet()));
     bootstrap.update(facts, false, START);
     var expectedFacts = bootstrap.expectedFacts(facts, setOf("eth0"));
     assertThat(bootstrap.isForAnotherNode(wanted("a", "b", "c"), expectedFacts)).isTrue();
@@ -89,15 +90,19 @@ class BootstrapBarrierTest {
 
   private static SortedMap<String, NodeFacts> facts(boolean a, boolean b, boolean c) {
     SortedMap<String, NodeFacts> facts = new TreeMap<>();
-    facts.put("a", new NodeFacts("a", true, a, false, setOf("eth0")));
-    facts.put("b", new NodeFacts("b", true, b, false, setOf("eth0")));
-    facts.put("c", new NodeFacts("c", true, c, false, setOf("eth0")));
+    facts.put("a", new NodeFacts("a", true, a, false, setOf("eth0"), Collections.emptySortedSet()));
+    facts.put("b", new NodeFacts("b", true, b, false, setOf("eth0"), Collections.emptySortedSet()));
+    facts.put("c", new NodeFacts("c", true, c, false, setOf("eth0"), Collections.emptySortedSet()));
     return facts;
   }
 
   private static IpRanking wanted(String... order) {
     var service = ServicePlan.alike("web", new TreeSet<>(List.of(IP)), setOf("eth0"), null, false);
     Eligibility eligibility = service.eligibility();
-    return new IpRanking(service, new Demand(IP, eligibility), List.of(order), List.of(order));
+    return new IpRanking(
+        service,
+        new Demand(IP, eligibility, Collections.emptySortedSet()),
+        List.of(order),
+        List.of(order));
   }
 }

@@ -15,6 +15,7 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.FlightRecord.Cause;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -62,9 +63,15 @@ class ClaimsTest {
     switch (fate) {
       case "gone" -> gone.put("b", new Description(true, false, setOf(ETH0)));
       case "farewell" -> gone.put("b", new Description(true, true, setOf(ETH0)));
-      case "draining" -> facts.put("b", new NodeFacts("b", true, true, true, setOf(ETH0)));
-      case "linkless" -> facts.put("b", new NodeFacts("b", true, true, false, setOf()));
-      case "settling" -> facts.put("b", new NodeFacts("b", true, false, false, setOf()));
+      case "draining" ->
+          facts.put(
+              "b", new NodeFacts("b", true, true, true, setOf(ETH0), Collections.emptySortedSet()));
+      case "linkless" ->
+          facts.put(
+              "b", new NodeFacts("b", true, true, false, setOf(), Collections.emptySortedSet()));
+      case "settling" ->
+          facts.put(
+              "b", new NodeFacts("b", true, false, false, setOf(), Collections.emptySortedSet()));
       default -> facts.putAll(facts("b"));
     }
     elect(ownership, facts, STANDING, null, 0);

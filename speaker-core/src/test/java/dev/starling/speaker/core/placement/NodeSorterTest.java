@@ -10,6 +10,7 @@ import dev.starling.election.Terms;
 import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.ServicePlan;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +65,11 @@ class NodeSorterTest {
                 .thenComparingInt(node -> -now.share(node).of(ip)));
         orders.put(
             ip,
-            sorter.order(new Demand(ip, service.eligibility()), service, plain, orders.get(ip)));
+            sorter.order(
+                new Demand(ip, service.eligibility(), Collections.emptySortedSet()),
+                service,
+                plain,
+                orders.get(ip)));
         assertThat(orders.get(ip)).as("round " + round).isEqualTo(expected);
       }
       before = now;

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.placement.PeerStandings;
 import dev.starling.speaker.core.placement.Share;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,11 @@ class BalancerTest {
     for (int i = 0; i < 4_000; i++) {
       ServiceIp ip = ServiceIp.of("10.1." + i / 250 + "." + i % 250);
       rankings.add(
-          new IpRanking(service, new Demand(ip, service.eligibility()), List.of(), List.of()));
+          new IpRanking(
+              service,
+              new Demand(ip, service.eligibility(), Collections.emptySortedSet()),
+              List.of(),
+              List.of()));
       shares.computeIfAbsent("n" + (11 + i % 39), _ -> new TreeMap<>()).put(ip, Share.FIRST + i);
     }
     var all = new Distribution(rankings, facts, PeerStandings.of("n10", shares));

@@ -3,9 +3,8 @@ package dev.starling.speaker.kube.plan.bgp;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.RemoteAs;
 import dev.starling.frr.model.Router;
-import java.math.BigDecimal;
-import java.util.Map;
-import java.util.regex.Matcher;
+import dev.starling.speaker.core.time.Durations;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
 /** Parses the texts of fields, labels and annotations. Throws IllegalArgumentException. */
@@ -13,38 +12,27 @@ final class Literals {
   static final long UNSIGNED_32_MAX = 0xffff_ffffL;
   static final int UNSIGNED_16_MAX = 0xffff;
 
-  private static final int DURATION_LENGTH_MAX = 64;
-  private static final Pattern DURATION_PART =
-      Pattern.compile("\\G([0-9]+\\.?[0-9]*|\\.[0-9]+)(ns|us|µs|ms|s|m|h)");
-  private static final Map<String, Double> SECONDS_OF_UNIT =
-      Map.of("ns", 1e-9, "us", 1e-6, "µs", 1e-6, "ms", 1e-3, "s", 1.0, "m", 60.0, "h", 3600.0);
+  private static final int QUOTED_MAX = 64;
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,10}");
 
   private Literals() {}
 
-  /** Reads a duration of Go, such as {@code 1m30s}. Like MetalLB it drops a second's fraction. */
+  /** Reads a duration such as {@code 1m30s}. Like MetalLB it drops a second's fraction. */
   static int seconds(String text) {
     if (text.equals("0")) {
       return 0;
     }
-    BigDecimal sum = BigDecimal.ZERO;
-    int end = 0;
-    Matcher part = DURATION_PART.matcher(text);
-    while (text.length() <= DURATION_LENGTH_MAX && part.find()) {
-      BigDecimal unit = BigDecimal.valueOf(SECONDS_OF_UNIT.getOrDefault(part.group(2), 0.0));
-      sum = sum.add(new BigDecimal(part.group(1)).multiply(unit));
-      end = part.end();
-    }
-    if (end == 0 || end < text.length()) {
+    Duration duration = Durations.parse(text);
+    if (duration == null) {
       throw new IllegalArgumentException(quoted(text) + " is not a duration such as 9s or 1m30s");
     }
-    if (sum.compareTo(BigDecimal.valueOf(UNSIGNED_16_MAX)) > 0) {
+    if (duration.compareTo(Duration.ofSeconds(UNSIGNED_16_MAX)) > 0) {
       throw new IllegalArgumentException(text + " is longer than " + UNSIGNED_16_MAX + "s");
     }
-    if (sum.signum() > 0 && sum.intValue() == 0) {
+    if (duration.isPositive() && duration.toSeconds() == 0) {
       throw new IllegalArgumentException(text + " is shorter than 1s");
     }
-    return sum.intValue();
+    return (int) duration.toSeconds();
   }
 
   static boolean isNumber(String text) {
@@ -84,7 +72,6 @@ final class Literals {
   }
 
   static String quoted(String text) {
-    int max = DURATION_LENGTH_MAX;
-    return '"' + (text.length() > max ? text.substring(0, max) + "..." : text) + '"';
+    return '"' + (text.length() > QUOTED_MAX ? text.substring(0, QUOTED_MAX) + "..." : text) + '"';
   }
 }

@@ -1,6 +1,5 @@
-package dev.starling.speaker.loop;
+package dev.starling.speaker.app;
 
-import dev.starling.speaker.app.SpeakerApplication;
 import dev.starling.speaker.cli.LogFormat;
 import dev.starling.speaker.cli.SpeakerOptions;
 import dev.starling.speaker.cli.SpeakerProcess;

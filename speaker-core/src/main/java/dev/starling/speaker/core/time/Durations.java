@@ -1,4 +1,4 @@
-package dev.starling.speaker.config;
+package dev.starling.speaker.core.time;
 
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class Durations {
   private static final long MINUTE_MILLIS = 60_000;
   private static final long HOUR_MILLIS = 3_600_000;
 
-  static final Map<String, Duration> UNITS =
+  public static final Map<String, Duration> UNITS =
       Map.of(
               Duration.ofNanos(1_000), List.of("us", "µs", "μs", "usec"),
               Duration.ofMillis(1),
@@ -71,7 +71,7 @@ public final class Durations {
   }
 
   /** As short as the units allow. */
-  static String text(long millis) {
+  public static String text(long millis) {
     if (millis > 0 && millis % HOUR_MILLIS == 0) {
       return millis / HOUR_MILLIS + "h";
     }
