@@ -23,13 +23,13 @@ final class Installation {
 
   private static final String DAEMONS = "daemonset/starling-speaker";
   private static final String LABEL = "app.kubernetes.io/name=starling";
-  private static final String OVERLAY = "kustomize/overlays/load-balancer";
 
   private final Kubectl kubectl;
   private final Path home;
   private final Path copy;
   private final List<String> components = new ArrayList<>();
   private final List<String> settings = new ArrayList<>();
+  private boolean keyFile;
 
   /** Installs nothing yet. */
   Installation(ControlPlane plane) {
@@ -43,20 +43,32 @@ final class Installation {
     components.add(name);
   }
 
+  /** Chooses the overlay {@code key-file}. Otherwise the speakers generate their key. */
+  void useKeyFile() {
+    keyFile = true;
+  }
+
+  private Path overlay() {
+    return copy.resolve("kustomize/overlays").resolve(keyFile ? "key-file" : "load-balancer");
+  }
+
   /** Adds a line to the settings that {@link #apply} installs. */
   void addSetting(String line) {
     settings.add(line);
   }
 
   /**
-   * Applies the overlay {@code load-balancer}. The speakers generate their key.
+   * Applies the overlay.
    *
    * @param metalLb whether the pool is an IPAddressPool, and not part of the settings
    * @param addresses the pool's ranges, a YAML list
    */
   void apply(boolean metalLb, String addresses) {
     Command.run(List.of("cp", "-r", home.resolve("kustomize").toString(), copy.toString()));
-    Path overlay = copy.resolve(OVERLAY);
+    Path overlay = overlay();
+    if (keyFile) {
+      writeKey(newKey());
+    }
     try {
       Path file = overlay.resolve("kustomization.yaml");
       for (String component : components) {
@@ -108,13 +120,23 @@ final class Installation {
     return Command.run(List.of(home.resolve("bin/starling").toString(), "keygen"));
   }
 
-  /** Replaces the key in the Secret, and returns the moment before. */
-  long replaceKey(String key) {
-    Path file = copy.resolve("secretkey");
+  private Path writeKey(String key) {
+    Path file = (keyFile ? overlay() : copy).resolve("secretkey");
     try {
       Files.writeString(file, key + "\n");
     } catch (IOException e) {
       throw new LabException("cannot write the user's key", e);
+    }
+    return file;
+  }
+
+  /** Replaces the key in the Secret, and returns the moment before. */
+  long replaceKey(String key) {
+    Path file = writeKey(key);
+    if (keyFile) {
+      long nanos = System.nanoTime();
+      kubectl.run("apply", "--server-side", "-k", overlay().toString());
+      return nanos;
     }
     String secret =
         kubectl.run(
