@@ -1,10 +1,8 @@
 ---
-- name: Require a key, and one host at a time
+- name: Require one host at a time
   ansible.builtin.assert:
-    that:
-      - starling_key | length > 0
-      - ansible_play_batch | length == 1
-    fail_msg: "Set starling_key, and give the play `serial: 1`."
+    that: ansible_play_batch | length == 1
+    fail_msg: "Give the play `serial: 1`."
     quiet: true
 
 - name: Read the state before the change
@@ -14,72 +12,93 @@
   failed_when: false
   check_mode: false
 
+- name: Read the files before the change
+  ansible.builtin.slurp:
+    src: /etc/starling/{{ item }}
+  loop: [key, starling.yaml]
+  register: starling_files
+  failed_when: false
+  no_log: true
+
 - name: Install the package
+  ansible.builtin.import_tasks: package.yml
   when: starling_package | length > 0
-  block:
-    - name: Copy the package
-      ansible.builtin.copy:
-        src: "{{ starling_package }}"
-        dest: /var/cache/starling.deb
-        mode: "0644"
 
-    # An upgrade restarts a running speaker.
-    - name: Install the copy
-      ansible.builtin.apt:
-        deb: /var/cache/starling.deb
+- name: Look for the program, which a dry run has not installed
+  ansible.builtin.command: starling version
+  register: starling_program
+  changed_when: false
+  failed_when: starling_program.rc != 0 and not ansible_check_mode
+  check_mode: false
 
-- name: Install the key
+- name: Change the host, and undo a change for the worse
+  when: starling_program.rc == 0
   block:
-    - name: Write the key
-      ansible.builtin.copy:
-        content: "{{ starling_key | trim }}\n"
-        dest: /etc/starling/key
+    - name: Install the key
+      ansible.builtin.import_tasks: key.yml
+
+    - name: Test the settings, which the next task omits in a dry run
+      ansible.builtin.command:
+        cmd: starling check --as /etc/starling/starling.yaml /dev/stdin
+        stdin: "{{ lookup('template', starling_template, convert_data=false) }}"
+      changed_when: false
+      check_mode: false
+      when: ansible_check_mode and starling_files.results[0].content is defined
+
+    - name: Write the settings
+      ansible.builtin.template:
+        src: "{{ starling_template }}"
+        dest: /etc/starling/starling.yaml
         owner: root
         group: "{{ starling_group }}"
         mode: "0640"
-        # Only settings can name the key to test.
-        validate: >-
-          sh -c 'echo "{node: test, bind: 127.0.0.1, oneNodeCluster: true, keyFile: \"$0\"}"
-          | starling check /dev/stdin' %s
+        validate: starling check --as /etc/starling/starling.yaml %s
+      register: starling_settings
+
+    # A reload cannot apply every setting, and a restart keeps the IPs.
+    - name: Run the speaker
+      ansible.builtin.systemd:
+        name: starling
+        enabled: true
+        state: "{{ 'restarted' if starling_settings.changed else 'started' }}"
+
+    - name: Judge the speaker
+      when: starling_verify | bool and not ansible_check_mode
+      block:
+        - name: Let the checks run
+          ansible.builtin.wait_for:
+            timeout: "{{ starling_watch_seconds }}"
+          when: starling_settings is changed or starling_key_file is changed or starling_apt | default({}) is changed
+
+        - name: Wait until the host is no worse than before
+          ansible.builtin.command: starling status --json
+          register: starling_after
+          until: starling_worse | length == 0
+          retries: 10
+          delay: 2
+          changed_when: false
+
+  rescue:
+    - name: Put the previous files back
+      ansible.builtin.copy:
+        content: "{{ item.content | b64decode }}"
+        dest: "{{ item.source }}"
+        owner: root
+        group: "{{ starling_group }}"
+        mode: "0640"
+      loop: "{{ starling_files.results | selectattr('content', 'defined') }}"
+      register: starling_restored
       no_log: true
       diff: false
-  rescue:
-    - name: Explain the hidden failure
+
+    - name: Restart the speaker with them
+      ansible.builtin.systemd:
+        name: starling
+        state: restarted
+      when: starling_restored is changed and starling_before.rc == 0
+
+    - name: Stop the rollout
       ansible.builtin.fail:
         msg: >-
-          Cannot write /etc/starling/key. Starling must be installed, starling_group must exist,
-          and starling_key must be the output of `starling keygen`.
-
-- name: Write the settings
-  ansible.builtin.template:
-    src: "{{ starling_template }}"
-    dest: /etc/starling/starling.yaml
-    owner: root
-    group: "{{ starling_group }}"
-    mode: "0640"
-    validate: starling check --as /etc/starling/starling.yaml %s
-  register: starling_settings
-
-# A reload cannot apply every setting, and a restart keeps the IPs.
-- name: Run the speaker
-  ansible.builtin.systemd:
-    name: starling
-    enabled: true
-    state: "{{ 'restarted' if starling_settings.changed else 'started' }}"
-
-# Not the verdict: a first host lacks its peers, and a change may be the repair of an outage.
-- name: Wait until the speaker has as many peers as before
-  ansible.builtin.command: starling status --json
-  vars:
-    starling_old: "{{ starling_before.stdout | default('{}', true) | from_json }}"
-    starling_new: "{{ starling_after.stdout | default('{}', true) | from_json }}"
-    starling_members: "{{ starling_old.view.members | default([]) | length }}"
-  register: starling_after
-  until:
-    - starling_after.rc == 0
-    - starling_new.state.name != 'SETTLING'
-    - starling_new.view.members | length >= [starling_members | int, starling_new.expected] | min
-  retries: 15
-  delay: 2
-  changed_when: false
-  when: not ansible_check_mode
+          {{ 'This host got worse: ' ~ starling_worse if starling_after.rc is defined else 'A task has failed' }}.
+          {{ 'It has its previous files again.' if starling_restored.changed else '' }}

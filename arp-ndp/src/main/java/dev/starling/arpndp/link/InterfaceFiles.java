@@ -4,6 +4,8 @@ import dev.starling.arpndp.wire.MacAddress;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -54,18 +56,42 @@ final class InterfaceFiles {
         && portOf(files).equals(known.portOf());
   }
 
-  /** Whether the carrier has stayed as {@code known} says. It reads one file. */
-  boolean hasSameCarrier(LinkInfo known) {
-    return number(root.resolve(known.name()), "carrier_changes", 10) == known.carrierChanges();
+  /** Whether the carrier has stayed as {@code known} says. For a card it reads one file. */
+  boolean hasSameCarrier(LinkInfo known, Path card) {
+    Path files = root.resolve(known.name());
+    return number(files, "carrier_changes", 10) == known.carrierChanges()
+        && (card.equals(files) || hasCarrier(files, card) == known.carrier());
   }
 
   /**
-   * Whether the kernel may delay the event of a changed carrier. It sends the event at once for an
-   * interface that is linked to another one, such as a veth or a VLAN (linkwatch_urgent_event in
-   * Linux's net/core/link_watch.c).
+   * Returns the folder of the card whose carrier must be polled for this link, or null. The kernel
+   * may delay a card's event, and a VLAN or macvlan on it changes only with that event. It sends a
+   * veth's at once (linkwatch_urgent_event in Linux's net/core/link_watch.c).
    */
-  boolean mayDelayCarrier(LinkInfo link) {
-    return link.up() && number(root.resolve(link.name()), "iflink", 10) == link.index();
+  @Nullable Path cardToPoll(LinkInfo link) {
+    return link.up() ? cardOf(root.resolve(link.name())) : null;
+  }
+
+  private @Nullable Path cardOf(Path files) {
+    int linked = number(files, "iflink", 10);
+    if (linked == number(files, "ifindex", 10)) {
+      return files;
+    }
+    try (DirectoryStream<Path> lower = Files.newDirectoryStream(files, "lower_*")) {
+      for (Path each : lower) {
+        if (number(each, "ifindex", 10) == linked) {
+          return cardOf(each);
+        }
+      }
+    } catch (IOException | DirectoryIteratorException _) {
+      // The interface has gone, which has an event of its own.
+    }
+    return null;
+  }
+
+  private boolean hasCarrier(Path files, @Nullable Path card) {
+    return number(files, "carrier", 10) == 1
+        && (card == null || card.equals(files) || number(card, "carrier", 10) == 1);
   }
 
   /** Reads the interface's current state. The caller supplies its addresses. */
@@ -83,7 +109,7 @@ final class InterfaceFiles {
         true,
         index,
         isUp(flags),
-        number(files, "carrier", 10) == 1,
+        hasCarrier(files, cardOf(files)),
         carrierChanges,
         mac(files),
         hasNoArp(flags),

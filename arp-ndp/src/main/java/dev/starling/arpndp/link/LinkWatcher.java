@@ -4,10 +4,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -52,8 +50,8 @@ public final class LinkWatcher implements AutoCloseable {
   private final AtomicLong faults = new AtomicLong();
   private final Map<String, LinkInfo> last = new HashMap<>();
 
-  /** The interfaces whose carriers are polled. */
-  private final Set<String> delayed = new HashSet<>();
+  /** The interfaces whose carriers are polled, each with its card. */
+  private final Map<String, Path> delayed = new HashMap<>();
 
   private volatile List<String> names = List.of();
   private volatile @Nullable AddressEvents events;
@@ -167,7 +165,8 @@ public final class LinkWatcher implements AutoCloseable {
   }
 
   private boolean hasSameCarrier(LinkInfo known) {
-    return !delayed.contains(known.name()) || polled.hasSameCarrier(known);
+    Path card = delayed.get(known.name());
+    return card == null || polled.hasSameCarrier(known, card);
   }
 
   private boolean tryPoll(boolean full, Predicate<LinkInfo> unchanged) {
@@ -188,7 +187,7 @@ public final class LinkWatcher implements AutoCloseable {
   private void poll(boolean full, Predicate<LinkInfo> unchanged) {
     List<String> watched = names;
     if (last.keySet().retainAll(watched)) {
-      delayed.retainAll(watched);
+      delayed.keySet().retainAll(watched);
       open.closeAll();
     }
     for (String name : watched) {
@@ -199,11 +198,7 @@ public final class LinkWatcher implements AutoCloseable {
       // Reopen the files, because the name may now belong to another interface.
       open.closeAll();
       LinkInfo now = files.read(name, InterfaceFiles.addresses(name));
-      if (files.mayDelayCarrier(now)) {
-        delayed.add(name);
-      } else {
-        delayed.remove(name);
-      }
+      delayed.compute(name, (_, _) -> files.cardToPoll(now));
       if (!now.equals(before)) {
         linkChanged.accept(now);
         last.put(name, now);

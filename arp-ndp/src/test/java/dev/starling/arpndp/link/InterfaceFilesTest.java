@@ -71,6 +71,28 @@ class InterfaceFilesTest {
   }
 
   @Test
+  void aVlanLosesItsCarrierWithItsCardBeforeTheKernelTellsIt() throws IOException {
+    write("iflink", "2\n".getBytes(ISO_8859_1));
+    var files = new InterfaceFiles(root);
+    assertThat(files.cardToPoll(read())).as("a veth").isNull();
+
+    Path card = Files.createDirectory(root.resolve("card"));
+    for (var file : Map.of("ifindex", "2", "iflink", "2", "carrier", "1").entrySet()) {
+      Files.writeString(card.resolve(file.getKey()), file.getValue());
+    }
+    Path lower = Files.createSymbolicLink(root.resolve("eth0/lower_card"), Path.of("../card"));
+    LinkInfo before = read();
+    assertThat(before.carrier()).isTrue();
+    assertThat(files.cardToPoll(before)).isEqualTo(lower);
+    assertThat(files.hasSameCarrier(before, lower)).isTrue();
+
+    Files.writeString(card.resolve("carrier"), "0");
+    assertThat(files.hasSameCarrier(before, lower)).isFalse();
+    assertThat(read().carrier()).isFalse();
+    assertThat(files.hasSameCarrier(read(), lower)).isTrue();
+  }
+
+  @Test
   void aCutOrDamagedOrMissingFileIsAsIfItSaidNothing() throws IOException {
     for (Map.Entry<String, String> file : FILES.entrySet()) {
       byte[] whole = file.getValue().getBytes(ISO_8859_1);

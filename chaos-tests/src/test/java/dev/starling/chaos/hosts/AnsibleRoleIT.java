@@ -1,5 +1,6 @@
 package dev.starling.chaos.hosts;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
@@ -9,9 +10,12 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.EchoServer;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.RequestClient;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,15 +40,16 @@ class AnsibleRoleIT {
         PATH=/usr/sbin:/usr/bin /bin/sh -c "${*: -1}"
       """;
 
+  /** Further lines for the service of the sample. */
   private static final String SETTINGS =
       """
-      node: {{ inventory_hostname }}
-      keyFile: key
-      peers: [{name: n1, address: 192.0.2.11}, {name: n2, address: 192.0.2.12}]
-      services:
-        - {name: web, ips: [192.0.2.100], address: owner, prefer: [n1, n2], onClaim: [/bin/true]}
+          prefer: [n1, n2]
+          onClaim: [/bin/true]
       """;
 
+  private static final String TEMPLATE = "templates/starling.yaml.j2";
+  private static final String MONITOR =
+      "setpriv --reuid nobody --regid nogroup --clear-groups starling status -o nagios";
   private static final String STATE = "systemctl show -P MainPID starling; cat /etc/starling/*";
 
   private final Plan plan = Plan.of(2);
@@ -53,7 +58,9 @@ class AnsibleRoleIT {
   private Network network;
   private SystemdHost n1;
   private SystemdHost n2;
-  private String key;
+  private String key = "";
+  private String sample;
+  private final List<TcpServer> servers = new ArrayList<>();
 
   @BeforeAll
   void buildAndBoot(@TempDir Path folder) throws IOException {
@@ -64,7 +71,6 @@ class AnsibleRoleIT {
     if (given == null) {
       Shell.in(home).run("bin/package --no-build --no-aot --output \"$1\"", packages);
     }
-    key = Shell.in(home).run("bin/starling keygen");
 
     var booted = lab.boot(home, plan, packages, folder, "n1", "n2");
     network = booted.network();
@@ -77,14 +83,16 @@ class AnsibleRoleIT {
 
     control = Shell.in(folder);
     Files.writeString(folder.resolve("ssh"), SSH);
-    control.run("chmod +x ssh; cp -r \"$1\"/packaging/ansible/* .; mkdir templates", home);
+    control.run("chmod +x ssh; cp -r \"$1\"/packaging/ansible/* .", home);
+    sample = HostsTutorial.withAddressesOf(plan, Files.readString(folder.resolve(TEMPLATE)));
+    plan.nodes().forEach(node -> servers.add(TcpServer.echoing(network.node(node), node, 80)));
     String deb = control.run("echo \"$1\"/*.deb", packages);
     Files.writeString(
         folder.resolve("hosts"),
         """
         [starling]
-        n1 ansible_host=%s
-        n2 ansible_host=%s
+        n1 ansible_host=%s starling_address=%s
+        n2 ansible_host=%s starling_address=%s
         [starling:vars]
         ansible_ssh_executable=%s/ssh
         ansible_ssh_transfer_method=piped
@@ -94,18 +102,25 @@ class AnsibleRoleIT {
         ansible_remote_tmp=/home/operator/tmp
         starling_package=%s
         """
-            .formatted(pid(n1), pid(n2), folder, deb));
+            .formatted(pid(n1), Plan.ipv4Of("n1"), pid(n2), Plan.ipv4Of("n2"), folder, deb));
   }
 
   @AfterAll
   void close() throws Exception {
+    servers.forEach(TcpServer::close);
     lab.close();
   }
 
   @Test
   @Order(1)
-  void theFirstRunGivesAHealthyPair() throws IOException {
-    assertSucceeds(play(key, ""));
+  void theSampleGivesAHealthyPairWithoutAKeyMadeBeforehand() throws IOException {
+    assertSucceeds(play("", "", "--check"));
+    n1.run("test ! -e /usr/bin/starling");
+
+    String output = assertSucceeds(play("", ""));
+    key = n1.run("cat /etc/starling/key");
+    assertThat(output)
+        .doesNotContain(key, Base64.getEncoder().encodeToString((key + "\n").getBytes(UTF_8)));
     n1.await("starling status --check -o nagios | grep '^STARLING OK - .*2 of 2 nodes'");
     n1.await("starling owns web");
     assertThat(n2.attempt("starling owns web").code()).isEqualTo(3);
@@ -118,7 +133,7 @@ class AnsibleRoleIT {
   @Order(2)
   void aSecondRunChangesNothing() throws IOException {
     String before = states();
-    assertThat(assertSucceeds(play(key, "")))
+    assertThat(assertSucceeds(play("", "")))
         .containsPattern("n1 +: ok=\\d+ +changed=0 ")
         .containsPattern("n2 +: ok=\\d+ +changed=0 ");
     assertThat(states()).isEqualTo(before);
@@ -129,6 +144,7 @@ class AnsibleRoleIT {
   void aFaultyFileOrKeyReachesNoHost() throws IOException {
     String before = states();
     assertThat(assertFails(play(key, "port: 0"))).contains("port: 0 is out of range");
+    assertThat(assertFails(play(key, "port: 0", "--check"))).contains("port: 0 is out of range");
     assertThat(assertFails(play("too-weak", ""))).contains("starling_key must be the output");
     assertThat(states()).isEqualTo(before);
   }
@@ -147,30 +163,49 @@ class AnsibleRoleIT {
           .containsOnly("n1");
     }
     n2.await("starling status --check --address 127.0.0.1:7474");
+    assertThat(n2.attempt(MONITOR).output()).startsWith("STARLING UNKNOWN").contains("--address");
+    n2.run("systemctl stop starling");
+    assertThat(n2.attempt(MONITOR).output()).startsWith("STARLING CRITICAL");
+    n2.run("systemctl start starling");
     assertThat(n2.run("cat /etc/starling/key")).isEqualTo(keys);
   }
 
   @Test
   @Order(5)
-  void aChangeThatPartsAHostFromItsPeerStopsThePlay() throws IOException {
-    String before = n2.run(STATE);
-    assertThat(assertFails(play(key, "cluster: other"))).contains("as many peers as before");
-    assertThat(n2.run(STATE)).isEqualTo(before);
+  void aChangeThatPartsAHostFromItsPeerIsUndone() throws IOException {
+    assertUndone("cluster: other", "the speaker has lost a peer");
+  }
+
+  @Test
+  @Order(6)
+  void aMistypedCheckIsUndoneAndReachesNoSecondHost() throws IOException {
+    sample = sample.replace("tcp: 80", "tcp: 88, onFailure: exclude");
+    assertUndone("", "more checks of web fail");
+    n1.await("starling owns web");
+  }
+
+  private void assertUndone(String moreSettings, String cause) throws IOException {
+    String files = n1.run("cat /etc/starling/*");
+    String second = n2.run(STATE);
+    assertThat(assertFails(play(key, moreSettings))).contains("This host got worse: " + cause);
+    assertThat(n1.run("cat /etc/starling/*")).isEqualTo(files);
+    assertThat(n2.run(STATE)).isEqualTo(second);
+    n1.await("starling status --check");
   }
 
   /** Runs the play with the options that show the most, and looks for the keys in its output. */
-  private Shell.Result play(String keys, String moreSettings) throws IOException {
-    Files.writeString(
-        control.folder().resolve("templates/starling.yaml.j2"),
-        HostsTutorial.withAddressesOf(plan, SETTINGS) + moreSettings + "\n");
+  private Shell.Result play(String keys, String moreSettings, String... options)
+      throws IOException {
+    Files.writeString(control.folder().resolve(TEMPLATE), sample + SETTINGS + moreSettings + "\n");
     Files.writeString(
         control.folder().resolve("vault.json"),
         "{\"starling_key\": \"%s\"}".formatted(keys.replace("\n", "\\n")));
     Shell.Result result =
         control.attempt(
             "env -i HOME=\"$PWD\" PATH=/usr/bin LC_ALL=C.UTF-8"
-                + " ansible-playbook -i hosts -e @vault.json --diff -vvv starling.yml");
-    assertThat(result.output()).doesNotContain(keys.lines().toList());
+                + " ansible-playbook -i hosts -e @vault.json --diff -vvv starling.yml "
+                + String.join(" ", options));
+    keys.lines().forEach(line -> assertThat(result.output()).doesNotContain(line));
     return result;
   }
 

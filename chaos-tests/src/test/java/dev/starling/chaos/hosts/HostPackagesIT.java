@@ -210,6 +210,7 @@ class HostPackagesIT {
         systemctl reload starling
         """);
     deb.await("systemctl is-active app");
+    assertADaemonOfAReportReturnsAfterARestart();
 
     deb.run("systemctl stop starling");
     assertThat(deb.unit("Result")).isEqualTo("success");
@@ -220,6 +221,21 @@ class HostPackagesIT {
         .as("the bundle of a stopped speaker")
         .contains("- status: no speaker at", "Stopped starling.service", "onRelease of service web")
         .doesNotContain(deb.run("head -n 1 /etc/starling/key"), "- app\n");
+  }
+
+  private void assertADaemonOfAReportReturnsAfterARestart() {
+    deb.run(
+        """
+        cp /etc/starling/starling.yaml /tmp/plain.yaml
+        sed -i '/ onClaim:/a\\    onStateChange: [setsid, -f, env, -i, sleep, "777"]' \\
+          /etc/starling/starling.yaml
+        systemctl reload starling
+        """);
+    deb.await("pgrep -fx 'sleep 777'");
+    deb.run("systemctl restart starling");
+    deb.await("pgrep -fx 'sleep 777'");
+    deb.run("cp /tmp/plain.yaml /etc/starling/starling.yaml; systemctl reload starling");
+    deb.await("systemctl is-active app");
   }
 
   @Test

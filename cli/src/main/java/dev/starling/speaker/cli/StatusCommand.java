@@ -15,6 +15,7 @@ import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,9 +36,11 @@ final class StatusCommand implements Command {
   /** Longer than a poll of a silent speaker and the rest after it. */
   private static final Duration WATCH_PATIENCE = Duration.ofMinutes(1);
 
+  private final DefaultFile defaultFile;
   private final SpeakerOption speaker;
 
   StatusCommand(DefaultFile defaultFile) {
+    this.defaultFile = defaultFile;
     speaker = new SpeakerOption(defaultFile);
   }
 
@@ -147,7 +150,27 @@ final class StatusCommand implements Command {
       throw wrong(arguments, String.valueOf(e.getMessage()));
     }
     var all = new StatusFilter("", "", /* problems= */ false);
-    return NagiosLine.of(StatusView.ask(client, client.status(), all).verdict().value());
+    try {
+      return NagiosLine.of(StatusView.ask(client, client.status(), all).verdict().value());
+    } catch (Failure e) {
+      // A dead speaker stays critical, also for a user who may not read the settings.
+      if (client.isAbsent()
+          && guessesAddress(arguments)
+          && SpeakerProcesses.all().findAny().isPresent()) {
+        throw wrong(
+            arguments,
+            "a speaker runs, but this user may not read its settings; give --address HOST:PORT");
+      }
+      throw e;
+    }
+  }
+
+  private boolean guessesAddress(ParseResult arguments) {
+    Path settings = defaultFile.path();
+    return !arguments.hasMatchedOption("--address")
+        && !arguments.hasMatchedOption("--config")
+        && !Files.isReadable(settings)
+        && !Files.notExists(settings);
   }
 
   private static String unknownName(SpeakerClient client, StatusFilter filter, NodeStatus status) {

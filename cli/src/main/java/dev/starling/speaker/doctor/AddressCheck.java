@@ -2,7 +2,7 @@ package dev.starling.speaker.doctor;
 
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.ShellWords;
+import dev.starling.membership.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

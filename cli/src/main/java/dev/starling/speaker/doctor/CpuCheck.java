@@ -1,6 +1,6 @@
 package dev.starling.speaker.doctor;
 
-import dev.starling.speaker.config.ShellWords;
+import dev.starling.membership.ShellWords;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;

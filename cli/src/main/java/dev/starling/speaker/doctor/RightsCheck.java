@@ -1,6 +1,6 @@
 package dev.starling.speaker.doctor;
 
-import dev.starling.speaker.config.ShellWords;
+import dev.starling.membership.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package dev.starling.speaker.app;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.health.HealthMonitor;
+import dev.starling.speaker.apps.hooks.DaemonAwareStates;
 import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.apps.hooks.ReportedStates;
@@ -25,6 +26,7 @@ final class Applications {
   private final HealthMonitor health;
   private final HookRunner hooks;
   private final RouteRunner routes;
+  private final DaemonAwareStates states;
   private SpeakerSettings config;
   private boolean begun;
   private boolean stopping;
@@ -37,10 +39,11 @@ final class Applications {
   Applications(
       SpeakerSettings config,
       HealthMonitor health,
-      ReportedStates states,
+      ReportedStates stored,
       LongSupplier permit,
       LongSupplier stallGraceNanos) {
     this.health = health;
+    states = new DaemonAwareStates(stored);
     hooks =
         new HookRunner(
             config.node(),
@@ -150,5 +153,6 @@ final class Applications {
   void finishStop() throws InterruptedException {
     routes.stop();
     hooks.stop(stopLimit());
+    states.beforeExit();
   }
 }

@@ -36,8 +36,16 @@ public record TcpFrame(End from, End to, int sequence, int acknowledged, int fla
 
   /** Whether this is the SYN-ACK for {@code syn}, from whichever MAC address. */
   public boolean answers(TcpFrame syn) {
-    return flags == (SYN | ACK)
-        && acknowledged == syn.sequence + 1
+    return flags == (SYN | ACK) && follows(syn);
+  }
+
+  /** Whether this is the RST of a kernel that has the address, and no listener at the port. */
+  public boolean refuses(TcpFrame syn) {
+    return flags == (RST | ACK) && follows(syn);
+  }
+
+  private boolean follows(TcpFrame syn) {
+    return acknowledged == syn.sequence + 1
         && from.ip.equals(syn.to.ip)
         && to.ip.equals(syn.from.ip);
   }

@@ -2,6 +2,7 @@ package dev.starling.speaker.host;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import dev.starling.membership.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -92,7 +93,11 @@ final class WriteAccess {
     boolean sticky = (mode & STICKY) != 0 && Files.isDirectory(path);
     if (!sticky && (mode & (GROUP_WRITE | OTHER_WRITE)) != 0) {
       String who = (mode & OTHER_WRITE) != 0 ? "every user" : "its group";
-      return path + " is writable by " + who + "; run chmod go-w " + path;
+      return path
+          + " is writable by "
+          + who
+          + "; run chmod go-w "
+          + ShellWords.word(path.toString());
     }
     return null;
   }
@@ -109,7 +114,7 @@ final class WriteAccess {
       return fault + "; move the file to a folder of root";
     }
     String flag = options.length == 0 ? "" : "-h ";
-    return fault + "; run chown " + flag + "root " + path;
+    return fault + "; run chown " + flag + "root " + ShellWords.word(path.toString());
   }
 
   private static int number(Path path, String attribute, LinkOption... options) throws IOException {

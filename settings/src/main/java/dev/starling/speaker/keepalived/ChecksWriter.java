@@ -1,6 +1,6 @@
 package dev.starling.speaker.keepalived;
 
-import dev.starling.speaker.config.ShellWords;
+import dev.starling.membership.ShellWords;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.keepalived.Instance.Vip;
 import dev.starling.speaker.keepalived.Report.Kind;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.keepalived;
 
-import dev.starling.speaker.config.ShellWords;
+import dev.starling.membership.ShellWords;
 import dev.starling.speaker.keepalived.Instance.Notification;
 import dev.starling.speaker.keepalived.Report.Kind;
 import dev.starling.speaker.keepalived.Service.Member;
@@ -29,6 +29,10 @@ final class HooksWriter {
 
   private static final String FAILED_OWNER_IS_BACKUP =
       "[ $STARLING_OLD_STATE:$STARLING_STATE = owner:FAULT ] && STARLING_STATE=BACKUP";
+
+  /** keepalived ignores exit codes, so a standby's script often stops what does not run. */
+  private static final String ONLY_MASTER_CAN_FAIL =
+      "r=$?; [ $STARLING_STATE != MASTER ] || exit $r";
 
   private final Service service;
   private final boolean demotes;
@@ -82,6 +86,11 @@ final class HooksWriter {
               + " the demotion to onRelease; a lone standby then promotes only while its witness"
               + " answers, so the service stays down if the owner and the router fail together;"
               + " see docs/guides/keepalived.md#scripts");
+      report.add(
+          Kind.CHANGED,
+          place,
+          "a daemon that the script starts ends with the speaker, and the next speaker runs the"
+              + " script again; start it with systemctl, so that it serves through a restart");
     }
     report.add(
         Kind.CHANGED,
@@ -138,6 +147,9 @@ final class HooksWriter {
     }
     List<String> steps = new ArrayList<>(faultRule());
     steps.addAll(steps(chosen));
+    if (chosen.stream().anyMatch(each -> !"MASTER".equals(each.state()))) {
+      steps.add(ONLY_MASTER_CAN_FAIL);
+    }
     usable &= chosen.stream().noneMatch(each -> each.script().isPlaceholder());
     return usable ? steps : List.of(Script.PLACEHOLDER);
   }

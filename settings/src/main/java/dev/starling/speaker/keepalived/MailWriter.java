@@ -82,9 +82,10 @@ final class MailWriter {
       return refuse(
           switches, "keepalived sends no mail without notification_email and smtp_server");
     }
-    String url = url(server, global(file, "smtp_helo_name"));
+    Directive helo = global(file, "smtp_helo_name");
+    String url = url(server, helo);
     Directive from = global(file, "notification_email_from");
-    String sender = from == null ? "starling@$(uname -n)" : address(from.arguments());
+    String sender = from == null ? "starling@$h" : address(from.arguments());
     if (!SERVER.matcher(url).matches()
         || !recipients.stream().allMatch(ADDRESS.asMatchPredicate())
         || (from != null && !ADDRESS.matcher(sender).matches())) {
@@ -92,7 +93,9 @@ final class MailWriter {
     }
     Directive timeout = global(file, "smtp_connect_timeout");
     boolean limited = timeout != null && timeout.value().matches("[0-9]{1,6}");
-    return (global(file, "no_email_faults") == null ? "" : "[ $STARLING_STATE = FAULT ] || ")
+    // keepalived gives the host's full name, which many relays demand.
+    return (from == null || helo == null ? "h=$(hostname -f || uname -n); " : "")
+        + (global(file, "no_email_faults") == null ? "" : "[ $STARLING_STATE = FAULT ] || ")
         + "printf \"%s\\n\" \"From: "
         + sender
         + "\" \"To: "
@@ -106,6 +109,7 @@ final class MailWriter {
         + String.join(" --mail-rcpt ", recipients)
         + " \"smtp://"
         + url
+        + (helo == null ? "/$h" : "")
         + "\"";
   }
 

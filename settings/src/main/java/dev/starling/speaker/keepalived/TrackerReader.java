@@ -1,6 +1,6 @@
 package dev.starling.speaker.keepalived;
 
-import dev.starling.speaker.config.ShellWords;
+import dev.starling.membership.ShellWords;
 import dev.starling.speaker.keepalived.Tracker.Probe;
 import java.util.ArrayList;
 import java.util.HashMap;

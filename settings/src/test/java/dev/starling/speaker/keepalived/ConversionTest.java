@@ -198,7 +198,7 @@ class ConversionTest {
         .contains("name: g\n    ips:\n      - {ip: 192.0.2.9, interfaces: [eth0]}")
         .contains("{ip: \"198.51.100.9/24\", interfaces: [eth1]}\n    together: true")
         .contains("address: link", "net/eth0/operstate", "net/eth1/operstate")
-        .contains("onStateChange: [/bin/sh, -c, \"/bin/n GROUP g $STARLING_STATE 0\"]")
+        .contains("onStateChange: [/bin/sh, -c, \"/bin/n GROUP g $STARLING_STATE 0; r=$?;")
         .doesNotContain("[/bin/s]");
     assertThat(report(result)).contains("a:7, b:7: s: keepalived ignores a weighted check");
   }

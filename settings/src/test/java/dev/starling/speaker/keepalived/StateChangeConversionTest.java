@@ -95,11 +95,16 @@ class StateChangeConversionTest {
 
   @Test
   void mailHidesNoFailureOfAScript() throws IOException, InterruptedException {
-    Result result = convert(MAIL + "; no_email_faults", "smtp_alert; notify_fault \"exit 7\"");
-    Process process = start(result, "owner", "FAULT", "link-lost");
+    try (var server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      server.setSoTimeout(20_000);
+      Result result =
+          convert(MAIL + " " + server.getLocalPort(), "smtp_alert; notify_master \"exit 7\"");
+      Process process = start(result, "standby", "MASTER", "moved");
 
-    assertThat(process.waitFor(Duration.ofSeconds(20))).isTrue();
-    assertThat(process.exitValue()).isEqualTo(7);
+      assertThat(receive(server)).contains("DATA");
+      assertThat(process.waitFor(Duration.ofSeconds(20))).isTrue();
+      assertThat(process.exitValue()).isEqualTo(7);
+    }
   }
 
   @Test
@@ -160,6 +165,33 @@ class StateChangeConversionTest {
 
     assertThat(result.settings()).contains("smtp://127.0.0.1");
     assertThat(report(result)).contains("the hosts' mail settings differ");
+  }
+
+  @Test
+  void mailNamesTheHostInFull() throws IOException, InterruptedException {
+    try (var server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      server.setSoTimeout(20_000);
+      Result result = convert(MAIL + " " + server.getLocalPort(), "smtp_alert");
+      String command =
+          Objects.requireNonNull(options(result).hooks().onStateChange()).argv().getLast();
+      Process process =
+          new ProcessBuilder(
+                  "/bin/sh", "-c", "hostname() { [ $1 = -f ] && echo a.b.example; }; " + command)
+              .start();
+
+      assertThat(receive(server)).contains("EHLO a.b.example", "MAIL FROM:<starling@a.b.example>");
+      assertThat(outputOf(process)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MASTER, 1", "BACKUP, 0", "FAULT, 0", "STOP, 0"})
+  void onlyTheScriptOfAMasterCanFail(String state, int code)
+      throws IOException, InterruptedException {
+    Result result = convert("", "notify /bin/false");
+
+    assertThat(start(result, "standby", state, "moved").waitFor()).isEqualTo(code);
+    assertThat(report(result)).contains("a daemon that the script starts ends with the speaker");
   }
 
   private static String globals(String lines) {

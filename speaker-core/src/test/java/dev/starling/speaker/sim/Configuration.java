@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What is wanted of the speakers; each hears of a change when the cluster tells it. */
 final class Configuration {
+  /** The services that have {@code onClaim}. */
+  Set<String> withOnClaim = Set.of();
+
   private final Cluster cluster;
   private final Map<Integer, Set<ServiceIp>> omitted = new HashMap<>();
   private @Nullable SortedSet<String> allowed;
@@ -92,7 +95,11 @@ final class Configuration {
                 ? List.of(InetAddress.ofLiteral("203.0.113.9"))
                 : List.of(),
             speakers,
-            true);
+            true,
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            withOnClaim);
     return new Event.PlanChanged(
         plan(node, drain),
         policy,

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.probe.Observation.Listening;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A Kubernetes node loses its grace on proof that it does not serve, and on nothing less. */
+/** A node loses its grace on proof that it does not serve, and on nothing less. */
 class GraceProbesSimTest {
   private static final long GRACE_NANOS = 30_000_000_000L;
 
@@ -83,6 +86,53 @@ class GraceProbesSimTest {
           cluster.runMillis(10_000);
           assertThat(cluster.story()).doesNotContain("NOT_SERVING");
         });
+  }
+
+  @Test
+  void aHostWhoseApplicationStopsDuringTheGraceLosesItsIps() {
+    simulate(
+        GraceProbesSimTest::onHosts,
+        placed -> {
+          stopSpeaker(placed);
+          expectKept(placed, placed.random.nextInt(100, 8_000));
+          placed.cluster.probes.listening.put(0, Listening.NOT_AT_ALL);
+          placed.cluster.runMillis(4_500);
+          assertThat(placed.answering(placed.cluster.ips.getFirst())).containsExactly(last(placed));
+        });
+  }
+
+  @Test
+  void aHostKeepsItsGraceIfNoOtherHostCanServe() {
+    simulate(
+        GraceProbesSimTest::onHosts,
+        placed -> {
+          for (int host = 1; host < placed.size; host++) {
+            placed.setHealth(host, ServiceHealth.DEMOTED);
+          }
+          placed.cluster.runMillis(1_000);
+          stopSpeaker(placed);
+          placed.cluster.probes.listening.put(0, Listening.NOT_AT_ALL);
+          expectKept(placed, 20_000);
+        });
+  }
+
+  @Test
+  void aProbePromotesNoOtherHostWhileThePrimarysSpeakerRestarts() {
+    simulate(
+        cluster -> {
+          onHosts(cluster);
+          cluster.configuration.withOnClaim = Set.of("web");
+        },
+        placed -> {
+          stopSpeaker(placed);
+          placed.cluster.probes.listening.put(0, Listening.NOT_AT_ALL);
+          expectKept(placed, 20_000);
+        });
+  }
+
+  private static void onHosts(Cluster cluster) {
+    cluster.fromFiles = true;
+    cluster.probes.hostsReportPeers = true;
   }
 
   private static void simulate(Consumer<PlacedCluster> history) {

@@ -52,6 +52,10 @@ final class SimProbes {
   final Set<Integer> unhealthyProxies = new HashSet<>();
   Forwarding forwarding = Forwarding.ALL;
   boolean onHosts;
+
+  /** Whether a host tells its core what it has seen of a peer, as Kubernetes nodes always do. */
+  boolean hostsReportPeers;
+
   long syns;
 
   /** What becomes of real clients; null if they fare like the probes. */
@@ -92,7 +96,8 @@ final class SimProbes {
     long millis = 2L * count;
     for (ServicePort port : round.ports()) {
       Replies own = replies(node.index, port, count);
-      (own.atIp() > 0 ? answered : silent).add(portOf(node, port));
+      (own.atIp() > 0 || (hostsReportPeers && own.atNode() > 0) ? answered : silent)
+          .add(portOf(node, port));
       seen.put(
           port,
           new Observation(
@@ -104,7 +109,7 @@ final class SimProbes {
               round.exposed().contains(port) && !own.passes(count) && passesFromHost(node.index)));
       millis = own.passes(count) ? millis : round.kind().waitMillis;
     }
-    if (!onHosts && !cluster.fromFiles) {
+    if (hostsReportPeers || (!onHosts && !cluster.fromFiles)) {
       post(partner, new Event.PeerProbed(node.id, answered, silent, false), millis);
     }
     report(
@@ -125,6 +130,13 @@ final class SimProbes {
   void probeAbsent(SimNode node, Effect.ProbePeer request) {
     int host = Objects.requireNonNull(cluster.node(request.peer())).index;
     boolean reached = cluster.faults.areConnected(node.index, host);
+    if (hostsReportPeers) {
+      request.ports().forEach(each -> replies(host, each.port(), 1));
+      boolean refused = reached && listening.containsKey(host);
+      List<PeerPort> silent = refused ? request.ports() : List.of();
+      post(node, new Event.PeerProbed(request.peer(), List.of(), silent, false), 200);
+      return;
+    }
     List<PeerPort> answered = new ArrayList<>();
     List<PeerPort> silent = new ArrayList<>();
     for (PeerPort each : request.ports()) {

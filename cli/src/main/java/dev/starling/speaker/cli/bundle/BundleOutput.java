@@ -2,6 +2,8 @@ package dev.starling.speaker.cli.bundle;
 
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.PrivateFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.Supplier;
@@ -23,7 +25,8 @@ public final class BundleOutput {
         OptionSpec.builder("-o", "--output")
             .paramLabel("FILE")
             .type(String.class)
-            .description("A new file (starling-bundle-NAME-TIME.txt), or - for standard output.")
+            .description(
+                "A new file (starling-bundle-NAME-TIME.txt), or - for standard output (in a read-only folder).")
             .build());
   }
 
@@ -32,7 +35,9 @@ public final class BundleOutput {
       String name, Supplier<Bundle> collector, ParseResult arguments, Console console) {
     String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
     String usual = "starling-bundle-" + name.replaceAll("[^\\w.-]", "_") + "-" + time + ".txt";
-    String output = arguments.matchedOptionValue("--output", usual);
+    // A container's folder is read-only, and a file there would be out of reach anyway.
+    String output =
+        arguments.matchedOptionValue("--output", Files.isWritable(Path.of(".")) ? usual : "-");
     if (output.equals("-")) {
       console.out().print(collector.get().text());
       return ExitCode.OK;

@@ -1,8 +1,8 @@
 package dev.starling.speaker.cli.kubectl;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.ShellWords;
 import dev.starling.speaker.cli.status.Table;
-import dev.starling.speaker.config.ShellWords;
 import dev.starling.speaker.migrate.Migration;
 import dev.starling.speaker.migrate.Outcome;
 import java.io.PrintWriter;

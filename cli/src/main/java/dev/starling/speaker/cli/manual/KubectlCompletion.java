@@ -1,7 +1,7 @@
 package dev.starling.speaker.cli.manual;
 
+import static dev.starling.membership.ShellWords.quoted;
 import static dev.starling.speaker.cli.manual.Completions.summary;
-import static dev.starling.speaker.config.ShellWords.quoted;
 
 import java.util.List;
 import picocli.CommandLine;

@@ -1,5 +1,6 @@
 package dev.starling.speaker.cli.status;
 
+import dev.starling.membership.ShellWords;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.status.cluster.ClusterStatus;
@@ -63,7 +64,7 @@ public final class UnknownNames {
     known.remove("");
     // A Kubernetes Service that no node may announce has no row, but 'why' knows it.
     return "--service: %s has no IP of a service '%s'%s; see 'starling why %s'"
-        .formatted(speaker(status), name, names(name, known), name);
+        .formatted(speaker(status), name, names(name, known), ShellWords.word(name));
   }
 
   private static String speaker(NodeStatus status) {

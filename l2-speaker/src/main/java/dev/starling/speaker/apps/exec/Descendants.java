@@ -4,6 +4,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +25,7 @@ final class Descendants {
   private static final int TRIED_MAX = 64;
 
   private final String id = SPEAKER + "-" + RUNS.incrementAndGet();
+  private final List<ProcessHandle> killed = new ArrayList<>();
 
   void mark(Map<String, String> environment) {
     environment.put(VARIABLE, id);
@@ -34,7 +36,19 @@ final class Descendants {
     List<ProcessHandle> tree = process.descendants().toList();
     process.destroyForcibly();
     tree.forEach(ProcessHandle::destroyForcibly);
+    killed.add(process.toHandle());
+    killed.addAll(tree);
     killMarked(process.pid(), /* daemonsToo= */ true);
+  }
+
+  /** Returns the program and its children, if {@link #killAll} has run. */
+  List<ProcessHandle> killedAtTimeout() {
+    return killed;
+  }
+
+  /** A zombie does not run. Without an init process nothing may ever collect it. */
+  static boolean runs(ProcessHandle process) {
+    return process.isAlive() && !read(process.pid() + "/status").contains("\nState:\tZ");
   }
 
   /** Kills what an ended program has left behind, except daemons, which have their own session. */

@@ -16,7 +16,11 @@ import java.util.stream.Stream;
 
 /** Runs a program on the calling thread, which must be a platform thread. */
 public final class Launcher {
-  private static final long SLICE_MILLIS = 50;
+  private static final long SLICE_NANOS = 50_000_000;
+
+  /** A program that writes much waits for each read, so the reads must follow closely. */
+  private static final long WRITING_SLICE_NANOS = 500_000;
+
   private static final Duration KILL_WAIT = Duration.ofSeconds(1);
   private static final int SIGNALLED = 128;
   private static final int SIGNAL_MAX = 64;
@@ -56,9 +60,19 @@ public final class Launcher {
       Leftovers leftovers,
       BooleanSupplier wanted)
       throws InterruptedException {
+    return run(program, variables, timeout, leftovers, wanted, new Descendants());
+  }
+
+  static Exit run(
+      Program program,
+      Map<String, String> variables,
+      Duration timeout,
+      Leftovers leftovers,
+      BooleanSupplier wanted,
+      Descendants descendants)
+      throws InterruptedException {
     boolean started = false;
     try (Output output = new Output()) {
-      Descendants descendants = new Descendants();
       ProcessBuilder builder = builder(program, variables).redirectOutput(output.target());
       descendants.mark(builder.environment());
       // A child inherits the capabilities of the thread that starts it.
@@ -130,13 +144,16 @@ public final class Launcher {
     }
   }
 
-  /** Counts slices instead of reading the clock, so that a pause of the host uses up only one. */
+  /** A pause of the host uses up only one slice of the timeout. */
   private static boolean await(Process process, Output output, Duration timeout)
       throws IOException, InterruptedException {
     boolean ended = false;
-    for (long left = timeout.toMillis(); left > 0 && !ended; left -= SLICE_MILLIS) {
-      ended = process.waitFor(Duration.ofMillis(Math.min(left, SLICE_MILLIS)));
-      output.drain();
+    long slice = SLICE_NANOS;
+    for (long left = timeout.toNanos(); left > 0 && !ended; ) {
+      long start = System.nanoTime();
+      ended = process.waitFor(Duration.ofNanos(Math.min(left, slice)));
+      slice = output.drain() ? WRITING_SLICE_NANOS : SLICE_NANOS;
+      left -= Math.min(System.nanoTime() - start, SLICE_NANOS);
     }
     return ended;
   }

@@ -45,9 +45,10 @@ final class Output implements AutoCloseable {
     return Redirect.appendTo(file(writeEnd));
   }
 
-  /** Reads what has arrived, at most one full pipe, without blocking. */
-  void drain() throws IOException {
-    for (int total = 0; total < PIPE_BYTES && in.available() > 0; ) {
+  /** Reads what has arrived, at most one full pipe, without blocking. Returns whether any had. */
+  boolean drain() throws IOException {
+    int total = 0;
+    while (total < PIPE_BYTES && in.available() > 0) {
       int count = in.read(buffer);
       int added = Math.min(count, KEPT_BYTES);
       int kept = Math.min(length, KEPT_BYTES - added);
@@ -56,6 +57,7 @@ final class Output implements AutoCloseable {
       length = kept + added;
       total += count;
     }
+    return total > 0;
   }
 
   /** Returns the end of the output as one line without control characters. */

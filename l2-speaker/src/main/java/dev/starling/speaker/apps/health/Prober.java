@@ -1,7 +1,7 @@
 package dev.starling.speaker.apps.health;
 
 import dev.starling.speaker.apps.exec.Exit;
-import dev.starling.speaker.apps.exec.Launcher;
+import dev.starling.speaker.apps.exec.RepeatedProgram;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.config.health.Program;
@@ -9,7 +9,6 @@ import dev.starling.speaker.core.health.CheckResult;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 
 /** Runs one health check, on one thread at a time. */
 interface Prober {
@@ -33,10 +32,10 @@ interface Prober {
           new HttpProber(
               http, new Dialer(http.endpoint(), bind), timeout, settingsFile, test.role());
       case Probe.Dns dns -> new DnsProber(dns, new Dialer(dns.server(), bind), timeout);
-      case Probe.Exec(Program program) ->
-          () ->
-              result(
-                  Launcher.run(program, Map.of(), timeout, Launcher.Leftovers.KILL), test.role());
+      case Probe.Exec(Program program) -> {
+        var repeated = new RepeatedProgram(program, timeout);
+        yield () -> result(repeated.run(), test.role());
+      }
     };
   }
 

@@ -27,6 +27,9 @@ final class AbsentRound {
         request.ports().stream()
             .map(it -> new Entry(it.port(), it.mac(), it.address(), true, Listening.UNKNOWN, 0, 0))
             .toList();
+    if (!host.isOnKubernetes()) {
+      return ofHost(host, request.peer(), targets, number);
+    }
     List<Entry> results = List.of();
     // A node that serves gets one SYN for each port.
     for (Kind kind : List.of(Kind.SAMPLE, Kind.COMPARE)) {
@@ -40,15 +43,33 @@ final class AbsentRound {
     return eventOf(request.peer(), results, results.stream().anyMatch(it -> connects(it.port())));
   }
 
+  /** A host's firewall may drop a peer that sends many SYNs, so only a RST counts as silence. */
+  private static Event.PeerProbed ofHost(
+      ProbedHost host, MemberId peer, List<Entry> targets, int number) throws IOException {
+    try (var sender = new SynSender(host, number)) {
+      List<Entry> results = sender.probe(targets, Kind.CONFIRM);
+      return eventOf(
+          peer, results.stream().allMatch(sender::isRefused) ? results : List.of(), false);
+    }
+  }
+
   static Event.PeerProbed eventOf(MemberId peer, List<Entry> results, boolean servedHere) {
     return new Event.PeerProbed(peer, ports(results, true), ports(results, false), servedHere);
   }
 
   private static List<PeerPort> ports(List<Entry> results, boolean answered) {
     return results.stream()
-        .filter(it -> (it.atIp() > 0) == answered)
+        .filter(it -> passes(it) == answered)
         .map(it -> new PeerPort(it.port(), it.mac(), it.address()))
         .toList();
+  }
+
+  /** A standby lacks the IP, but a server on all addresses will answer there too. */
+  private static boolean passes(Entry result) {
+    return result.atIp() > 0
+        || (!result.hasIp()
+            && result.atNode() > 0
+            && result.listening() == Listening.ON_ALL_ADDRESSES);
   }
 
   /* The last node of a pair has no partner to probe it, but its proxy serves its own sockets. */

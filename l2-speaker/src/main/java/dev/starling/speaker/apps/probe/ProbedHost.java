@@ -48,6 +48,10 @@ final class ProbedHost {
     this.kubernetes = kubernetes;
   }
 
+  boolean isOnKubernetes() {
+    return kubernetes;
+  }
+
   /** Has the links listed again soon, because they may have changed. */
   void doubt() {
     doubted = true;

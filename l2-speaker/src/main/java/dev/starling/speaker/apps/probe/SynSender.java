@@ -41,6 +41,7 @@ final class SynSender implements AutoCloseable {
   private final Map<Integer, Syn> open = new HashMap<>();
   private final Map<End, Integer> answered = new HashMap<>();
   private final Map<ServiceIp, List<End>> sources = new HashMap<>();
+  private final Set<End> refused = new HashSet<>();
   private int triedPorts;
   private int sent;
 
@@ -91,6 +92,11 @@ final class SynSender implements AutoCloseable {
                     answered.getOrDefault(it.end(false), 0),
                     answered.getOrDefault(it.end(true), 0)))
         .toList();
+  }
+
+  /** Whether the target's kernel has answered a SYN for the service's IP with a RST. */
+  boolean isRefused(Entry target) {
+    return refused.contains(target.end(false));
   }
 
   private void exchange(
@@ -161,6 +167,8 @@ final class SynSender implements AutoCloseable {
         open.remove(syn.frame.sequence());
         answered.merge(syn.frame.to(), 1, Integer::sum);
         tap.send(syn.frame.reset(), 0, syn.link);
+      } else if (syn != null && reply.refuses(syn.frame)) {
+        refused.add(syn.frame.to());
       }
     }
   }

@@ -198,7 +198,11 @@ public final class Control implements AutoCloseable {
     } catch (IOException e) {
       String error = "the speaker cannot update " + stored.path() + ": " + cause(e);
       LOG.warn("{}", error);
-      return new ControlReply(null, error + "; use 'drain: true' in the settings instead");
+      String remedy =
+          request == ControlRequest.DRAIN
+              ? "use 'drain: true' in the settings instead"
+              : "the node stays drained until that file can be deleted";
+      return new ControlReply(null, error + "; " + remedy);
     }
     String host = self.http().getAddress().getHostAddress();
     return new ControlReply(

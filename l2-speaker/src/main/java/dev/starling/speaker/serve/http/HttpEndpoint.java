@@ -4,6 +4,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.membership.Problem;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,6 +34,8 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
   private static final int RETRY_SECONDS = 2;
+  private static final int WATCH_SECONDS = 10;
+  private static final int SPARE_DESCRIPTORS = 16;
   private static final int THREADS = 4;
   private static final int WAITING = 32;
   private static final int CHUNKED = 0;
@@ -106,8 +109,8 @@ public final class HttpEndpoint implements AutoCloseable {
           text(address),
           e.toString(),
           RETRY_SECONDS);
-      Thread.ofPlatform().daemon().name("http-bind").start(endpoint::retryBind);
     }
+    Thread.ofPlatform().daemon().name("http-bind").start(endpoint::keepListening);
     return endpoint;
   }
 
@@ -127,20 +130,45 @@ public final class HttpEndpoint implements AutoCloseable {
     apiThreads.shutdownNow();
   }
 
-  private void retryBind() {
+  private void keepListening() {
     try {
-      while (!closed.await(RETRY_SECONDS, TimeUnit.SECONDS)) {
+      while (!closed.await(isBound() ? WATCH_SECONDS : RETRY_SECONDS, TimeUnit.SECONDS)) {
         try {
-          bind();
-          LOG.info("now serving status, health and metrics at {}", text(wanted));
-          return;
+          requireDescriptors(isBound() ? 1 : SPARE_DESCRIPTORS);
+          if (!isBound()) {
+            bind();
+            LOG.info("now serving status, health and metrics at {}", text(wanted));
+          }
         } catch (IOException e) {
-          LOG.debug("still cannot listen on {}: {}", text(wanted), e.toString());
+          unbind(e);
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Without a free descriptor, the JDK's server repeats its failing accept without a pause. */
+  private static void requireDescriptors(int count) throws IOException {
+    if (count > 0) {
+      try (var _ = new FileInputStream("/dev/null")) {
+        requireDescriptors(count - 1);
+      }
+    }
+  }
+
+  private synchronized boolean isBound() {
+    return server != null;
+  }
+
+  private synchronized void unbind(IOException cause) {
+    if (server == null) {
+      LOG.debug("still cannot listen on {}: {}", text(wanted), cause.toString());
+      return;
+    }
+    LOG.error("closing {} until file descriptors are free: {}", text(wanted), cause.getMessage());
+    server.stop(0);
+    server = null;
   }
 
   private synchronized void bind() throws IOException {

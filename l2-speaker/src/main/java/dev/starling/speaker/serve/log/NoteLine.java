@@ -359,7 +359,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
           case HOST_SILENT -> "its host has stopped answering";
           case SPEAKER_ALIVE -> "its speaker still runs, and a firewall rejects the heartbeats";
           case MERGED -> "two groups have merged";
-          case NOT_SERVING -> "its host answers, but its Pods or proxy rules have gone";
+          case NOT_SERVING -> "its host answers, but its services do not";
         };
     return new Draft("grace-ended", ended.reason() == Grace.End.RETURNED ? Level.INFO : Level.WARN)
         .with("node", ended.node())

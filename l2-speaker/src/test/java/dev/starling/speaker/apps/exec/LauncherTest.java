@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,31 @@ class LauncherTest {
     Program program = new Program(List.of("sh", "-c", "id -un; echo $USER; exit 1"), "nobody");
     assertThat(error(program))
         .contains(Account.currentUid() == 0 ? "exit code 1: nobody nobody" : "runs as root");
+  }
+
+  @Test
+  void aProgramThatPrintsMuchDoesNotWaitForItsReader() throws InterruptedException {
+    // One pipe's content every 50 ms would take 76 s.
+    assertThat(run("head -c 100000000 /dev/zero", LONG, Leftovers.KILL).kind())
+        .isEqualTo(Exit.Kind.SUCCESS);
+  }
+
+  @Test
+  void noRunStartsWhileAKilledProcessOfTheLastOneHangs() throws InterruptedException {
+    Path started = folder.resolve("started");
+    var program = new Program(List.of("sh", "-c", "echo >>" + started + "; sleep 60"), null);
+    var hangs = new AtomicBoolean(true);
+    var repeated =
+        new RepeatedProgram(
+            program, Duration.ofSeconds(1), it -> hangs.get() || Descendants.runs(it));
+
+    assertThat(repeated.run().error().reveal()).startsWith("killed after");
+    assertThat(repeated.run().error().reveal()).contains("of an earlier run hangs");
+    assertThat(started).content().isEqualTo("\n");
+
+    hangs.set(false);
+    await().until(() -> repeated.run().error().reveal().startsWith("killed after"));
+    assertThat(started).content().isEqualTo("\n\n");
   }
 
   private static String error(Program program) throws InterruptedException {

@@ -95,6 +95,15 @@ class ControlTest {
   }
 
   @Test
+  void anUndrainThatCannotBeStoredAdvisesNoDrain() throws IOException {
+    start("a").post(plan(""));
+    Files.createDirectories(root.resolve("state/drain-a/not-empty"));
+    assertThat(send(ControlRequest.UNDRAIN).error())
+        .contains("stays drained")
+        .doesNotContain("drain: true");
+  }
+
+  @Test
   void theRepliesKeepTheirBytes() throws IOException {
     start("a");
     assertThat(exchange("identify\n"))

@@ -7,6 +7,7 @@ import dev.starling.speaker.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,10 +29,7 @@ class LargeStatusIT {
 
   @Test
   void readersOfTheStatusDoNotFillTheHeap() throws IOException, InterruptedException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = freePort();
     Process speaker = start(port);
     try (HttpClient client = HttpClient.newHttpClient()) {
       var status =
@@ -66,6 +64,51 @@ class LargeStatusIT {
     }
   }
 
+  @Test
+  void theServerClosesItsPortWhileNoDescriptorIsFree() throws IOException, InterruptedException {
+    int port = freePort();
+    Process speaker = start(port);
+    try {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> log().contains("of settling") && listens(port));
+      limitDescriptors(speaker, 3);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> log().contains("until file descriptors are free"));
+      await().until(() -> !listens(port));
+      limitDescriptors(speaker, 1_024);
+      await().atMost(Duration.ofMinutes(1)).until(() -> listens(port));
+    } finally {
+      speaker.destroyForcibly().waitFor();
+    }
+  }
+
+  private String log() throws IOException {
+    return Files.readString(folder.resolve("log"));
+  }
+
+  private static void limitDescriptors(Process process, int count)
+      throws IOException, InterruptedException {
+    var prlimit =
+        new ProcessBuilder("prlimit", "--pid=" + process.pid(), "--nofile=" + count + ":");
+    assertThat(prlimit.start().waitFor()).isZero();
+  }
+
+  private static boolean listens(int port) {
+    try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return free.getLocalPort();
+    }
+  }
+
   private Process start(int port) throws IOException {
     var ips =
         IntStream.range(0, Settings.MAX_IPS).mapToObj(i -> "10.1." + i / 250 + "." + (1 + i % 250));
@@ -77,7 +120,7 @@ class LargeStatusIT {
         http: {port: %1$s}
         oneNodeCluster: true
         keyFile: key
-        services: [{name: many, interfaces: [lo], ips: %2$s}]
+        services: [{name: many, interfaces: [lo], address: none, ips: %2$s}]
         """
             .formatted(port, ips.toList());
     Files.writeString(folder.resolve("key"), "TqC3l5wJ9sYvVd0mX2kHfQ8uGb7nZrPa-EoLtIy4_c6\n");

@@ -151,7 +151,7 @@ final class Parts {
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
         // plan.
         quorums,
-        new GraceProbes(restarts, local.members(), table),
+        new GraceProbes(restarts, local, table),
         restarts,
         ownership,
         new InputLog(step, local.members(), table),

@@ -3,14 +3,17 @@ package dev.starling.speaker.core.restart;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.cluster.LocalNode;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
 import dev.starling.speaker.core.node.InGrace;
 import dev.starling.speaker.core.ownership.IpRanking;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.probe.PeerPort;
+import dev.starling.speaker.core.probe.ProbePlan;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
@@ -29,25 +32,34 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the grace of a Kubernetes node whose Pods or proxy rules have gone with its speaker.
+ * Ends the grace of a node whose applications, Pods or proxy rules have gone with its speaker.
  *
  * <p>The member that has probed the node before goes on with the same probes, so a policy that
  * refuses them proves nothing. The proof is that the node's kernel answers, all ports that it has
  * passed are silent, and one of those Services works through this node. The member then names the
  * absent speaker in its description, and its peers end the grace too.
+ *
+ * <p>A host must refuse the SYNs, and another member must be able to serve. A host that owns a
+ * service with {@code onClaim} keeps its grace, because a probe must not promote a database.
  */
 public final class GraceProbes implements Part, FieldSource {
   private static final int PORTS_MAX = 8;
   private static final long VALID_MILLIS = 60_000;
   private static final long PAUSE_MILLIS = 500;
 
-  /** These span three seconds, which outlasts a firewall's reload and a proxy's delay. */
+  /** The pause while a host serves, so that a usual restart stays below {@code ufw limit}. */
+  private static final long HOST_PAUSE_MILLIS = 2_000;
+
+  /**
+   * On Kubernetes these span three seconds, which outlasts a firewall's reload and a proxy's delay.
+   */
   private static final int SILENT_ROUNDS = 3;
 
   /** The edge gives up long before this. */
   private static final long LIMIT_MILLIS = 5_000;
 
   private final RestartGrace grace;
+  private final LocalNode local;
   private final MemberTable members;
   private final OwnerTable table;
   private final PeerField<List<MemberId>> peers =
@@ -62,9 +74,11 @@ public final class GraceProbes implements Part, FieldSource {
   private final Map<MemberId, Long> proven = new TreeMap<>();
 
   private boolean kubernetes;
+  private ProbePlan plan = ProbePlan.NONE;
+  private Set<String> withOnClaim = Set.of();
 
   /** The probes of one absent node. */
-  private static final class Check {
+  private final class Check {
     final List<PeerPort> ports;
 
     /** The MAC addresses that have answered ARP or NDP in the open round. */
@@ -83,23 +97,33 @@ public final class GraceProbes implements Part, FieldSource {
           round.answered().isEmpty()
               && round.silent().stream().anyMatch(it -> heard.contains(it.mac()));
       // A failed control proves nothing either way: it may have drawn a Pod of the absent node.
-      silentRounds = silent ? silentRounds + (round.servedHere() ? 1 : 0) : 0;
-      dueNanos = Instants.after(nowNanos, PAUSE_MILLIS);
+      boolean control =
+          kubernetes
+              ? round.servedHere()
+              : round.silent().stream().anyMatch(GraceProbes.this::hasSuccessor);
+      silentRounds = silent ? silentRounds + (control ? 1 : 0) : 0;
+      dueNanos =
+          Instants.after(
+              nowNanos, kubernetes || (silent && control) ? PAUSE_MILLIS : HOST_PAUSE_MILLIS);
     }
   }
 
-  public GraceProbes(RestartGrace grace, MemberTable members, OwnerTable table) {
+  public GraceProbes(RestartGrace grace, LocalNode local, OwnerTable table) {
     this.grace = grace;
-    this.members = members;
+    this.local = local;
+    members = local.members();
     this.table = table;
   }
 
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
     switch (event) {
-      // A host's firewall may count the SYNs, and its applications do not end with the speaker.
-      case Event.PlanChanged changed -> kubernetes = !changed.fromFile();
-      case Event.PeerProbed round when kubernetes -> {
+      case Event.PlanChanged changed -> {
+        kubernetes = !changed.fromFile();
+        plan = changed.probes();
+        withOnClaim = changed.linkPolicy().withOnClaim();
+      }
+      case Event.PeerProbed round -> {
         Check check = checks.get(round.peer());
         if (check != null) {
           check.record(round, nowNanos);
@@ -119,7 +143,7 @@ public final class GraceProbes implements Part, FieldSource {
     var ports = passed.computeIfAbsent(round.peer(), _ -> new LinkedHashMap<>());
     round.silent().forEach(ports::remove);
     round.answered().stream()
-        .filter(it -> shouldServe(members.nameOf(round.peer()), it))
+        .filter(it -> !kubernetes || shouldServe(members.nameOf(round.peer()), it))
         .forEach(it -> ports.putLast(it, nowNanos));
     while (ports.size() > PORTS_MAX) {
       ports.pollFirstEntry();
@@ -145,8 +169,13 @@ public final class GraceProbes implements Part, FieldSource {
   private void probe(InGrace absent, long nowNanos, StepEffects out) {
     MemberId member = absent.departure().member();
     Map<PeerPort, Long> before = passed.remove(member);
-    if (before != null) {
-      before.values().removeIf(it -> Instants.millisBetween(it, nowNanos) > VALID_MILLIS);
+    if (before != null && !mayBePrimary(absent.node())) {
+      if (kubernetes) {
+        before.values().removeIf(it -> Instants.millisBetween(it, nowNanos) > VALID_MILLIS);
+      } else {
+        // A host's ports take turns, and each may have passed minutes ago.
+        before.keySet().removeIf(it -> !plan.targets().containsKey(it.port()));
+      }
       checks.put(member, new Check(List.copyOf(before.keySet()), nowNanos));
     }
     Check check = checks.get(member);
@@ -168,6 +197,35 @@ public final class GraceProbes implements Part, FieldSource {
         out.send(new Effect.ProbePeer(member, ports));
       }
     }
+  }
+
+  private boolean mayBePrimary(String node) {
+    return !withOnClaim.isEmpty()
+        && table.rankings().values().stream()
+            .anyMatch(
+                it ->
+                    withOnClaim.contains(it.service().name())
+                        && node.equals(table.owners().get(it.ip())));
+  }
+
+  private boolean isCandidate(MemberId member) {
+    Description peer = members.descriptionOf(member);
+    return members.others().contains(member)
+        ? peer.settled() && !peer.draining()
+        : local.isCandidate();
+  }
+
+  private boolean hasSuccessor(PeerPort port) {
+    ServiceIp ip = port.port().ip();
+    IpRanking ranking = table.rankings().get(ip);
+    return ranking != null
+        && members.members().stream()
+            .filter(this::isCandidate)
+            .map(members::nameOf)
+            .filter(node -> ranking.service().eligibility().of(node) != null)
+            .anyMatch(
+                node ->
+                    !node.equals(table.owners().get(ip)) && table.standings().canServe(node, ip));
   }
 
   /*

@@ -2,6 +2,7 @@ package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.Problem;
 import dev.starling.membership.ProblemCode;
+import dev.starling.membership.ShellWords;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
@@ -122,7 +123,7 @@ final class ClusterVerdict {
           List.of(),
           outage,
           "Repair the application on any node. `starling why "
-              + down.getFirst()
+              + ShellWords.word(down.getFirst())
               + "` gives each node's reason.");
     }
   }
@@ -377,7 +378,9 @@ final class ClusterVerdict {
         nodes,
         "Starling cannot use " + objects + " as asked: " + group.reason() + ".",
         services
-            ? "Run `starling why " + group.first() + "` for the cause and the remedy."
+            ? "Run `starling why "
+                + ShellWords.word(group.first())
+                + "` for the cause and the remedy."
             : group.reason().equals("ipOfLink")
                 ? "Run `starling doctor` on the node whose link has the address."
                 : group.reason().equals("PREFER_NODE")

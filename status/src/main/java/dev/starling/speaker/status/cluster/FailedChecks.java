@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.ProblemCode;
+import dev.starling.membership.ShellWords;
 import dev.starling.speaker.core.ServicePlan;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,7 +46,8 @@ final class FailedChecks {
 
   private static void add(Findings findings, Check check, List<String> nodes, boolean everywhere) {
     String fails = "The health check " + check.name() + " of " + check.service() + " fails";
-    String why = "Run `starling why " + check.service() + "` for the check's error.";
+    String why =
+        "Run `starling why " + ShellWords.word(check.service()) + "` for the check's error.";
     findings.add(
         ProblemCode.CHECK_FAILING.word(),
         nodes,

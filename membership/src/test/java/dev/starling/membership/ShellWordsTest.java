@@ -1,4 +1,4 @@
-package dev.starling.speaker.config;
+package dev.starling.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.starling.speaker.config;
+package dev.starling.membership;
 
 import java.util.List;
 import java.util.StringJoiner;
