@@ -371,7 +371,7 @@ final class ModuleRulesTest {
           .that()
           .haveNameNotMatching(
               ".*\\.(ConfigReloader|ControlSocket|FirstKey|HealthMonitor|Invocation|Json"
-                  + "|Startup)")
+                  + "|Startup|Webhooks)")
           .should()
           .accessTargetWhere(
               JavaAccess.Predicates.target(nameMatching("reveal"))

@@ -36,7 +36,7 @@ public final class RedactedSettings {
   private static final Pattern WORD = Pattern.compile("[\\w./:-]*");
   private static final Pattern SHORT_NUMBER = Pattern.compile("[0-9.]{1,5} ?[a-z]{0,3}|true|false");
   private static final Pattern SYSTEM_PATH = Pattern.compile("/(etc|run|var|opt|srv|usr)/.*");
-  private static final Set<String> SECRET_FILES = Set.of("keyFile", "passwordFile");
+  private static final Set<String> SECRET_FILES = Set.of("keyFile", "passwordFile", "webhookFile");
   private static final Set<Kind> FREE_TEXT = Set.of(Kind.NAME, Kind.NAMES, Kind.TEXT);
 
   private final List<Fault> faults;

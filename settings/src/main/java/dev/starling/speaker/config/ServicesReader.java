@@ -41,7 +41,8 @@ final class ServicesReader {
           HealthSettings.ON_CLAIM,
           HealthSettings.ON_RELEASE,
           HealthSettings.TAKEOVER_DELAY,
-          HealthSettings.ON_STATE_CHANGE);
+          HealthSettings.ON_STATE_CHANGE,
+          HealthSettings.WEBHOOK_FILE);
 
   private record Ips(
       List<ServiceIp> all,

@@ -67,6 +67,7 @@ public final class ProgramAudit {
               }
             });
     warnings.addAll(ArgumentWarnings.about(config));
+    warnings.addAll(WebhookFile.warnings(config));
     return warnings;
   }
 

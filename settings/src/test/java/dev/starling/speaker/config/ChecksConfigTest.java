@@ -42,6 +42,7 @@ class ChecksConfigTest {
       onStateChange: [/etc/starling/report]
       promotes: true
       takeoverDelay: 5s
+      webhookFile: /etc/starling/webhook
       commandTimeout: 1m
       commandUser: postgres:adm
       """;
@@ -111,7 +112,18 @@ class ChecksConfigTest {
                 new Program(List.of("/etc/starling/demote"), "postgres:adm"),
                 new Program(List.of("/etc/starling/report"), "postgres:adm"),
                 null,
-                Duration.ofMinutes(1)));
+                Duration.ofMinutes(1),
+                "/etc/starling/webhook"));
+  }
+
+  @Test
+  void aUrlInThePlaceOfItsFileIsRefusedAndNotQuoted() {
+    String text = ServiceFiles.text(ServiceFiles.web("webhookFile: 'https://example.com/s3cr'"));
+    assertThat(ConfigFile.read(text, Surroundings.named("n1")).faults())
+        .singleElement()
+        .asString()
+        .contains("write the URL into a file")
+        .doesNotContain("s3cr");
   }
 
   @Test

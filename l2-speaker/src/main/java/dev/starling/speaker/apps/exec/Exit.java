@@ -18,6 +18,10 @@ public record Exit(Kind kind, PrivateText error, int code) {
     this(kind, PrivateText.plain(error));
   }
 
+  public boolean isFailure() {
+    return kind != Kind.SUCCESS && kind != Kind.WITHDRAWN;
+  }
+
   /** The ways to end. */
   public enum Kind {
     SUCCESS,

@@ -49,6 +49,8 @@ public final class HookRunner {
 
   private static final Logger LOG = LoggerFactory.getLogger(HookRunner.class);
   private static final String ON_STATE_CHANGE = ApplicationStatus.ON_STATE_CHANGE;
+  private static final String WEBHOOK = ApplicationStatus.WEBHOOK;
+  private static final long WEBHOOK_STOP_NANOS = 3_000_000_000L;
   private static final long KILL_NANOS = 300_000_000;
 
   private final String node;
@@ -56,6 +58,7 @@ public final class HookRunner {
   private final ReportedStates states;
   private final BiFunction<Invocation, BooleanSupplier, Exit> executor;
   private final CommandScheduler<Hooks> scheduler;
+  private final Webhooks webhooks = new Webhooks(this::posted);
 
   /** By service and command. */
   private final SortedMap<String, SortedMap<String, HookStatus>> status = new TreeMap<>();
@@ -123,7 +126,7 @@ public final class HookRunner {
               each.survivesRestart(),
               hooks.onClaim() != null,
               hooks.onRelease() != null,
-              hooks.onStateChange() != null,
+              hooks.reportsStates(),
               each.hasOwnerChecks(),
               each.takeover(),
               hooks));
@@ -170,7 +173,9 @@ public final class HookRunner {
     for (CommandScheduler.Service<Hooks> each : services) {
       list(HookStatus.unused(each.name(), Invocation.ON_CLAIM, now), each.hasOnClaim());
       list(HookStatus.unused(each.name(), Invocation.ON_RELEASE, now), each.hasOnRelease());
-      list(HookStatus.unused(each.name(), ON_STATE_CHANGE, now), each.hasOnStateChange());
+      Hooks hooks = each.commands();
+      list(HookStatus.unused(each.name(), ON_STATE_CHANGE, now), hooks.onStateChange() != null);
+      list(HookStatus.unused(each.name(), WEBHOOK, now), hooks.webhookFile() != null);
     }
     status.keySet().retainAll(scheduler.names());
     owed.configure(config);
@@ -244,7 +249,13 @@ public final class HookRunner {
    * Releases every IP and waits for the commands. After half of {@code limit} it kills each command
    * that holds up an {@code onRelease} or the report of the stop, and at the end all.
    */
-  public synchronized void stop(Duration limit) throws InterruptedException {
+  public void stop(Duration limit) throws InterruptedException {
+    long endNanos = System.nanoTime() + limit.toNanos();
+    stopCommands(limit);
+    webhooks.stop(Instants.earlier(endNanos, System.nanoTime() + WEBHOOK_STOP_NANOS));
+  }
+
+  private synchronized void stopCommands(Duration limit) throws InterruptedException {
     long start = System.nanoTime();
     stopped = true;
     scheduler.stop();
@@ -350,7 +361,10 @@ public final class HookRunner {
     StateChange change = report.change();
     var cause = new Transitions.Change(!change.owned().isEmpty(), change.reason(), change.peer());
     var run = new Transitions.Run(cause, report.service().ips(), change.owned());
-    Program program = Objects.requireNonNull(hooks.onStateChange());
+    if (hooks.webhookFile() != null && !report.repeated()) {
+      webhooks.post(hooks.webhookFile(), Webhooks.Message.of(node, name, run.ips(), change));
+    }
+    Program program = hooks.onStateChange();
     var invocation =
         new Invocation(
             node, name, ON_STATE_CHANGE, program, hooks.timeout(), run, change.to(), change);
@@ -359,14 +373,28 @@ public final class HookRunner {
           if (change.to() == HostState.OWNER) {
             beforeClaim.run();
           }
-          Exit exit = executor.apply(invocation, this::isReporting);
+          Exit exit =
+              program == null
+                  ? new Exit(Exit.Kind.SUCCESS, "")
+                  : executor.apply(invocation, this::isReporting);
           // The next speaker repeats a report that a restart has killed.
           if (exit.kind() != Exit.Kind.WITHDRAWN) {
             states.put(name, change.to());
           }
-          ended(invocation, exit, () -> scheduler.ended(report));
+          ended(
+              invocation,
+              exit,
+              exit.isFailure()
+                  ? () -> scheduler.failed(report, System.nanoTime())
+                  : () -> scheduler.ended(report));
         };
     reporting.put(launch(invocation, task), report);
+  }
+
+  private synchronized void posted(Webhooks.Message message, Exit exit) {
+    long now = System.nanoTime();
+    statusOf(message.service())
+        .computeIfPresent(WEBHOOK, (_, it) -> it.started(message.reason(), now).ended(exit, now));
   }
 
   private synchronized boolean isReporting() {

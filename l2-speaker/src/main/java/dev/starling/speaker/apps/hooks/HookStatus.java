@@ -23,6 +23,9 @@ public record HookStatus(
     long successes,
     long failures) {
 
+  /** A lost report leaves nothing to repair, and the next change may be months away. */
+  private static final long REPORT_WARNING_NANOS = 600_000_000_000L;
+
   static HookStatus unused(String service, String command, long nowNanos) {
     return new HookStatus(service, command, false, "", nowNanos, null, 0, 0);
   }
@@ -46,6 +49,7 @@ public record HookStatus(
   }
 
   ApplicationStatus.Command report(long nowNanos) {
+    boolean isReport = ApplicationStatus.REPORTS.contains(command);
     String result = last == null ? "not-run" : hasFailed() ? "failed" : "succeeded";
     return new ApplicationStatus.Command(
         service,
@@ -56,7 +60,7 @@ public record HookStatus(
         reason,
         successes,
         failures,
-        hasFailed(),
+        hasFailed() && !(isReport && nowNanos - sinceNanos >= REPORT_WARNING_NANOS),
         last == null ? PrivateText.NONE : last.error());
   }
 }

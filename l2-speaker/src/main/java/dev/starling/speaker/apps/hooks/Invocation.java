@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +24,14 @@ import org.slf4j.event.Level;
 /**
  * One run of a service's command: its environment, and its line in the log.
  *
+ * @param program null for a change of state that only a webhook gets
  * @param change null except for {@code onStateChange}
  */
 record Invocation(
     String node,
     String service,
     String command,
-    Program program,
+    @Nullable Program program,
     Duration timeout,
     Transitions.Run run,
     HostState state,
@@ -72,7 +74,13 @@ record Invocation(
   private Exit launch(BooleanSupplier wanted) throws InterruptedException {
     Shortage shortage = null;
     while (true) {
-      Exit exit = Launcher.run(program, environment(), timeout, Launcher.Leftovers.KEEP, wanted);
+      Exit exit =
+          Launcher.run(
+              Objects.requireNonNull(program),
+              environment(),
+              timeout,
+              Launcher.Leftovers.KEEP,
+              wanted);
       if (exit.kind() != Exit.Kind.STARVED) {
         return exit;
       }

@@ -90,7 +90,7 @@ public final class Metrics {
   static final Metric COMMAND_FAILED =
       TABLE.gauge(
           "starling_command_failed",
-          "1 if the last run of the command failed.",
+          "1 if the last run of the command failed; for a report, for 10 minutes.",
           "service",
           "command");
   static final Metric COMMAND_RUNS =

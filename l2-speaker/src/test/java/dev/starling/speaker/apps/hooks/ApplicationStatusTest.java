@@ -13,6 +13,18 @@ class ApplicationStatusTest {
       HookStatus.unused("db", "onRelease", 0).ended(new Exit(Exit.Kind.ABORTED, "killed"), 5);
 
   @Test
+  void theWarningOfAFailedReportEnds() {
+    HookStatus report =
+        HookStatus.unused("db", "onStateChange", 0).ended(new Exit(Exit.Kind.ABORTED, "killed"), 0);
+    long minute = 60_000_000_000L;
+    var recent = new ApplicationStatus(List.of(), List.of(report.report(9 * minute)));
+    var old = new ApplicationStatus(List.of(), List.of(report.report(10 * minute)));
+    assertThat(recent.failedCommands()).hasSize(1);
+    assertThat(old.failedCommands()).isEmpty();
+    assertThat(failed.report(1_000 * minute).failed()).as("onRelease").isTrue();
+  }
+
+  @Test
   void aFailedCommandIsAWarningUntilALaterOneOfTheServiceRuns() {
     assertThat(
             new ApplicationStatus(List.of(), List.of(claim.report(20), failed.report(20)))

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code onStateChange} as a real process, also with the examples of the manual. */
 @Tag("timed")
@@ -68,30 +70,61 @@ class StateCommandTest {
   }
 
   @Test
-  void theManualsExampleCallsAWebhookAgainAfterAnError() throws IOException {
+  void theManualsWebhookGetsEachChangeInOrderAlsoAfterAnError()
+      throws IOException, InterruptedException {
     List<String> requests = new CopyOnWriteArrayList<>();
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
-        "/hook",
+        "/s3cr",
         exchange -> {
-          String type = exchange.getRequestHeaders().getFirst("Content-Type");
+          var headers = exchange.getRequestHeaders();
           byte[] body = exchange.getRequestBody().readAllBytes();
-          requests.add(type + " " + Json.read(body, Message.class).text());
+          boolean good =
+              "application/json".equals(headers.getFirst("Content-Type"))
+                  && "Basic bWU6cEBzcw==".equals(headers.getFirst("Authorization"));
+          requests.add(good ? Json.read(body, Message.class).text() : "wrong headers");
           exchange.sendResponseHeaders(requests.size() == 1 ? 503 : 204, -1);
           exchange.close();
         });
     server.start();
     try {
-      String url = "http://127.0.0.1:" + server.getAddress().getPort();
-      elect(example("https://chat.example.com", url), "n1");
-      awaitSuccesses(1);
+      String url = "http://me:p%40ss@127.0.0.1:" + server.getAddress().getPort() + "/s3cr\n";
+      Path file = Files.writeString(folder.resolve("webhook"), url);
+      SpeakerSettings config = example("/etc/starling/webhook", file.toString());
+      elect(config, "n1");
+      await().atMost(LIMIT).until(() -> !requests.isEmpty());
+      elect(config, "n2");
+      awaitSuccesses(2);
+      assertThat(new ApplicationStatus(List.of(), runner.status()).failedCommands()).isEmpty();
+      runner.stop(LIMIT);
       assertThat(requests)
-          .hasSize(2)
-          .containsOnly("application/json web on n1: stopped -> owner (start)");
-      runner.expectRestart();
+          .containsExactly(
+              "web on n1: stopped -> owner (start)",
+              "web on n1: stopped -> owner (start)",
+              "web on n1: owner -> standby (moved)",
+              "web on n1: standby -> stopped (stop)");
     } finally {
       server.stop(0);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://127.0.0.1:1/s3cr,     cannot connect",
+    "http://127.0.0.1:99999/s3cr, must have one line",
+    "s3cr,                        must have one line",
+    "http://127.0.0.1:1/ s3cr,    must have one line"
+  })
+  void aWebhookThatFailsIsAWarningWithoutItsUrlAndDelaysNoCommand(String url, String error)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("webhook"), url);
+    elect(config(web("onStateChange: [/bin/true], webhookFile: " + file)), "n1");
+    await().atMost(LIMIT).until(() -> runner.status().getLast().failed());
+    await().atMost(LIMIT).until(() -> runner.status().getFirst().successes() == 1);
+    assertThat(runner.status().getLast().error().reveal()).contains(error).doesNotContain("s3cr");
+    assertThat(new ApplicationStatus(List.of(), runner.status()).failedCommands())
+        .singleElement()
+        .matches(problem -> problem.message().contains("webhook of web failed"));
   }
 
   @Test

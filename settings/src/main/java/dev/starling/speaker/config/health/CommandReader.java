@@ -34,7 +34,7 @@ public final class CommandReader {
           "onClaim, onRelease, onStateChange or routeCommand",
           HealthSettings.COMMAND_TIMEOUT,
           HealthSettings.COMMAND_USER);
-      return new Hooks(null, null, null, null, TIMEOUT);
+      return new Hooks(null, null, null, null, TIMEOUT, webhookFile(fields));
     }
     String user = user(fields.get(HealthSettings.COMMAND_USER));
     return new Hooks(
@@ -42,7 +42,19 @@ public final class CommandReader {
         program(fields, HealthSettings.ON_RELEASE, user),
         program(fields, HealthSettings.ON_STATE_CHANGE, user),
         program(fields, HealthSettings.ROUTE_COMMAND, user),
-        fields.duration(HealthSettings.COMMAND_TIMEOUT));
+        fields.duration(HealthSettings.COMMAND_TIMEOUT),
+        webhookFile(fields));
+  }
+
+  private static @Nullable String webhookFile(Section fields) {
+    Value value = fields.get(HealthSettings.WEBHOOK_FILE);
+    String file = value.text("a path");
+    if (file != null && !file.startsWith("/")) {
+      // The value may be the secret URL itself, so the fault does not quote it.
+      value.fault("is no absolute path", "write the URL into a file, and give that file's path");
+      return null;
+    }
+    return file;
   }
 
   static @Nullable String user(Value value) {

@@ -156,6 +156,11 @@ public final class HealthSettings {
               "Command that [reports each"
                   + " change](../guides/commands.md#report-each-change-of-state) between `owner`,"
                   + " `standby`, `faulty` and `stopped`.");
+  public static final Setting WEBHOOK_FILE =
+      ROWS.row("webhookFile", Kind.TEXT, 1, PATH_MAX)
+          .doc(
+              "Absolute path of a file with the URL of a"
+                  + " [webhook](../guides/commands.md#call-a-webhook), which gets each change of state.");
   public static final Setting ROUTE_COMMAND =
       ROWS.row("routeCommand", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc(

@@ -102,8 +102,12 @@ public final class CommandScheduler<T> {
   /** A command to start now. The caller reports its end. */
   public record Start<T>(Service<T> service, Transitions.Run run, HostState state) {}
 
-  /** An {@code onStateChange} to start now. The caller reports its end. */
-  public record Report<T>(Service<T> service, StateChange change) {}
+  /**
+   * An {@code onStateChange} to start now. The caller reports its end.
+   *
+   * @param repeated whether the command has failed for this change before
+   */
+  public record Report<T>(Service<T> service, StateChange change, boolean repeated) {}
 
   private final class Entry {
     final ServiceTracker tracker = new ServiceTracker(node);
@@ -315,6 +319,17 @@ public final class CommandScheduler<T> {
     reporting.values().remove(report);
   }
 
+  /** Like {@link #ended(Report)}, for a command that has failed and may be repeated. */
+  public void failed(Report<T> report, long nowNanos) {
+    reporting.forEach(
+        (states, each) -> {
+          if (each.equals(report)) {
+            states.failed(report.change, nowNanos);
+          }
+        });
+    ended(report);
+  }
+
   /** Returns the {@code onStateChange} commands to start. Call it after each {@link #update}. */
   public List<Report<T>> reports(long nowNanos) {
     List<Report<T>> reports = new ArrayList<>();
@@ -329,8 +344,10 @@ public final class CommandScheduler<T> {
       observeState(entry, states, nowNanos);
       if (!reporting.containsKey(states) && reporting.size() < RUNNING_MAX) {
         StateChange change = states.poll(nowNanos);
+        boolean repeated = change == null && !stopping;
+        change = repeated ? states.pollRetry(nowNanos) : change;
         if (change != null) {
-          reports.add(new Report<>(entry.service, change));
+          reports.add(new Report<>(entry.service, change, repeated));
           reporting.put(states, reports.getLast());
         }
       }

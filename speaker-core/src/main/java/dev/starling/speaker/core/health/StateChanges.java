@@ -2,6 +2,7 @@ package dev.starling.speaker.core.health;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.time.Instants;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,10 @@ final class StateChanges {
 
   /** The time between two reports of a standby after a burst. */
   static final long PACE_NANOS = 10_000_000_000L;
+
+  /** The pause before each repeat of a command that has failed. */
+  private static final List<Duration> RETRY_PAUSES =
+      List.of(Duration.ofSeconds(10), Duration.ofSeconds(60));
 
   /** How long a change must last if the host may be about to take its IPs back. */
   private static final long HOLD_NANOS = 2_000_000_000L;
@@ -52,6 +57,12 @@ final class StateChanges {
   /** When a whole burst is available again. */
   private long restedNanos = Instants.NEVER;
 
+  /** The latest change, while its command has failed and will be repeated. */
+  private @Nullable StateChange retry;
+
+  private long retryNanos;
+  private int retries;
+
   /** Starts from the state that the previous speaker has reported last. */
   StateChanges(HostState reported) {
     state = reported;
@@ -60,6 +71,7 @@ final class StateChanges {
   /** Takes a claim or a release. If it has a command, that supersedes the waiting changes. */
   void ownershipChanged(Transitions.Change change, boolean hasCommand) {
     cause = change;
+    retry = hasCommand ? null : retry;
     if (hasCommand) {
       waiting.replaceAll(StateChange::asHandled);
     }
@@ -192,10 +204,30 @@ final class StateChanges {
       }
     }
     restedNanos = nowNanos + Math.min(debtNanos + PACE_NANOS, BURST * PACE_NANOS);
+    retries = 0;
     return waiting.removeFirst();
   }
 
+  /** Takes a failed command. Only the latest change is repeated, since a later one outdates it. */
+  void failed(StateChange change, long nowNanos) {
+    if (waiting.isEmpty()
+        && cause == null
+        && state != HostState.STOPPED
+        && retries < RETRY_PAUSES.size()) {
+      retry = change;
+      retryNanos = nowNanos + RETRY_PAUSES.get(retries++).toNanos();
+    }
+  }
+
+  /** Takes the change whose command is due to be repeated, or null. */
+  @Nullable StateChange pollRetry(long nowNanos) {
+    StateChange due = Instants.hasCome(retryNanos, nowNanos) ? retry : null;
+    retry = due == null ? retry : null;
+    return due;
+  }
+
   private void add(StateChange change) {
+    retry = null;
     waiting.add(change);
     mergeDownTo(BURST);
   }

@@ -33,6 +33,7 @@ class StateChangesTest {
   private boolean healthy = true;
   private boolean tested = true;
   private boolean reportsHang;
+  private boolean reportsFail;
   private boolean commandsHang;
   private String owner = "b";
   private Set<ServiceIp> draining = Set.of();
@@ -56,6 +57,32 @@ class StateChangesTest {
     assertThat(pass(1)).containsExactly("owner faulty unhealthy");
     scheduler.stop();
     assertThat(pass(1)).containsExactly("faulty stopped stop");
+  }
+
+  @Test
+  void aFailedReportIsRepeatedTwice() {
+    reportsFail = true;
+    configure("web", false);
+    assertThat(pass(9)).containsExactly("stopped standby start");
+    assertThat(pass(60)).containsExactly("stopped standby start");
+    assertThat(pass(5)).containsExactly("stopped standby start");
+    assertThat(pass(600)).isEmpty();
+
+    owner = "a";
+    assertThat(pass(1)).containsExactly("standby owner moved");
+    reportsFail = false;
+    assertThat(pass(600)).containsExactly("standby owner moved");
+  }
+
+  @Test
+  void aFailedReportIsNotRepeatedAfterALaterChangeOrInAStop() {
+    reportsFail = true;
+    configure("web", true);
+    assertThat(pass(5)).containsExactly("BACKUP", "stopped standby start handled");
+    owner = "a";
+    assertThat(pass(9)).containsExactly("MASTER", "standby owner moved handled");
+    scheduler.expectStop();
+    assertThat(pass(100)).isEmpty();
   }
 
   @Test
@@ -329,13 +356,15 @@ class StateChangesTest {
 
   private void report(Report<String> report) {
     StateChange change = report.change();
-    assertThat(change.from()).isEqualTo(stored);
+    assertThat(report.repeated() ? change.to() : change.from()).isEqualTo(stored);
     stored = change.to();
     runs.add(
         String.join(" ", change.from().word(), change.to().word(), change.reason())
             + (change.handled() ? " handled" : ""));
     if (reportsHang) {
       slowReports.add(report);
+    } else if (reportsFail) {
+      scheduler.failed(report, nowNanos);
     } else {
       scheduler.ended(report);
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public record ApplicationStatus(
     @Json.OmitEmpty List<Check> checks, @Json.OmitEmpty List<Command> commands) {
 
-  /** The one command that is repeated, and has problems of its own. */
+  /** The command that has problems of its own. */
   public static final String ROUTE_COMMAND = "routeCommand";
 
   /** The command that reports each change of state. */
@@ -25,6 +25,11 @@ public record ApplicationStatus(
   public static final String PRIMARY = "primary";
 
   public static final String REPLICA = "replica";
+  /** The built-in webhook, which the status lists as a command. */
+  public static final String WEBHOOK = "webhook";
+
+  /** The commands that only report, and give the application no role. */
+  public static final List<String> REPORTS = List.of(ON_STATE_CHANGE, WEBHOOK);
 
   /** The status of a speaker that has neither. */
   public static final ApplicationStatus NONE = new ApplicationStatus(List.of(), List.of());
@@ -52,21 +57,21 @@ public record ApplicationStatus(
     Map<String, Command> latest = new TreeMap<>();
     commands.stream()
         .filter(each -> !each.state().equals("not-run") && !each.command().equals(ROUTE_COMMAND))
-        .filter(each -> !each.command().equals(ON_STATE_CHANGE))
+        .filter(each -> !REPORTS.contains(each.command()))
         .forEach(
             each ->
                 latest.merge(
                     each.service(), each, (a, b) -> b.sinceNanos() - a.sinceNanos() > 0 ? b : a));
     return Stream.concat(
             latest.values().stream(),
-            commands.stream().filter(each -> each.command().equals(ON_STATE_CHANGE)))
+            commands.stream().filter(each -> REPORTS.contains(each.command()) && each.failed()))
         .filter(each -> each.state().equals("failed"))
         .map(ApplicationStatus::failure)
         .toList();
   }
 
   private static Problem failure(Command failed) {
-    boolean report = failed.command().equals(ON_STATE_CHANGE);
+    boolean report = REPORTS.contains(failed.command());
     return ProblemCode.COMMAND_FAILED.of(
         "The command %s of %s failed, so %s."
             .formatted(
@@ -77,8 +82,7 @@ public record ApplicationStatus(
                     : "the application may be in the wrong role"),
         "`starling status` on that node shows the error. Correct it; "
             + (report
-                ? "the next change runs the command again, and a restart of the speaker clears"
-                    + " this warning."
+                ? "the speaker retries, and this warning ends 10 minutes after the last failure."
                 : "a restart of the speaker runs the command again."));
   }
 
@@ -118,7 +122,7 @@ public record ApplicationStatus(
    *
    * @param state not-run, running, succeeded or failed
    * @param reason why the last run started
-   * @param failed whether the last finished run failed
+   * @param failed whether the last finished run failed; for a report only for ten minutes
    */
   public record Command(
       String service,
