@@ -18,6 +18,10 @@ theme:
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
       toggle: {icon: lucide/moon, name: Switch to light mode}
+plugins:
+  - search:
+      # The default, and the prefix of the alerts, so that ServiceDown finds StarlingServiceDown.
+      separator: '[\s\-_,:!=\[\]()\\"`/]+|\.(?!\d)|(?<=Starling)(?=[A-Z])'
 extra_css: [site.css]
 markdown_extensions:
   - tables

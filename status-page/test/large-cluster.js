@@ -47,10 +47,27 @@ function failover(cause, from, to, agoMillis, times) {
   return { id: `${to}/${agoMillis}`, cause, from, to, agoMillis, phases, ...moved };
 }
 
+/**
+ * @param {string} cause
+ * @param {number} agoMillis
+ * @param {ReturnType<typeof failover>[]} records
+ */
+function event(cause, agoMillis, records) {
+  const moved = { ipCount: 2 * records.length, to: [...new Set(records.map(({ to }) => to))] };
+  const failovers = records.map(({ id }) => id);
+  const services = ["shop/web-1", "shop/web-2", "shop/web-3"];
+  return { id: `${agoMillis}`, cause, node: DOWN, agoMillis, services, failovers, ...moved };
+}
+
 export function largeCluster() {
   const death = { lastHeard: 0, suspected: 203, view: 219, claimed: 224, firstFrame: 231 };
   const move = { claimed: 0, firstFrame: 4.2 };
   const others = NAMES.filter((name) => name !== DOWN);
+  const died = others.map((to, index) => failover("DEATH", DOWN, to, 64_000 + index, death));
+  const returned = others.map((from, index) => failover("RETURN", from, DOWN, 9e5 + index, move));
+  const diedEarlier = [
+    failover("DEATH", DOWN, "worker-3", 4e6, { ...death, suspected: 51, view: 40 }),
+  ];
   const finding = { level: "warning", nodeCount: 1, remedy: "Run `starling doctor` there." };
   const findings = [
     { ...finding, cause: "down", nodes: [DOWN], message: `${DOWN} is down.` },
@@ -72,14 +89,17 @@ export function largeCluster() {
       key: "3fa9c1d2",
       lastHeardMillis: name === DOWN ? 64_000 : 20,
       owned: name === DOWN ? 0 : 202,
+      awaitsFailback: name === AILING,
       usableLinks: ["eth0"],
       reports: name !== OLD,
       report: name === DOWN || name === OLD ? null : report(name),
     })),
-    failovers: [
-      ...others.map((to, index) => failover("DEATH", DOWN, to, 64_000 + index, death)),
-      ...others.map((from, index) => failover("RETURN", from, DOWN, 900_000 + index, move)),
-      failover("DEATH", DOWN, "worker-3", 4e6, { ...death, suspected: 51, view: 40 }),
+    failovers: [...died, ...returned, ...diedEarlier],
+    events: [
+      event("DEATH", 64_000, died),
+      event("RETURN", 900_000, returned),
+      event("UNHEALTHY", 2e6, []),
+      event("DEATH", 4e6, diedEarlier),
     ],
     pools: [
       { name: "public", assignedIPv4: 250, availableIPv4: 4, assignedIPv6: 0, availableIPv6: 0 },

@@ -75,18 +75,28 @@ test("the shares of a balanced IP show at the IP and at its nodes", async () => 
   await sees(page, ROWS, "balanced, but served alone");
 });
 
-test("the records of one event share a row", async () => {
+test("each event has one row, also one that has moved nothing", async () => {
   const events = await page.locator("#failovers .disclosure").allTextContents();
   assert.deepEqual(
     events,
-    ["failed", "came into service", "failed"].map((what) => `worker-42 ${what}`),
+    ["failed", "came into service", "failed a check", "failed"].map((what) => `worker-42 ${what}`),
   );
-  await sees(page, "#failovers tbody", /198 IPs to .* and 97 more.*231 ms/);
+  await sees(page, "#failovers tbody", /web-2 and others198 IPs to .* and 97 more.*231 ms/);
+  await sees(page, "#failovers tbody", /failed a check.*no other node was fitter/);
+  await sees(page, "#nodes tbody", /worker-7.*waits for its failback/);
   const phases = await page.locator(".phases").first().getAttribute("aria-label");
   assert.equal(
     phases,
     "Detection 203 ms, New membership 16 ms, Election 5.0 ms, Announcement 7.0 ms",
   );
+});
+
+test("a node that has just started is settling, whatever its release", async () => {
+  const node = state.cluster.nodes.find(({ reports }) => !reports);
+  assert.ok(node);
+  node.state = "SETTLING";
+  await sees(page, "#nodes tbody", /worker-77.*it is settling/);
+  node.state = "ACTIVE";
 });
 
 test("markup in a name stays text", async () => {

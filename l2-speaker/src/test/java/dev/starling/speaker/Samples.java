@@ -26,6 +26,7 @@ public final class Samples {
           "n1-7",
           List.of("10.0.0.80", "2001:db8::80"),
           2,
+          List.of("web"),
           1_000_000_000L,
           1_203_100_000L,
           1_207_900_000L,
@@ -35,7 +36,18 @@ public final class Samples {
   /** A drain, of which only the claim and the frame are known. */
   public static final FlightRecord DRAIN =
       new FlightRecord(
-          Cause.DRAIN, "n3", "n1", "n1-6", List.of("10.0.0.81"), 1, 0, 0, 0, -500L, 999_500L);
+          Cause.DRAIN,
+          "n3",
+          "n1",
+          "n1-6",
+          List.of("10.0.0.81"),
+          1,
+          List.of("web"),
+          0,
+          0,
+          0,
+          -500L,
+          999_500L);
 
   /** Returns a grace of n2 that ends 20 s after the status, with an IP that n1 answers for. */
   public static Grace grace(String text) {
@@ -57,6 +69,7 @@ public final class Samples {
           new Note.Claimed("10.0.0.80", "web", Cause.DEATH, "n2"),
           new Note.Released("10.0.0.81", "mail", "RETURN", "n3"),
           new Note.Failover(FLIGHT),
+          new Note.FailedInPlace(List.of("web"), 2),
           new Note.PermitChanged(false, 60_000),
           new Note.PermitChanged(true, 350),
           new Note.LinkChanged("eth0", "carrier lost", false),

@@ -183,7 +183,10 @@ public final class MemberCheck {
     } else if (topic == Topic.PEER_KEY) {
       key(name, node.key());
     } else if (report == null) {
-      results.skip(topic, node.reports() ? "No report yet" : "Too old to report", name);
+      results.skip(
+          topic,
+          node.reports() || node.state().equals("SETTLING") ? "No report yet" : "Too old to report",
+          name);
     } else if (topic == Topic.SETTINGS) {
       settings(name, values(node));
     } else if (report.clockOffsetMillis() != null) {

@@ -112,7 +112,7 @@ record StatusWiring(
         new ProbeCheckRoute(
             () -> loop.diagnosis().probes(), probeServices, overview::invalidate, peers);
     peers.register(ProbeCheckRoute.KIND, _ -> probes.answerPeer());
-    overview.start(membership::send);
+    overview.start(settings.get().node(), membership::send);
     var kubernetes = settings.get().kubernetes();
     if (kubernetes != null && kubernetes.events()) {
       Supplier<SpeakerStatus> status = () -> loop.status(PATIENCE);

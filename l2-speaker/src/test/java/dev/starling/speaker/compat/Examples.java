@@ -28,6 +28,7 @@ final class Examples {
           "n1-7",
           List.of(IP),
           1,
+          List.of("web"),
           1_000_000,
           2_000_000,
           3_000_000,

@@ -112,7 +112,7 @@ final class TroubledCluster implements AutoCloseable {
             status(Samples.status(), kubernetes).build(), bgp, kubernetes ? SERVICES : List.of());
     why = new WhyRoute(() -> state, this::answers);
     var overview = new Overview(N1, _ -> election, _ -> status, report, peers);
-    overview.start(this::mirror);
+    overview.start("n1", this::mirror);
 
     peers.onNote(new Note.Failover(Samples.FLIGHT));
     Map<String, Route> routes = new HashMap<>(overview.routes());

@@ -12,6 +12,7 @@ import java.util.List;
  * @param epoch the view in which they were claimed
  * @param ips the first ten of the IPs, as text
  * @param ipCount how many IPs moved here in this step
+ * @param services the first ten of their services
  * @param lastHeardNanos when this speaker last heard {@code from}
  * @param suspectedNanos when enough observers had reported {@code from}
  * @param viewNanos when the view without that node was installed
@@ -25,11 +26,29 @@ public record FlightRecord(
     String epoch,
     List<String> ips,
     int ipCount,
+    List<String> services,
     long lastHeardNanos,
     long suspectedNanos,
     long viewNanos,
     long claimedNanos,
     long firstFrameNanos) {
+  /** Returns this record with the time of its first frame. */
+  public FlightRecord announcedAt(long nanos) {
+    return new FlightRecord(
+        cause,
+        from,
+        to,
+        epoch,
+        ips,
+        ipCount,
+        services,
+        lastHeardNanos,
+        suspectedNanos,
+        viewNanos,
+        claimedNanos,
+        nanos);
+  }
+
   /** Why IPs left their owner. */
   public enum Cause {
     /** The owner left the view without a drain. */
@@ -45,6 +64,8 @@ public record FlightRecord(
     /** The configured services changed. */
     CONFIGURATION,
     /** A health check fails on the owner. */
-    UNHEALTHY
+    UNHEALTHY,
+    /** The owner has been failing a check, and this node passes it again. */
+    RECOVERY
   }
 }

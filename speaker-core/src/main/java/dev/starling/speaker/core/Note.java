@@ -36,6 +36,9 @@ public sealed interface Note {
   /** The first announcements of one step's claims have been sent. */
   record Failover(FlightRecord flight) implements Note {}
 
+  /** This node keeps {@code ips} IPs although it has begun to fail, since no peer is fitter. */
+  record FailedInPlace(List<String> services, int ips) implements Note {}
+
   /** The lease was lost or regained. */
   record PermitChanged(boolean held, long lastedMillis) implements Note {}
 

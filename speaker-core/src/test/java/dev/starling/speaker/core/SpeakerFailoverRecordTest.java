@@ -49,6 +49,21 @@ class SpeakerFailoverRecordTest {
   }
 
   @Test
+  void aStallBetweenAClaimAndItsFirstFrameLosesNoRecord() {
+    install(view(2, "a", "b"));
+    hand.step(new Event.PermitChanged(false));
+    hand.runMillis(17);
+    hand.step(new Event.PermitChanged(true));
+    install(view(2, "a", "b"));
+    assertThat(hand.answered()).containsExactly(OF_C);
+    hand.step(new Event.Announced());
+
+    assertThat(failovers())
+        .extracting(it -> it.cause() + " " + it.from() + " " + it.services())
+        .containsExactly("DEATH c [web]");
+  }
+
+  @Test
   void aWithdrawnSuspicionIsNotTheStartOfALaterFailover() {
     hand.step(new Event.Suspected(member("b"), hand.nowNanos - 200 * MILLI_NANOS, true));
     hand.step(new Event.Unsuspected(member("b")));

@@ -172,6 +172,7 @@ class SpeakerTest {
             view(2, "a", "c").id().toString(),
             List.of(THEIRS.text()),
             1,
+            List.of("web"),
             start,
             start + 203 * MILLI_NANOS,
             start + 208 * MILLI_NANOS,

@@ -67,6 +67,33 @@ class PlacementStatusSimTest {
   }
 
   @Test
+  void anIpStaysWithTheLastNodeThatFailsAndARecoveryIsTheCauseOfItsNextMove() {
+    var three = new PlacedCluster(1, 3, 3);
+    three.cluster.fromFiles = true;
+    three.failback = Duration.ZERO;
+    three.together = true;
+    Collections.fill(three.prefer, List.of("n1", "n2", "n3"));
+    three.startAll();
+    for (int index = 0; index < 3; index++) {
+      three.setHealth(index, ServiceHealth.DEMOTED);
+      three.cluster.runMillis(10_000);
+    }
+    assertThat(three.agreedOwners().values()).containsOnly("n3");
+    three.setHealth(1, ServiceHealth.HEALTHY);
+    three.cluster.runMillis(10_000);
+    assertThat(three.agreedOwners().values()).containsOnly("n2");
+
+    assertThat(
+            three.cluster.nodes.stream()
+                .map(it -> it.speaker.status(Long.MAX_VALUE, three.cluster.nowNanos()).get())
+                .flatMap(it -> it.failovers().stream())
+                .filter(it -> !it.from().isEmpty())
+                .map(it -> it.cause() + " " + it.from() + " " + it.to())
+                .distinct())
+        .containsExactlyInAnyOrder("UNHEALTHY n1 n2", "UNHEALTHY n2 n3", "RECOVERY n3 n2");
+  }
+
+  @Test
   void aFailureDuringTheFailbackTimeStartsItAgain() {
     placed.startAll();
     change(0, ServiceHealth.DEMOTED);

@@ -68,10 +68,11 @@ public final class Overview {
   }
 
   /** Starts to answer the other members, through {@code send}. */
-  public void start(BiConsumer<MemberId, byte[]> send) {
+  public void start(String node, BiConsumer<MemberId, byte[]> send) {
     peers.start(
         new PeerExchange.Local(
             self,
+            node,
             send,
             () -> election.apply(LoopCache.SHORT_WAIT),
             snapshot -> report.of(status.apply(snapshot.status()), snapshot),

@@ -60,6 +60,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
               .with("newOwner", newOwner)
               .says("released " + of(ip, service) + to(newOwner) + ": " + reason);
       case Note.Failover(FlightRecord flight) -> failover(flight);
+      case Note.FailedInPlace failed -> failedInPlace(failed);
       case Note.PermitChanged(boolean held, long lastedMillis) -> permitChanged(held, lastedMillis);
       case Note.LinkChanged changed -> linkChanged(changed);
       case Note.ConflictHeard conflict -> conflictHeard(conflict);
@@ -116,6 +117,15 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
         .says("view " + view.epoch() + " of " + view.members().size() + change);
   }
 
+  private static NoteLine failedInPlace(Note.FailedInPlace failed) {
+    return new Draft("failed-in-place", Level.WARN)
+        .with("services", failed.services())
+        .with("ipCount", failed.ips())
+        .says(
+            "this node cannot serve %s, but keeps the IPs, because no other node is fitter"
+                .formatted(String.join(", ", failed.services())));
+  }
+
   private static NoteLine failover(FlightRecord flight) {
     FlightStory story = FlightStory.of(flight);
     Draft draft =
@@ -126,6 +136,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
             .with("epoch", flight.epoch())
             .with("ips", flight.ips())
             .with("ipCount", flight.ipCount())
+            .with("services", flight.services())
             .with("startNanos", story.startNanos());
     for (FlightStory.Phase phase : story.phases()) {
       draft.with(phase.key() + "Millis", phase.millis());

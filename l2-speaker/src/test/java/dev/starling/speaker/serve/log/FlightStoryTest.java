@@ -34,6 +34,7 @@ class FlightStoryTest {
             "e",
             List.of(),
             1,
+            List.of("web"),
             Long.MAX_VALUE - 10,
             0,
             0,
@@ -45,7 +46,8 @@ class FlightStoryTest {
   @Test
   void aRecordWithoutTimesHasNoStory() {
     FlightRecord flight =
-        new FlightRecord(FlightRecord.Cause.MERGE, "a", "b", "e", List.of(), 1, 0, 0, 0, 0, 0);
+        new FlightRecord(
+            FlightRecord.Cause.MERGE, "a", "b", "e", List.of(), 1, List.of("web"), 0, 0, 0, 0, 0);
     assertThat(FlightStory.of(flight).phases()).isEmpty();
     assertThat(FlightStory.of(flight).text()).isEmpty();
     assertThat(FlightStory.of(flight).totalMillis()).isEmpty();
@@ -54,7 +56,8 @@ class FlightStoryTest {
   @Test
   void onlyTheEndIsNoDuration() {
     FlightRecord flight =
-        new FlightRecord(FlightRecord.Cause.MERGE, "a", "b", "e", List.of(), 1, 0, 0, 0, 0, 5);
+        new FlightRecord(
+            FlightRecord.Cause.MERGE, "a", "b", "e", List.of(), 1, List.of("web"), 0, 0, 0, 0, 5);
     assertThat(FlightStory.of(flight).totalMillis()).isEmpty();
   }
 }

@@ -339,7 +339,18 @@ class SpeakerMetricsTest {
   void aFirstAnnouncementIsNoFailover() {
     var first =
         new FlightRecord(
-            FlightRecord.Cause.RETURN, "", "n1", "1", List.of(), 1, 0, 0, 0, 5, 900_000);
+            FlightRecord.Cause.RETURN,
+            "",
+            "n1",
+            "1",
+            List.of(),
+            1,
+            List.of("web"),
+            0,
+            0,
+            0,
+            5,
+            900_000);
     metrics.note(new Note.Failover(first));
     assertThat(metrics.scrape()).doesNotContain("starling_failover_");
   }

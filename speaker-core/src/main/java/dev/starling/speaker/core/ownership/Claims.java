@@ -6,13 +6,13 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.placement.Standings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -41,11 +41,13 @@ final class Claims {
   private final String self;
 
   private final FirstClaims firstClaims;
+  private final UnhealthyOwners unhealthy;
   private boolean resuming;
 
   Claims(String self, FirstClaims firstClaims) {
     this.firstClaims = firstClaims;
     this.self = self;
+    unhealthy = new UnhealthyOwners(self);
   }
 
   /**
@@ -96,7 +98,7 @@ final class Claims {
             if (cause == FlightRecord.Cause.RETURN
                 && previous != null
                 && isHealthierThan(previous, ip, table.standings())) {
-              cause = causeOfDemotion(table.standings().demotion(previous, ip));
+              cause = causeOfDemotion(previous, ip, table.standings());
             }
             String from = previous == null || previous.equals(self) ? "" : previous;
             claims
@@ -106,6 +108,7 @@ final class Claims {
             notes.add(new Note.Claimed(ip.text(), service.name(), cause, from));
           }
         });
+    Optional.ofNullable(unhealthy.elected(before, table)).ifPresent(notes::add);
     return new Outcome(notes, claims, owned);
   }
 
@@ -124,9 +127,9 @@ final class Claims {
             || ranking.demand().companions().stream().anyMatch(standings.share(self)::has));
   }
 
-  private static FlightRecord.Cause causeOfDemotion(@Nullable ClusterDemotion demotion) {
-    return switch (demotion) {
-      case null -> FlightRecord.Cause.UNHEALTHY;
+  private FlightRecord.Cause causeOfDemotion(String previous, ServiceIp ip, Standings standings) {
+    return switch (standings.demotion(previous, ip)) {
+      case null -> unhealthy.causeOfClaim(ip, previous, standings);
       case CORDONED, NETWORK_UNAVAILABLE -> FlightRecord.Cause.DRAIN;
       case PODS_TERMINATING, PROXY_NOT_READY -> FlightRecord.Cause.CONFIGURATION;
     };

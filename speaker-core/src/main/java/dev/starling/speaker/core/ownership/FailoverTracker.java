@@ -2,14 +2,19 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Records the phases of each failover in which this speaker became the owner. */
 public final class FailoverTracker {
@@ -19,12 +24,32 @@ public final class FailoverTracker {
   /** The most suspected nodes that are remembered. */
   private static final int SUSPICIONS_MAX = 1024;
 
-  private static final int NAMED_IPS = 10;
+  private static final int NAMED_MAX = 10;
+
+  /** How long a record waits for IPs that were released before their first announcement. */
+  private static final long RECLAIM_NANOS = 5_000_000_000L;
 
   private record Suspicion(long lastHeardNanos, long nanos, boolean inGrace) {}
 
   /** A failover that waits for its first announcement, with all of its IPs. */
-  private record Open(FlightRecord flight, List<ServiceIp> ips) {}
+  private static final class Open {
+    final FlightRecord flight;
+    final List<ServiceIp> ips;
+    long releasedNanos = Instants.NEVER;
+    boolean reclaimed;
+
+    Open(FlightRecord flight, List<ServiceIp> ips) {
+      this.flight = flight;
+      this.ips = ips;
+    }
+
+    boolean isReleased() {
+      return releasedNanos != Instants.NEVER;
+    }
+  }
+
+  private record Move(
+      FlightRecord.Cause cause, String from, List<ServiceIp> ips, List<String> services) {}
 
   private final SortedMap<String, Suspicion> suspicions = new TreeMap<>();
   private final List<Open> open = new ArrayList<>();
@@ -57,56 +82,63 @@ public final class FailoverTracker {
     suspicions.keySet().removeAll(nodes);
   }
 
-  /** Opens a record for each cause and previous owner of one step's claims. */
+  /**
+   * Opens a record for each cause and previous owner of one step's claims. An IP that returns to an
+   * open record needs no second one.
+   */
   void claimed(
       Map<FlightRecord.Cause, SortedMap<String, List<ServiceIp>>> claims,
+      Function<ServiceIp, String> serviceOf,
       String to,
       String epoch,
       long viewNanos,
       long nowNanos) {
+    if (claims.isEmpty()) {
+      return;
+    }
+    Set<ServiceIp> recorded = new HashSet<>();
+    open.stream().filter(each -> each.reclaimed).forEach(each -> recorded.addAll(each.ips));
     claims.forEach(
         (cause, byOwner) ->
             byOwner.forEach(
-                (from, ips) ->
-                    open.add(
-                        new Open(record(cause, from, to, epoch, ips, viewNanos, nowNanos), ips))));
+                (from, all) -> {
+                  List<ServiceIp> ips = all.stream().filter(ip -> !recorded.contains(ip)).toList();
+                  if (!ips.isEmpty()) {
+                    var move = new Move(cause, from, ips, named(ips.stream().map(serviceOf)));
+                    open.add(new Open(record(move, to, epoch, viewNanos, nowNanos), ips));
+                  }
+                }));
     while (open.size() > KEPT) {
       open.removeFirst();
     }
   }
 
+  /** Returns the first different names. */
+  static List<String> named(Stream<String> names) {
+    return names.distinct().limit(NAMED_MAX).toList();
+  }
+
   /**
-   * Drops each unannounced failover whose IPs this node has released again. Otherwise the
-   * announcement of another IP would complete its record.
+   * Follows an election. A stall between a claim and its first frame releases the IPs for a moment,
+   * so their record waits for them, unless a peer has taken them.
    */
-  void retain(Predicate<ServiceIp> owned) {
-    open.removeIf(each -> each.ips().stream().noneMatch(owned));
+  void retain(Predicate<ServiceIp> owned, Predicate<ServiceIp> announcedByPeer, long nowNanos) {
+    open.removeIf(each -> each.isReleased() && nowNanos - each.releasedNanos > RECLAIM_NANOS);
+    for (Open each : open) {
+      boolean kept = each.ips.stream().anyMatch(owned);
+      each.reclaimed |= kept && each.isReleased();
+      each.releasedNanos = kept ? Instants.NEVER : Instants.earlier(each.releasedNanos, nowNanos);
+    }
+    open.removeIf(each -> each.isReleased() && each.ips.stream().anyMatch(announcedByPeer));
   }
 
   /** Closes and returns the records whose first announcements were sent at {@code nowNanos}. */
   List<FlightRecord> announced(long nowNanos) {
-    List<FlightRecord> closed = new ArrayList<>();
-    for (Open each : open) {
-      FlightRecord flight = each.flight();
-      // Skip the failovers claimed after these frames were sent; the report arrives a step late.
-      if (flight.claimedNanos() - nowNanos > 0) {
-        break;
-      }
-      closed.add(
-          new FlightRecord(
-              flight.cause(),
-              flight.from(),
-              flight.to(),
-              flight.epoch(),
-              flight.ips(),
-              flight.ipCount(),
-              flight.lastHeardNanos(),
-              flight.suspectedNanos(),
-              flight.viewNanos(),
-              flight.claimedNanos(),
-              nowNanos));
-    }
-    open.subList(0, closed.size()).clear();
+    // Skip the failovers claimed after these frames were sent; the report arrives a step late.
+    Predicate<Open> sent = each -> !each.isReleased() && each.flight.claimedNanos() - nowNanos <= 0;
+    List<FlightRecord> closed =
+        open.stream().filter(sent).map(each -> each.flight.announcedAt(nowNanos)).toList();
+    open.removeIf(sent);
     closed.forEach(last::addFirst);
     while (last.size() > KEPT) {
       last.removeLast();
@@ -119,24 +151,19 @@ public final class FailoverTracker {
     return List.copyOf(last);
   }
 
-  private FlightRecord record(
-      FlightRecord.Cause cause,
-      String from,
-      String to,
-      String epoch,
-      List<ServiceIp> ips,
-      long viewNanos,
-      long nowNanos) {
+  private FlightRecord record(Move move, String to, String epoch, long viewNanos, long nowNanos) {
+    FlightRecord.Cause cause = move.cause;
     boolean death = cause == FlightRecord.Cause.DEATH;
-    Suspicion suspicion = death ? suspicions.get(from) : null;
+    Suspicion suspicion = death ? suspicions.get(move.from) : null;
     long decidedNanos = (suspicion != null && suspicion.inGrace()) ? suspicion.nanos() : viewNanos;
     return new FlightRecord(
         cause,
-        from,
+        move.from,
         to,
         epoch,
-        ips.stream().limit(NAMED_IPS).map(ServiceIp::text).toList(),
-        ips.size(),
+        named(move.ips.stream().map(ServiceIp::text)),
+        move.ips.size(),
+        move.services,
         suspicion == null ? 0 : suspicion.lastHeardNanos(),
         suspicion == null ? 0 : suspicion.nanos(),
         death || cause == FlightRecord.Cause.MERGE ? decidedNanos : 0,

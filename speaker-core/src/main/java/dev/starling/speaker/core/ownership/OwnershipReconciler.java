@@ -275,9 +275,20 @@ public final class OwnershipReconciler implements ElectionPart {
             table::serviceOf,
             table::isRefused,
             trigger == Claims.Trigger.CONFIGURATION);
-    failovers.retain(ip -> outcome.owned().containsKey(ip));
-    failovers.claimed(outcome.claims(), node, view.view().id().toString(), view.nanos(), nowNanos);
+    failovers.retain(outcome.owned()::containsKey, this::isAnnouncedByPeer, nowNanos);
+    failovers.claimed(
+        outcome.claims(),
+        ip -> Objects.requireNonNull(outcome.owned().get(ip)).name(),
+        node,
+        view.view().id().toString(),
+        view.nanos(),
+        nowNanos);
     outcome.notes().forEach(out::note);
+  }
+
+  private boolean isAnnouncedByPeer(ServiceIp ip) {
+    String announcer = table.ledger.announcer(ip);
+    return announcer != null && !announcer.equals(node);
   }
 
   private Map<ServiceIp, Assignment.Proxy> chooseProxies(

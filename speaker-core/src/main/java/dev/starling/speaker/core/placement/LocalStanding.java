@@ -35,6 +35,10 @@ final class LocalStanding {
   private SortedSet<Duration> sharedTimes = new TreeSet<>();
   private Map<ServiceIp, ServiceIp> leaders = new HashMap<>();
   private Map<ServiceIp, Demoted> demoted = Map.of();
+
+  /** For each service whose checks fail in full, until when this node ranks as its owner. */
+  private Map<String, Long> incumbentUntil = Map.of();
+
   private Description last = Description.UNKNOWN;
   private long fitNanos = Instants.NEVER;
   private long stableNanos = Instants.NEVER;
@@ -156,6 +160,7 @@ final class LocalStanding {
   Standing derive(Holds.Election election, int bytesMax, long nowNanos) {
     stableNanos = Instants.NEVER;
     List<Standing.Entry> entries = demotedEntries(election.owned(), nowNanos);
+    followIncumbents(election, nowNanos);
     ownServices.stream()
         .filter(this::needsEntry)
         .flatMap(
@@ -179,6 +184,34 @@ final class LocalStanding {
     int ips = entries.stream().mapToInt(entry -> entry.ips().size()).sum();
     cutShort = standing.entries().size() < ips || standing.held().size() < held.size();
     return standing;
+  }
+
+  /**
+   * A node whose checks fail ranks after an owner whose checks fail too, because that move would
+   * serve no client. As in {@link #demotedEntries}, a gain makes no incumbent.
+   */
+  private void followIncumbents(Holds.Election election, long nowNanos) {
+    Map<String, Long> next = new HashMap<>();
+    for (ServicePlan service : ownServices) {
+      String name = service.name();
+      if (health.declared(name) == ServiceHealth.DEMOTED
+          && health.weight(name) == ServiceHealth.FULL_WEIGHT) {
+        boolean owns = service.ips().stream().anyMatch(election.owned());
+        long end = incumbentUntil.getOrDefault(name, owns ? Instants.NEVER : nowNanos);
+        if (service.ips().stream().anyMatch(election.inherited())
+            || (owns && !Instants.hasCome(end, nowNanos))) {
+          end = Instants.NEVER;
+        } else if (service.ips().stream().allMatch(election.moved())) {
+          // Until the successor has claimed, an end would let a third node win in its view.
+          end = Instants.earlier(end, nowNanos + Holds.GRACE_NANOS);
+        }
+        next.put(name, end);
+        if (!Instants.hasCome(end, nowNanos)) {
+          stableNanos = Instants.earlier(stableNanos, end);
+        }
+      }
+    }
+    incumbentUntil = next;
   }
 
   /** Returns one entry for all IPs with the same bid, so that a cordon takes few bytes. */
@@ -242,7 +275,11 @@ final class LocalStanding {
             && recovered != Instants.NEVER
             && Instants.hasCome(pausedNanos, recovered)
             && service.ips().stream().noneMatch(election.owned().or(election.inherited()));
-    boolean waits = recoversInPause || damped.covers(service.name());
+    long incumbencyEnd = incumbentUntil.getOrDefault(service.name(), Instants.NEVER);
+    boolean waits =
+        recoversInPause
+            || Instants.hasCome(incumbencyEnd, nowNanos)
+            || damped.covers(service.name());
     Bid bid = bid(state, preference, waits, since, nowNanos);
     bid = bid.withWeight(health.weight(service.name()));
     ServiceIp leader = rule.leader();

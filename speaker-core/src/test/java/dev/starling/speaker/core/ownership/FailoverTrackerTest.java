@@ -32,10 +32,21 @@ class FailoverTrackerTest {
   })
   void eachCauseHasItsPhases(Cause cause, long lastHeard, long suspected, long view) {
     failovers.suspected("b", 40, 50);
-    failovers.claimed(claims(cause, "b", List.of(IP)), "a", "7@x", 60, 70);
+    failovers.claimed(claims(cause, "b", List.of(IP)), _ -> "web", "a", "7@x", 60, 70);
     var flight =
         new FlightRecord(
-            cause, "b", "a", "7@x", List.of("10.0.0.1"), 1, lastHeard, suspected, view, 70, 80);
+            cause,
+            "b",
+            "a",
+            "7@x",
+            List.of("10.0.0.1"),
+            1,
+            List.of("web"),
+            lastHeard,
+            suspected,
+            view,
+            70,
+            80);
     assertThat(failovers.last()).as("not on the wire yet").isEmpty();
     assertThat(failovers.announced(80)).containsExactly(flight);
     assertThat(failovers.last()).containsExactly(flight);
@@ -47,11 +58,25 @@ class FailoverTrackerTest {
     failovers.suspected("b", 40, 50);
     failovers.suspected("c", 41, 51);
     failovers.viewInstalled(List.of("a", "b"));
-    failovers.claimed(claims(Cause.DEATH, "b", List.of(IP)), "a", "7", 60, 70);
-    failovers.claimed(claims(Cause.DEATH, "c", List.of(IP)), "a", "7", 60, 70);
+    failovers.claimed(claims(Cause.DEATH, "b", List.of(IP)), _ -> "web", "a", "7", 60, 70);
+    failovers.claimed(claims(Cause.DEATH, "c", List.of(IP)), _ -> "web", "a", "7", 60, 70);
     assertThat(failovers.announced(80))
         .extracting(FlightRecord::suspectedNanos)
         .containsExactly(0L, 51L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 17, DEATH b", "true, 17, RETURN c", "false, 6000, RETURN c"})
+  void aRecordWaitsForItsIpsUnlessAPeerHasServedThem(boolean served, long millis, String record) {
+    long later = 100 + millis * 1_000_000;
+    failovers.claimed(claims(Cause.DEATH, "b", List.of(IP)), _ -> "web", "a", "7", 60, 70);
+    failovers.retain(_ -> false, _ -> served, 80);
+    assertThat(failovers.announced(90)).as("the frame of another IP").isEmpty();
+    failovers.retain(_ -> true, _ -> false, later);
+    failovers.claimed(claims(Cause.RETURN, "c", List.of(IP)), _ -> "web", "a", "7", 60, later);
+    assertThat(failovers.announced(later))
+        .extracting(flight -> flight.cause() + " " + flight.from())
+        .containsExactly(record);
   }
 
   @Test
@@ -59,7 +84,7 @@ class FailoverTrackerTest {
     Map<Cause, SortedMap<String, List<ServiceIp>>> claims = claims(Cause.DEATH, "b", List.of(IP));
     Objects.requireNonNull(claims.get(Cause.DEATH)).put("c", List.of(ServiceIp.of("10.0.0.2")));
     claims.putAll(claims(Cause.RETURN, "d", List.of(ServiceIp.of("10.0.0.3"))));
-    failovers.claimed(claims, "a", "7", 60, 70);
+    failovers.claimed(claims, _ -> "web", "a", "7", 60, 70);
     assertThat(failovers.announced(80))
         .extracting(flight -> flight.cause() + " " + flight.from())
         .containsExactly("DEATH b", "DEATH c", "RETURN d");
@@ -69,7 +94,7 @@ class FailoverTrackerTest {
   void tenIpsAreNamedAndAllAreCounted() {
     List<ServiceIp> ips =
         IntStream.rangeClosed(1, 25).mapToObj(i -> ServiceIp.of("10.0.0." + i)).toList();
-    failovers.claimed(claims(Cause.DRAIN, "b", ips), "a", "7", 60, 70);
+    failovers.claimed(claims(Cause.DRAIN, "b", ips), _ -> "web", "a", "7", 60, 70);
     FlightRecord flight = failovers.announced(80).getFirst();
     assertThat(flight.ipCount()).isEqualTo(25);
     assertThat(flight.ips()).hasSize(10).startsWith("10.0.0.1").endsWith("10.0.0.10");
@@ -78,7 +103,7 @@ class FailoverTrackerTest {
   @Test
   void lastTwentyAreKeptNewestFirst() {
     for (int i = 1; i <= 30; i++) {
-      failovers.claimed(claims(Cause.DRAIN, "n" + i, List.of(IP)), "a", "7", 0, i);
+      failovers.claimed(claims(Cause.DRAIN, "n" + i, List.of(IP)), _ -> "web", "a", "7", 0, i);
       failovers.announced(i);
     }
     assertThat(failovers.last())
@@ -91,7 +116,7 @@ class FailoverTrackerTest {
   @Test
   void openOnesAreBoundedToo() {
     for (int i = 1; i <= 30; i++) {
-      failovers.claimed(claims(Cause.DRAIN, "n" + i, List.of(IP)), "a", "7", 0, i);
+      failovers.claimed(claims(Cause.DRAIN, "n" + i, List.of(IP)), _ -> "web", "a", "7", 0, i);
     }
     assertThat(failovers.announced(40))
         .hasSize(20)
@@ -102,7 +127,7 @@ class FailoverTrackerTest {
 
   @Test
   void aFrameFromBeforeAClaimIsNotItsFirst() {
-    failovers.claimed(claims(Cause.DEATH, "b", List.of(IP)), "a", "7", 60, 70);
+    failovers.claimed(claims(Cause.DEATH, "b", List.of(IP)), _ -> "web", "a", "7", 60, 70);
     assertThat(failovers.announced(69)).isEmpty();
     assertThat(failovers.announced(80)).hasSize(1);
   }

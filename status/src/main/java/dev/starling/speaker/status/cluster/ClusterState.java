@@ -3,11 +3,16 @@ package dev.starling.speaker.status.cluster;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.ownership.IpRanking;
+import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.node.GroupStatus;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +31,10 @@ public record ClusterState(
     Map<String, List<String>> drainedBy,
     ShareTable shares,
     List<Failover> failovers) {
+
+  /** Ranking an IP costs time, so {@link #awaitingFailback} examines only this many. */
+  private static final int RANKED_MAX = 512;
+
   /**
    * One node.
    *
@@ -96,6 +105,60 @@ public record ClusterState(
     }
     int count = (int) drainedBy.values().stream().filter(it -> it.contains(node.name())).count();
     return count == 0 ? null : new NodeReport.Draining(count, null);
+  }
+
+  /** Returns the nodes that only a failback time keeps from an IP. */
+  Set<String> awaitingFailback() {
+    Standings standings = election.outcome().standings();
+    Set<String> waiting = new HashSet<>();
+    if (standings.isNeutral()) {
+      return waiting;
+    }
+    Map<Object, Boolean> delayedByRule = new HashMap<>();
+    int left = RANKED_MAX;
+    for (IpTable.Row row : ips.rows()) {
+      IpRanking wanted = row.wanted();
+      if (wanted != null
+          && delayedByRule.computeIfAbsent(
+              standings.rankKey(row.ip(), wanted.service()), _ -> hasDelayedNode(wanted))) {
+        status().ips().get(row.elected()).excluded().entrySet().stream()
+            .filter(it -> it.getValue().equals("FAILBACK") || it.getValue().equals("DAMPED"))
+            .forEach(it -> waiting.add(it.getKey()));
+        if (--left == 0) {
+          break;
+        }
+      }
+    }
+    return waiting;
+  }
+
+  private boolean hasDelayedNode(IpRanking wanted) {
+    Standings standings = election.outcome().standings();
+    return election.facts().keySet().stream()
+        .anyMatch(
+            node ->
+                standings.rank(node, wanted.ip(), wanted.service(), false)
+                    != standings.rank(node, wanted.ip(), wanted.service(), true));
+  }
+
+  /**
+   * Returns for how long an IP has had its owner. This speaker may have started since, and the
+   * owner's may have restarted, so the longer of their two times counts.
+   */
+  long ownedMillis(IpTable.Row row, long seenMillis) {
+    for (Node node : nodes) {
+      PeerReport peer = node.report();
+      NodeReport.Tenures tenures = node.reported().tenures();
+      if (peer != null
+          && tenures != null
+          && node.name().equals(row.owner())
+          && node.reported().owned() == ips.ownedBy(node.name())) {
+        long ageMillis = Math.max(0, status().atNanos() - peer.receivedNanos()) / 1_000_000;
+        long claimed = tenures.newest().getOrDefault(row.ip().text(), tenures.others());
+        return Math.max(seenMillis, peer.sent().timeMillis() + ageMillis - claimed * 1_000);
+      }
+    }
+    return seenMillis;
   }
 
   int members() {

@@ -8,6 +8,7 @@ import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The body of {@code /api/cluster}, as the speaker of {@code node} sees the cluster. */
@@ -22,6 +23,7 @@ public record ClusterStatus(
     Ips ips,
     List<Node> nodes,
     List<Failover> failovers,
+    List<FailoverEvent> events,
     List<AssignmentStatus.Pool> pools,
     long droppedMessages,
     @Json.OmitNull @Nullable String spread) {
@@ -33,6 +35,7 @@ public record ClusterStatus(
   /**
    * An expected node or a member.
    *
+   * @param awaitsFailback whether it would own an IP but for {@code failback} or its damping
    * @param balancedIps of how many IPs it has a share; null if no IP is balanced
    * @param reports whether its release sends reports
    */
@@ -47,6 +50,7 @@ public record ClusterStatus(
       @Nullable Long lastHeardMillis,
       String key,
       int owned,
+      @Json.OmitEmpty boolean awaitsFailback,
       @Json.OmitNull @Nullable Integer balancedIps,
       @Json.OmitNull NodeReport.@Nullable Draining connections,
       @Json.OmitNull @Nullable Coverage drainCoverage,
@@ -69,6 +73,7 @@ public record ClusterStatus(
 
   public static ClusterStatus of(ClusterState state, long droppedMessages) {
     IpTable ips = state.ips();
+    Set<String> waiting = state.awaitingFailback();
     return new ClusterStatus(
         state.status().node(),
         state.cluster(),
@@ -78,14 +83,15 @@ public record ClusterStatus(
         state.members(),
         ClusterVerdict.of(state),
         new Ips(ips.rows().size(), ips.rows().size() - ips.problems(), ips.problems()),
-        state.nodes().stream().map(node -> node(node, state)).toList(),
-        state.failovers(),
+        state.nodes().stream().map(node -> node(node, state, waiting)).toList(),
+        state.failovers().stream().filter(Failover::hasMoved).toList(),
+        FailoverEvent.of(state.failovers()),
         pools(state),
         droppedMessages,
         state.election().spreadsEvenly() ? "even" : null);
   }
 
-  private static Node node(ClusterState.Node node, ClusterState state) {
+  private static Node node(ClusterState.Node node, ClusterState state, Set<String> waiting) {
     SpeakerStatus.MemberStatus member = node.member();
     GroupStatus.Peer peer = node.peer();
     PeerReport report = node.report();
@@ -101,6 +107,7 @@ public record ClusterStatus(
         heard == MembershipStatus.NEVER ? null : heard,
         node.key(),
         state.ips().ownedBy(node.name()),
+        waiting.contains(node.name()),
         state.shares().servedBy(node.name()),
         state.draining(node),
         node.reported().drainCoverage(),

@@ -97,7 +97,7 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
         silence(row, ip),
         row.problem(),
         down,
-        ip == null ? null : ip.sinceMillis(),
+        ip == null ? null : state.ownedMillis(row, ip.sinceMillis()),
         candidates.stream().limit(NODES_MAX).toList(),
         candidates.size(),
         excluded.entrySet().stream()

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every IP with the nodes that announce it: problems first, then by owner, then by IP. It ranks no
- * candidates, and is made again only when an owner or a route changes. Immutable.
+ * Every IP with the nodes that announce it: problems first, then by IP. It ranks no candidates, and
+ * is made again only when an owner or a route changes. Immutable.
  */
 public final class IpTable {
   /**
@@ -54,9 +54,7 @@ public final class IpTable {
       Set<ServiceIp> unrouted) {}
 
   private static final Comparator<Row> ORDER =
-      Comparator.comparing((Row row) -> !row.problem())
-          .thenComparing(Row::owner, Comparator.nullsLast(Comparator.naturalOrder()))
-          .thenComparing(Row::ip);
+      Comparator.comparing((Row row) -> !row.problem()).thenComparing(Row::ip);
 
   private final OwnerTable.Outcome outcome;
   private final RouteTable routes;

@@ -27,6 +27,7 @@ public record NodeReport(
     boolean strained,
     String scheduling,
     long owned,
+    @Json.OmitNull @Nullable Tenures tenures,
     @Json.OmitNull @Nullable Draining connections,
     @Json.OmitNull @Nullable Coverage drainCoverage,
     @Json.OmitNull @Nullable List<Divided> balance,
@@ -59,6 +60,14 @@ public record NodeReport(
    * How many IPs a node drains, and their {@code open} connections; null unless all are counted.
    */
   public record Draining(int ips, @Nullable Long open) {}
+
+  /**
+   * When the node claimed its IPs, in seconds of its wall clock.
+   *
+   * @param newest by IP, as far as they fit
+   * @param others the latest claim among the remaining IPs
+   */
+  public record Tenures(@Json.OmitEmpty Map<String, Long> newest, long others) {}
 
   /** The IPs that have one division. */
   public record Divided(List<String> ips, @Json.Inline Division division) {}
@@ -128,6 +137,7 @@ public record NodeReport(
         strained,
         scheduling,
         owned,
+        null,
         null,
         null,
         null,

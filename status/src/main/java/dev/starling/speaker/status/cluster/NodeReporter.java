@@ -1,5 +1,6 @@
 package dev.starling.speaker.status.cluster;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerStatus.IpStatus;
@@ -34,6 +35,7 @@ public final class NodeReporter {
   private static final int LIST_MAX = 8;
   private static final int POOLS_MAX = 64;
   private static final int ROLES_MAX = 64;
+  private static final int TENURES_MAX = 64;
   private static final int TEXT_MAX = 400;
 
   /** Ranking an IP costs time, so only this many without an owner are examined. */
@@ -64,6 +66,7 @@ public final class NodeReporter {
         status.membership().strained(),
         cut(status.scheduling()),
         election.outcome().owners().values().stream().filter(status.node()::equals).count(),
+        tenures(status, election),
         draining(status.connections().own()),
         status.connections().coverage(),
         DivisionReport.of(status, election),
@@ -83,6 +86,34 @@ public final class NodeReporter {
         problems(status.problems()),
         problems(warnings),
         problems(status.notes()));
+  }
+
+  private static NodeReport.@Nullable Tenures tenures(
+      NodeStatus status, ElectionSnapshot election) {
+    OwnerTable.Outcome outcome = election.outcome();
+    long nowMillis = Instant.parse(status.time()).toEpochMilli();
+    // Whole seconds hide the jitter between the two clocks, which would change each report.
+    TreeMap<Long, List<ServiceIp>> bySecond = new TreeMap<>();
+    outcome
+        .owners()
+        .forEach(
+            (ip, owner) -> {
+              if (owner.equals(status.node())) {
+                long claimed = nowMillis - outcome.sinceMillis(ip, election.status().atNanos());
+                bySecond
+                    .computeIfAbsent(Math.ceilDiv(claimed, 1_000), _ -> new ArrayList<>())
+                    .add(ip);
+              }
+            });
+    Map<String, Long> newest = new LinkedHashMap<>();
+    for (var claim : bySecond.descendingMap().entrySet()) {
+      if (claim.getKey().equals(bySecond.firstKey())
+          || newest.size() + claim.getValue().size() > TENURES_MAX) {
+        return new NodeReport.Tenures(newest, claim.getKey());
+      }
+      claim.getValue().forEach(ip -> newest.put(ip.text(), claim.getKey()));
+    }
+    return null;
   }
 
   private static NodeReport.@Nullable Draining draining(List<Progress> own) {

@@ -63,6 +63,25 @@ class OverviewTest {
   }
 
   @Test
+  void theOrderOfTheIpsDoesNotDependOnTheirOwners() {
+    assertThat(new LargeCluster(3, 9).ips().ips())
+        .extracting(IpPage.Ip::ip)
+        .isSorted()
+        .isEqualTo(new LargeCluster(2, 3, 9).ips().ips().stream().map(IpPage.Ip::ip).toList());
+  }
+
+  @Test
+  void aSpeakerThatHasJustStartedShowsTheOwnersTime() {
+    var three = new LargeCluster(3, 20);
+    List<IpPage.Ip> before = three.ips("", "", "n2", false).ips();
+    var tenures = new NodeReport.Tenures(Map.of(before.getFirst().ip(), 3_540L), 0);
+    three.report("n2", Map.of("owned", before.size(), "tenures", tenures, "timeMillis", 3_600_000));
+    assertThat(three.ips("", "", "n2", false).ips())
+        .extracting(IpPage.Ip::sinceMillis)
+        .startsWith(60_000L, 3_600_000L);
+  }
+
+  @Test
   void aNodeInItsRestartGraceIsNotDown() {
     LargeCluster small = new LargeCluster(4, 7, 2);
     small.graces =

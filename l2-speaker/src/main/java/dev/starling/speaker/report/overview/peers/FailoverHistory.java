@@ -2,6 +2,7 @@ package dev.starling.speaker.report.overview.peers;
 
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.serve.log.FlightStory;
 import dev.starling.speaker.status.cluster.Failover;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The recent failovers of the whole cluster. The node that takes over sends its record to all
@@ -41,24 +43,40 @@ final class FailoverHistory {
   record Batch(List<Failover> failovers) {}
 
   private final MemberId self;
+  private final String node;
   private final Outbox outbox;
   private final List<Entry> entries = new ArrayList<>();
-  private final List<FlightRecord> unshared = new ArrayList<>();
+  private final List<Supplier<Entry>> unshared = new ArrayList<>();
   private final Set<MemberId> greeted = new HashSet<>();
   private long shareNanos = Instants.NEVER;
   private long greetNanos = Instants.NEVER;
   private long count;
   private boolean established;
 
-  FailoverHistory(MemberId self, Outbox outbox) {
+  FailoverHistory(MemberId self, String node, Outbox outbox) {
     this.self = self;
+    this.node = node;
     this.outbox = outbox;
   }
 
   /** This node has taken IPs over. The work waits, since the first clients are arriving now. */
   void tookOver(FlightRecord flight, long nowNanos) {
-    if (!flight.from().isEmpty() && unshared.size() < KEPT) {
-      unshared.add(flight);
+    if (!flight.from().isEmpty()) {
+      share(() -> entryOf(flight, nowNanos), nowNanos);
+    }
+  }
+
+  /** This node has failed a check, and no other takes its IPs. The record has no new owner. */
+  void failedInPlace(Note.FailedInPlace failed, long nowNanos) {
+    String cause = FlightRecord.Cause.UNHEALTHY.name();
+    var course =
+        new Failover.Course(cause, node, "", "", List.of(), 0, failed.services(), null, List.of());
+    share(() -> new Entry(self + "-" + ++count, nowNanos, course), nowNanos);
+  }
+
+  private void share(Supplier<Entry> entry, long nowNanos) {
+    if (unshared.size() < KEPT) {
+      unshared.add(entry);
       shareNanos = Instants.earlier(shareNanos, nowNanos + SHARE_NANOS);
     }
   }
@@ -73,6 +91,7 @@ final class FailoverHistory {
             flight.epoch(),
             flight.ips(),
             flight.ipCount(),
+            flight.services(),
             story.totalMillis().isEmpty() ? null : story.totalMillis().getAsDouble(),
             story.phases().stream()
                 .map(phase -> new NodeStatus.Phase(phase.key(), phase.millis()))
@@ -115,7 +134,7 @@ final class FailoverHistory {
   void tick(List<MemberId> members, long nowNanos) {
     List<MemberId> peers = members.stream().filter(each -> !each.equals(self)).toList();
     if (Instants.hasCome(shareNanos, nowNanos)) {
-      List<Entry> own = unshared.stream().map(flight -> entryOf(flight, nowNanos)).toList();
+      List<Entry> own = unshared.stream().map(Supplier::get).toList();
       own.forEach(this::keep);
       send(peers, own, nowNanos);
       unshared.clear();

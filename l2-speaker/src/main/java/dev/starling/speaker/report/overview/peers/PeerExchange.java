@@ -52,6 +52,7 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
    */
   public record Local(
       MemberId self,
+      String node,
       BiConsumer<MemberId, byte[]> send,
       Supplier<@Nullable ElectionSnapshot> election,
       Function<ElectionSnapshot, NodeReport> report,
@@ -73,7 +74,7 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
 
   /** Starts the thread. Messages that came before wait for it. */
   public void start(Local local) {
-    Running parts = new Running(local, new FailoverHistory(local.self(), outbox));
+    Running parts = new Running(local, new FailoverHistory(local.self(), local.node(), outbox));
     running = parts;
     Thread.ofPlatform().daemon().name("overview").start(() -> run(parts));
   }
@@ -91,6 +92,8 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
   public void onNote(Note note) {
     if (note instanceof Note.Failover(FlightRecord flight)) {
       post(parts -> locked(() -> parts.history().tookOver(flight, System.nanoTime())));
+    } else if (note instanceof Note.FailedInPlace failed) {
+      post(parts -> locked(() -> parts.history().failedInPlace(failed, System.nanoTime())));
     }
   }
 

@@ -30,15 +30,18 @@
  * @typedef {{name: string, self: boolean, member: boolean, state: string, key: string,
  *   lastHeardMillis: number | null, owned: number, usableLinks: string[],
  *   connections?: {ips: number, open: number | null}, balancedIps?: number,
- *   excluded?: boolean, reports: boolean, report: Report | null}} ClusterNode
+ *   excluded?: boolean, awaitsFailback?: boolean,
+ *   reports: boolean, report: Report | null}} ClusterNode
  * @typedef {{name: string, millis: number}} Phase
  * @typedef {{id: string, cause: string, from: string | null, to: string | null, ips: string[],
  *   ipCount: number, agoMillis: number, totalMillis: number | null, phases: Phase[]}} Failover
+ * @typedef {{id: string, cause: string, node: string, agoMillis: number, ipCount: number,
+ *   to: string[], services: string[], failovers: string[]}} FailoverEvent
  * @typedef {{name: string, assignedIPv4: number, availableIPv4: number, assignedIPv6: number,
  *   availableIPv6: number, fault: string}} Pool
  * @typedef {{node: string, cluster: string, time: string, majority: boolean, expected: number,
  *   members: number, verdict: Verdict, ips: {total: number, announced: number},
- *   nodes: ClusterNode[], failovers: Failover[], pools: Pool[]}} Cluster
+ *   nodes: ClusterNode[], failovers: Failover[], events: FailoverEvent[], pools: Pool[]}} Cluster
  *
  * @typedef {{service: string, shares: {node: string, share: number}[]}} Group
  * @typedef {{groups: Group[], leftOut: {node: string}[], alone: {code: string} | null}} Balance

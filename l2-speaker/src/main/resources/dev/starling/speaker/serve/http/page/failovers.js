@@ -5,10 +5,10 @@ import { age, clock, count, duration, list, words } from "./format.js";
 import { button, cell, detailRow, disclosure, facts, heading, muted, table } from "./widgets.js";
 
 /** @typedef {import("./api.js").Failover} Failover */
-/** @typedef {[Failover, ...Failover[]]} Event the records of one event, oldest first */
+/** @typedef {import("./api.js").FailoverEvent} Event */
 
 const EVENTS_SHOWN = 5;
-const SAME_EVENT_MILLIS = 2000;
+const SERVICES_SHOWN = 2;
 
 /** The name of the span that ends with each phase. */
 const SPANS = new Map([
@@ -24,6 +24,7 @@ const CAUSES = new Map([
   ["LINK_LOST", "lost a link"],
   ["UNHEALTHY", "failed a check"],
   ["RETURN", "came into service"],
+  ["RECOVERY", "recovered"],
 ]);
 
 /**
@@ -31,13 +32,15 @@ const CAUSES = new Map([
  * @param {Set<string>} open
  */
 export function failoversView(cluster, open) {
-  const events = group(cluster.failovers);
+  const { events } = cluster;
   if (events.length === 0) {
     return [heading("failovers", "Failovers", muted("None since the speakers started."))];
   }
   const all = open.has("failovers");
   const shown = events.filter((each, index) => all || index < EVENTS_SHOWN || openKey(each, open));
-  const scale = Math.max(1, ...shown.flat().map(length));
+  /** @type {(event: Event) => Failover[]} */
+  const recordsOf = (event) => cluster.failovers.filter(({ id }) => event.failovers.includes(id));
+  const scale = Math.max(1, ...shown.flatMap(recordsOf).map(length));
   const legend = [...SPANS].map(([name, text]) => h("li", {}, h(`span.phase.${name}`), text));
   return [
     heading(
@@ -48,41 +51,17 @@ export function failoversView(cluster, open) {
         button("toggle", "failovers", all ? "Show fewer" : `Show all ${events.length}`),
     ),
     table(
-      ["Event", "When", "Moved", "Took", "Phases"],
-      shown.map((event) => row(event, open, scale, Date.parse(cluster.time))),
+      ["Event", "When", "Services", "Moved", "Took", "Phases"],
+      shown.map((event) => row(event, recordsOf(event), open, scale, Date.parse(cluster.time))),
     ),
   ];
 }
 
-/**
- * Joins the records of one event, newest event first. A node's death gives one record for each
- * successor, and its return one for each node that gives IPs back.
- * @param {Failover[]} records
- */
-function group(records) {
-  /** @type {Event[]} */
-  const events = [];
-  for (const record of records.toSorted((a, b) => b.agoMillis - a.agoMillis)) {
-    const event = events.findLast(([first]) => title(first) === title(record));
-    const near = event && event[0].agoMillis - record.agoMillis < SAME_EVENT_MILLIS;
-    const repeats = event?.some(({ from, to }) => from === record.from && to === record.to);
-    if (near && !repeats) event.push(record);
-    else events.push([record]);
-  }
-  return events.reverse();
-}
-
-/** @param {Failover} record */
-function title({ cause, from, to }) {
+/** @param {Event} event */
+function title({ cause, node }) {
   if (cause === "MERGE") return "A partition healed";
   if (cause === "CONFIGURATION") return "The settings changed";
-  const subject = (cause === "RETURN" ? to : from) || "A node";
-  return CAUSES.has(cause) ? `${subject} ${CAUSES.get(cause)}` : words(cause);
-}
-
-/** @param {Failover} record */
-function keyOf({ id, from, to }) {
-  return `failover ${id} ${from} ${to}`;
+  return CAUSES.has(cause) ? `${node || "A node"} ${CAUSES.get(cause)}` : words(cause);
 }
 
 /**
@@ -90,8 +69,8 @@ function keyOf({ id, from, to }) {
  * @param {Event} event
  * @param {Set<string>} open
  */
-function openKey(event, open) {
-  return event.map(keyOf).find((key) => open.has(key));
+function openKey({ id, failovers }, open) {
+  return [id, ...failovers].map((each) => `failover ${each}`).find((key) => open.has(key));
 }
 
 /** @param {Failover} record */
@@ -120,36 +99,48 @@ function describe(record) {
 
 /**
  * @param {Event} event
+ * @param {Failover[]} records
  * @param {Set<string>} open
  * @param {number} scale the milliseconds of a full bar
  * @param {number} now the speaker's time
  */
-function row(event, open, scale, now) {
-  const [first] = event;
-  const slowest = event.reduce((a, b) => (length(b) > length(a) ? b : a));
+function row(event, records, open, scale, now) {
   const opened = openKey(event, open);
-  const key = opened ?? event.map(keyOf).sort()[0] ?? "";
-  const ips = event.reduce((sum, record) => sum + record.ipCount, 0);
-  const successors = [...new Set(event.flatMap((record) => record.to || []))].sort();
-  const bar = spans(slowest).map(({ name, millis }) =>
-    h(`span.phase.${name}`, { style: `width: ${((100 * millis) / scale).toFixed(2)}%` }),
-  );
-  const phases = describe(slowest);
-  const { totalMillis } = slowest;
+  const key = opened ?? `failover ${event.id}`;
+  const { services, ipCount, to, agoMillis } = event;
+  const more = services.length > SERVICES_SHOWN ? " and others" : "";
+  const slowest = records.toSorted((a, b) => length(b) - length(a))[0];
   return h(
     "tbody",
     { "data-key": key },
     h(
       "tr",
       {},
-      cell("", disclosure("toggle", key, title(first), !!opened)),
-      cell("", clock(now - first.agoMillis), muted(` ${age(first.agoMillis)} ago`)),
-      cell("", count(ips, "IP"), successors.length > 0 && ` to ${list(successors, 2)}`),
-      cell("Took", totalMillis === null ? muted("not timed") : h("b", {}, duration(totalMillis))),
-      h("td.wide", {}, h("div.phases", { role: "img", "aria-label": phases, title: phases }, bar)),
+      cell("", disclosure("toggle", key, title(event), !!opened)),
+      cell("", clock(now - agoMillis), muted(` ${age(agoMillis)} ago`)),
+      cell("", services.slice(0, SERVICES_SHOWN).join(", ") + more),
+      slowest
+        ? [cell("", `${count(ipCount, "IP")} to ${list(to, 2)}`), ...timing(slowest, scale)]
+        : h("td.muted", { colspan: "3" }, "Nothing: no other node was fitter."),
     ),
-    opened && detailRow(5, facts(event.map(takeover))),
+    opened && detailRow(6, facts([["Services", services], ...records.map(takeover)])),
   );
+}
+
+/**
+ * @param {Failover} record
+ * @param {number} scale
+ */
+function timing(record, scale) {
+  const bar = spans(record).map(({ name, millis }) =>
+    h(`span.phase.${name}`, { style: `width: ${((100 * millis) / scale).toFixed(2)}%` }),
+  );
+  const phases = describe(record);
+  const { totalMillis } = record;
+  return [
+    cell("Took", totalMillis === null ? muted("not timed") : h("b", {}, duration(totalMillis))),
+    h("td.wide", {}, h("div.phases", { role: "img", "aria-label": phases, title: phases }, bar)),
+  ];
 }
 
 /**

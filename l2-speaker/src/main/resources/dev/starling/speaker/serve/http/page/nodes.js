@@ -160,6 +160,7 @@ function row(node, level, open, bgp) {
         node.owned ? button("node", name, owned, { class: "link", title }) : muted("none"),
         !!node.balancedIps && muted(` (has a share of ${count(node.balancedIps, "IP")})`),
         draining(node),
+        node.awaitsFailback && muted(" (waits for its failback)"),
       ),
       cells,
     ),
@@ -175,7 +176,9 @@ function draining({ connections }) {
 }
 
 /** @param {ClusterNode} node */
-function noReport({ member, reports, lastHeardMillis }) {
+function noReport({ member, state, reports, lastHeardMillis }) {
+  // The release of a speaker that has just joined is not known yet.
+  if (state === "SETTLING") return "No report yet: it is settling.";
   if (member && !reports) return "No report: it runs an older release.";
   if (member) return "No report: it did not answer in time.";
   if (lastHeardMillis === null) return "No report: this speaker has no recent heartbeat from it.";

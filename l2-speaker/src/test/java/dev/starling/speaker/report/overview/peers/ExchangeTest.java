@@ -35,7 +35,7 @@ class ExchangeTest {
 
     Node(String name) {
       id = MemberId.of(name, now);
-      history = new FailoverHistory(id, outbox);
+      history = new FailoverHistory(id, "a", outbox);
     }
 
     List<MemberId> ids() {
@@ -87,6 +87,7 @@ class ExchangeTest {
               "1",
               List.of("192.0.2.1"),
               1,
+              List.of("web"),
               now - 200 * MILLI,
               now - MILLI,
               now,

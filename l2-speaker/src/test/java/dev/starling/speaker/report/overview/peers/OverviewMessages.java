@@ -18,7 +18,7 @@ public final class OverviewMessages {
       return null;
     }
     assertThat(OverviewMessage.parse(message.encode())).isEqualTo(message);
-    FailoverHistory history = new FailoverHistory(new MemberId(1, 1), new Outbox());
+    FailoverHistory history = new FailoverHistory(new MemberId(1, 1), "n1", new Outbox());
     history.received(message, 1);
     assertThat(history.at(2)).hasSizeLessThanOrEqualTo(FailoverHistory.KEPT);
     return message.read(NodeReport.Stamped.class);
