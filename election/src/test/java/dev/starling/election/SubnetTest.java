@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,5 +29,16 @@ class SubnetTest {
     assertThat(subnet.containsAny(ips)).isFalse();
     ips.add(ServiceIp.of(last));
     assertThat(subnet.containsAny(ips)).isTrue();
+  }
+
+  @Test
+  void theNetworkAndBroadcastAddressesAreUnassignable() {
+    assertThat(new Subnet(ServiceIp.of("192.0.2.77"), 26).unassignable())
+        .map(ServiceIp::text)
+        .containsExactly("192.0.2.64", "192.0.2.127");
+    assertThat(new Subnet(ServiceIp.of("2001:db8::7"), 64).unassignable())
+        .map(ServiceIp::text)
+        .containsExactly("2001:db8::");
+    assertThat(new Subnet(ServiceIp.of("192.0.2.77"), 31).unassignable()).isEmpty();
   }
 }

@@ -324,6 +324,7 @@ public final class KubeSource implements AutoCloseable {
   private Snapshot snapshot() {
     SortedMap<ObjectName, KubeService> allServices = new TreeMap<>();
     services.forEach((name, service) -> allServices.put(name, service));
+    SortedMap<String, KubeNode> allNodes = named(nodes);
     List<KubeEndpoints> endpoints = new ArrayList<>();
     Map<ObjectName, List<CountedSlice>> counted = new HashMap<>();
     slices.forEach(
@@ -331,6 +332,9 @@ public final class KubeSource implements AutoCloseable {
           KubeService service = allServices.get(slice.endpoints().service());
           if (service != null) {
             endpoints.add(slice.endpoints());
+            if (slice.isOnHosts(allNodes)) {
+              allServices.put(service.name(), service.withEndpointsOnHosts());
+            }
             if (CountedSlice.needsCounts(service)) {
               counted.computeIfAbsent(service.name(), _ -> new ArrayList<>()).add(slice);
             }
@@ -339,7 +343,7 @@ public final class KubeSource implements AutoCloseable {
     counted.forEach(
         (name, own) ->
             allServices.computeIfPresent(name, (_, it) -> CountedSlice.withCounts(it, own)));
-    return new Snapshot(allServices, endpoints, named(nodes), named(pods), metalLb());
+    return new Snapshot(allServices, endpoints, allNodes, named(pods), metalLb());
   }
 
   /** Returns null without an IPAddressPool, so that CRDs alone do not disable configured pools. */

@@ -35,6 +35,8 @@ class PodNetworkSimTest {
     REFUSED_PORT,
     /** The other Service has its Pods on the probed node. */
     LOCAL_PODS,
+    /** The other Service has its endpoints outside the Pod network. */
+    HOST_ENDPOINTS,
     NO_TCP_PORT
   }
 
@@ -42,10 +44,16 @@ class PodNetworkSimTest {
   private static void planUnprobed(PlacedCluster placed, Evidence evidence, Pods pods, Pods other) {
     ServiceIp first = placed.cluster.ips.getFirst();
     ServiceIp second = placed.cluster.uniqueIp;
-    Pods probed = evidence == Evidence.LOCAL_PODS ? Pods.LOCAL : other;
+    Pods probed =
+        switch (evidence) {
+          case LOCAL_PODS -> Pods.LOCAL;
+          case HOST_ENDPOINTS -> Pods.ON_HOSTS;
+          default -> other;
+        };
     Map<ServicePort, ProbePlan.Target> targets =
         switch (evidence) {
-          case ANOTHER_SERVICE, LOCAL_PODS -> Map.of(new ServicePort(second, 80), target(probed));
+          case ANOTHER_SERVICE, LOCAL_PODS, HOST_ENDPOINTS ->
+              Map.of(new ServicePort(second, 80), target(probed));
           case ITS_OWN_PORT, REFUSED_PORT ->
               Map.of(
                   new ServicePort(first, 80),
@@ -102,7 +110,7 @@ class PodNetworkSimTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"REFUSED_PORT", "LOCAL_PODS", "NO_TCP_PORT"})
+  @EnumSource(names = {"REFUSED_PORT", "LOCAL_PODS", "HOST_ENDPOINTS", "NO_TCP_PORT"})
   void aBootedNodeThatNothingCanTestWaitsForAMinute(Evidence evidence) {
     simulateUnprobed(
         evidence,

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeEndpoints.Endpoint;
+import dev.starling.speaker.kube.model.KubeNode;
 import dev.starling.speaker.kube.model.KubeService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -74,6 +75,20 @@ public final class CountedSlice {
               hints.isEmpty() ? Hints.NONE : hints.get(all.size())));
     }
     return all;
+  }
+
+  /** Whether the first ready endpoint has no node, or an address of its node. */
+  public boolean isOnHosts(Map<String, KubeNode> nodes) {
+    if (pods.length == 0) {
+      return false;
+    }
+    String name = endpoints.endpoints().get(ByteBuffer.wrap(pods).getInt()).node();
+    KubeNode node = name == null ? null : nodes.get(name);
+    ServiceIp address =
+        ServiceIp.ofBytes(Arrays.copyOfRange(pods, Integer.BYTES, Integer.BYTES + addressBytes()));
+    return name == null
+        || (node != null
+            && node.addresses().stream().anyMatch(it -> it.text().equals(address.text())));
   }
 
   /** Returns the Pods' first TCP port, or 0. */

@@ -52,7 +52,8 @@ public final class JsonBody {
         .with("involvedObject", involved)
         .with("reason", reason)
         .with("type", type)
-        .with("message", message)
+        // A message may quote an annotation, and kubectl prints it to a terminal.
+        .with("message", message.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+", " "))
         .with("source", of("component", MANAGER).with("host", node))
         .with("reportingComponent", MANAGER);
   }

@@ -35,6 +35,8 @@ public record KubeService(
    */
   public static final String HEALTH_CHECK_PORT = "health check port";
 
+  private static final String ON_HOSTS = "endpoints on hosts";
+
   /** Oldest first, then by UID. The older Service wins a conflict. */
   public static final Comparator<KubeService> BY_AGE =
       Comparator.comparing(KubeService::created)
@@ -52,6 +54,15 @@ public record KubeService(
     String text = annotations.getOrDefault(HEALTH_CHECK_PORT, "");
     int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
     return port <= 65_535 ? port : 0;
+  }
+
+  /** Whether the endpoints have the addresses of nodes, or are outside the cluster. */
+  public boolean hasEndpointsOnHosts() {
+    return annotations.containsKey(ON_HOSTS);
+  }
+
+  public KubeService withEndpointsOnHosts() {
+    return withAnnotation(ON_HOSTS, "true");
   }
 
   KubeService withAnnotation(String key, String value) {

@@ -67,6 +67,9 @@ public final class ProbePlanner {
   }
 
   private static Pods podsOf(KubeService service, Endpoints endpoints, String self) {
+    if (service.hasEndpointsOnHosts()) {
+      return Pods.ON_HOSTS;
+    }
     if (service.isLocal()) {
       return Pods.LOCAL;
     }

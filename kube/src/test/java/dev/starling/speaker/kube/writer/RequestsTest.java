@@ -80,6 +80,20 @@ class RequestsTest {
   }
 
   @Test
+  void anEventHasNoControlCharacters() {
+    var event =
+        new ServiceEvent(
+            SERVICE,
+            "s1",
+            "web.1",
+            ServiceEvent.Reason.ADDRESS_CONFLICT,
+            "a\033[2J\r\nb\u202ec",
+            1,
+            0);
+    assertThat(requests.postEvent(event, NOON, NOON).body()).contains("\"a [2J b c\"");
+  }
+
+  @Test
   void anEventIsAboutTheService() {
     ServiceEvent event =
         new ServiceEvent(

@@ -316,6 +316,12 @@ public final class KubernetesPlanSource implements PlanSource {
     withheld.forEach(each -> all.add(new Unplanned(each.what(), each.reason(), "", true)));
     all.addAll(planner.unplanned());
     ClusterConnection open = connection;
+    String unadvertised = WithheldReason.NO_MATCHING_ADVERTISEMENT.word();
+    all.replaceAll(
+        it ->
+            it.reason().equals(unadvertised) && open != null && open.mayLeaveBgpToMetalLb()
+                ? new Unplanned(it.what(), unadvertised, KubernetesStatus.LEFT_TO_BGP)
+                : it);
     return KubernetesReport.of(
         open == null ? null : open.status(),
         open == null ? null : open.writerStatus(),

@@ -38,6 +38,7 @@ final class PodNetwork {
   private List<ServicePort> candidates = List.of();
 
   private final Trial trial = new Trial(Pace.KUBERNETES);
+  private boolean reachesAnyEndpoint;
   private boolean reachesAnyPod;
   private boolean reachesOtherNodes;
   private int cursor;
@@ -80,6 +81,9 @@ final class PodNetwork {
   }
 
   private boolean isShown(Pods pods) {
+    if (pods.onHosts()) {
+      return reachesAnyEndpoint;
+    }
     return pods.remote() ? reachesOtherNodes : reachesAnyPod;
   }
 
@@ -93,8 +97,10 @@ final class PodNetwork {
     boolean passes = seen.own().passes(Trial.COUNT);
     if (target != null && (passes || seen.isExplainedByPolicy(target))) {
       boolean remote = passes && target.pods().remote();
-      if (!reachesAnyPod || (remote && !reachesOtherNodes)) {
-        reachesAnyPod = true;
+      boolean pod = !target.pods().onHosts();
+      if (!reachesAnyEndpoint || (pod && !reachesAnyPod) || (remote && !reachesOtherNodes)) {
+        reachesAnyEndpoint = true;
+        reachesAnyPod |= pod;
         reachesOtherNodes |= remote;
         release();
       }

@@ -26,16 +26,26 @@ public record ProbePlan(
    * @param remote whether some run elsewhere
    * @param onlyOn the one other node that has Pods, or null. A list of all nodes would change the
    *     plan with each Pod that moves
+   * @param onHosts whether the endpoints are outside the Pod network, and so prove nothing about it
    */
-  public record Pods(boolean local, boolean remote, @Nullable String onlyOn) {
+  public record Pods(boolean local, boolean remote, @Nullable String onlyOn, boolean onHosts) {
+    public static final Pods ON_HOSTS = new Pods(false, false, null, true);
     public static final Pods NONE = new Pods(false, false, null);
     public static final Pods LOCAL = new Pods(true, false, null);
+
+    public Pods(boolean local, boolean remote, @Nullable String onlyOn) {
+      this(local, remote, onlyOn, false);
+    }
 
     /** Returns the Pods of two Services that share an IP. */
     public Pods and(Pods other) {
       String one = remote ? onlyOn : other.onlyOn;
       boolean same = !other.remote || Objects.equals(one, other.onlyOn);
-      return new Pods(local || other.local, remote || other.remote, same ? one : null);
+      return new Pods(
+          local || other.local,
+          remote || other.remote,
+          same ? one : null,
+          onHosts && other.onHosts);
     }
   }
 

@@ -35,6 +35,7 @@ final class ClusterVerdict {
 
   private long waitingServices;
   private long withheldServices;
+  private boolean silentServices;
   private int unannounced;
   private int idle;
   private boolean severalPrimaries;
@@ -373,6 +374,15 @@ final class ClusterVerdict {
     boolean services = group.areServices();
     withheldServices += services ? count : 0;
     String objects = group.first() + (count > 1 ? " and " + (count - 1) + " more" : "");
+    if (group.isOutage() && !isStarting() && !isStale()) {
+      silentServices = true;
+      findings.add(
+          ProblemCode.IP_UNANNOUNCED.word(),
+          nodes,
+          "No node announces " + objects + ": " + group.reason() + ".",
+          "Run `starling why " + group.first() + "` for the cause and the remedy.");
+      return;
+    }
     findings.add(
         ProblemCode.NOT_ANNOUNCED.word(),
         nodes,
@@ -399,7 +409,7 @@ final class ClusterVerdict {
 
   private Verdict result() {
     List<Verdict.Finding> all = findings.list();
-    boolean unserved = unannounced > 0 || !outage.isEmpty();
+    boolean unserved = unannounced > 0 || silentServices || !outage.isEmpty();
     String level = unserved || severalPrimaries ? CRITICAL : all.isEmpty() ? "healthy" : WARNING;
     String summary = (outage + " " + summary()).strip();
     return new Verdict(level, summary, all.size(), all.stream().limit(FINDINGS_MAX).toList());
@@ -444,10 +454,13 @@ final class ClusterVerdict {
           ? (withheldServices + waitingServices == 0
               ? "There is no service IP"
               : "No IP is announced")
-          : "The service IP is " + (unannounced == 0 ? "" : "not ") + "announced";
+          : (silentServices ? "One" : "The")
+              + " service IP is "
+              + (unannounced == 0 ? "" : "not ")
+              + "announced";
     }
     return unannounced == 0
-        ? "All " + total + " IPs are announced"
+        ? "All " + total + (silentServices ? " other" : "") + " IPs are announced"
         : unannounced
             + " of "
             + total

@@ -7,6 +7,7 @@ import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.Division;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,24 @@ public record NodeReport(
 
   /** The Kubernetes objects that are left out for one reason. */
   public record NotAnnounced(String reason, long count, String first) {
+    /** The reasons for which a Service has an IP and an endpoint, and nothing answers for it. */
+    private static final Set<String> OUTAGES =
+        Set.of(
+            "ipNotAllowed",
+            "ipTaken",
+            "unusableIP",
+            "noMatchingAdvertisement",
+            "noCandidate",
+            "sharedIPWithServiceSelector",
+            "tooManyIPs",
+            "tooManyServices",
+            "tooManyInterfaces",
+            "uniqueNeedsObservers");
+
+    boolean isOutage() {
+      return OUTAGES.contains(reason);
+    }
+
     /** The name of any other object comes after its kind. */
     boolean areServices() {
       return first.contains("/") && !first.contains(" ");

@@ -150,14 +150,19 @@ public final class NodeReporter {
     SortedMap<String, List<KubernetesStatus.NotAnnounced>> byReason =
         all.stream()
             .collect(
-                Collectors.groupingBy(
-                    KubernetesStatus.NotAnnounced::reason, TreeMap::new, Collectors.toList()));
-    return first(
-        List.copyOf(byReason.values()),
-        _ -> false,
-        group ->
-            new NodeReport.NotAnnounced(
-                group.getFirst().reason(), group.size(), cut(group.getFirst().what())));
+                Collectors.groupingBy(NodeReporter::reasonOf, TreeMap::new, Collectors.toList()));
+    List<NodeReport.NotAnnounced> groups = new ArrayList<>();
+    byReason.forEach(
+        (reason, group) ->
+            groups.add(
+                new NodeReport.NotAnnounced(reason, group.size(), cut(group.getFirst().what()))));
+    return first(groups, group -> !group.isOutage(), group -> group);
+  }
+
+  private static String reasonOf(KubernetesStatus.NotAnnounced entry) {
+    return entry.detail().equals(KubernetesStatus.LEFT_TO_BGP)
+        ? "noL2Advertisement"
+        : entry.reason();
   }
 
   private static NodeReport.Link link(NodeStatus.Link link) {

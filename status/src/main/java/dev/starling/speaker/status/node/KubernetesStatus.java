@@ -23,6 +23,8 @@ public record KubernetesStatus(
     long snapshots,
     boolean synced,
     @Json.OmitNull @Nullable Writes writes) {
+  /** The detail of a Service without an advertisement here, which need not be an outage. */
+  public static final String LEFT_TO_BGP = "MetalLB's speaker may announce it by BGP";
 
   /** Why the cluster is not known yet, or has no place for this speaker; empty if all is well. */
   public String obstacle() {

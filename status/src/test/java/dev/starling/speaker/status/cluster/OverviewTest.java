@@ -201,10 +201,22 @@ class OverviewTest {
     Verdict verdict = small.cluster().verdict();
 
     assertThat(verdict.summary()).endsWith("2 Services wait for an IP or a ready endpoint.");
+    assertThat(verdict.level()).isEqualTo("critical");
     assertThat(verdict.findings())
-        .filteredOn(finding -> finding.cause().equals("not_announced"))
+        .filteredOn(finding -> finding.cause().equals("ip_unannounced"))
         .extracting(finding -> finding.message())
-        .containsExactly("Starling cannot use shop/web as asked: ipNotAllowed.");
+        .contains("No node announces shop/web: ipNotAllowed.");
+  }
+
+  @Test
+  void aServiceThatMetalLbMayAnnounceByBgpIsOnlyAWarning() {
+    LargeCluster small = new LargeCluster(2, 0);
+    small.report(
+        "n1",
+        Map.of(
+            "notAnnounced",
+            List.of(Map.of("reason", "noL2Advertisement", "count", 1, "first", "shop/web"))));
+    assertThat(small.cluster().verdict().level()).isEqualTo("warning");
   }
 
   @Test

@@ -261,6 +261,18 @@ class BalanceRulesTest {
         + "']}";
   }
 
+  @Test
+  void endpointsOutsideThePodNetworkAreKnown() {
+    cluster.node("n1", "", "'addresses':[{'type':'InternalIP','address':'192.0.2.1'}]");
+    assertThat(
+            Stream.of(
+                "{'nodeName':'n1','addresses':['192.0.2.1']}",
+                "{'addresses':['192.0.2.99']}",
+                "{'nodeName':'n1','addresses':['10.0.0.1']}"))
+        .map(endpoint -> slice("web", "IPv4", endpoint).isOnHosts(cluster.nodes))
+        .containsExactly(true, true, false);
+  }
+
   private static CountedSlice slice(String service, String type, String... pods) {
     String json =
         """
