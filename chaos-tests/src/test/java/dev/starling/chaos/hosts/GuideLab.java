@@ -88,6 +88,23 @@ final class GuideLab implements Machines, AutoCloseable {
     return text.replaceAll("(?<=postgresql/|cluster )15\\b", version);
   }
 
+  /** Returns the name that {@link Remains} knows, for whatever else a test creates. */
+  String prefix() {
+    return prefix;
+  }
+
+  /** Returns the speaker's pid as this machine sees it. */
+  long speakerPid(String node) {
+    long host = Long.parseLong(Shell.in(on(node).folder()).run("cat pid"));
+    return ProcessHandle.of(host)
+        .orElseThrow()
+        .descendants()
+        .filter(it -> it.info().command().orElse("").endsWith("/java"))
+        .findFirst()
+        .orElseThrow()
+        .pid();
+  }
+
   Network network() {
     return network;
   }

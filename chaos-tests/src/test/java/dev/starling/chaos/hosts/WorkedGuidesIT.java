@@ -45,6 +45,20 @@ class WorkedGuidesIT {
       chmod 755 /usr/local/bin/conntrackd
       """;
 
+  /** Installs a package that stops and starts PostgreSQL, as the server's own does. */
+  private static final String UPGRADE =
+      """
+      cd /run && mkdir -p upgrade/DEBIAN
+      printf '%s\\n' 'Package: upgrade' 'Version: 1' 'Architecture: all' 'Maintainer: test' \\
+        'Description: test' >upgrade/DEBIAN/control
+      printf '%s\\n' '#!/bin/sh -e' '/etc/init.d/postgresql stop' 'sleep 8' \\
+        '/etc/init.d/postgresql start' >upgrade/DEBIAN/postinst
+      chmod 755 upgrade/DEBIAN upgrade/DEBIAN/postinst
+      dpkg-deb --build upgrade
+      apt-get -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null \\
+        install --yes ./upgrade.deb
+      """;
+
   @Test
   void theOtherResolverAnswersFromTheServiceIp() throws IOException {
     // n1 stands for Ubuntu, where systemd-resolved listens on this address.
@@ -127,14 +141,12 @@ class WorkedGuidesIT {
 
   @Test
   void thePromotedStandbyHasEveryCommitAndTheOldPrimaryConfirmsNone() throws IOException {
-    try (var lab = new GuideLab(3)) {
+    try (var lab = new GuideLab(2)) {
       lab.boot();
-      // The package's installation creates and starts this cluster.
-      String create = lab.adapt("pg_createcluster 15 main --start -- --no-sync");
-      lab.on("n1").run(create);
-      lab.on("n2").run(create);
-      var guide = new Guide("postgresql.md", lab);
-      guide.follow("Prepare the hosts");
+      Guide guide = PostgresHosts.prepare(lab, List.of("n1", "n2"));
+      for (String node : List.of("n1", "n2")) {
+        lab.on(node).run("echo 'connections: {reset: true}' >>/etc/starling/starling.yaml");
+      }
       guide.follow("Start the primary");
       var waiting =
           supplyAsync(() -> lab.on(CLIENT).attempt(PSQL + "'SELECT pg_sleep(600)'"), THREADS);
@@ -160,10 +172,27 @@ class WorkedGuidesIT {
       assertCommits(lab, 3, "1\n2\n3");
       assertThat(lab.on("n1").run(LOCAL_PSQL + "'SELECT pg_is_in_recovery()'")).endsWith("t");
 
-      guide.follow("Planned work", swapped);
+      lab.await("n2", "starling status --check", "2 of 2 nodes are up");
+
+      guide.follow("Restart or upgrade PostgreSQL", swapped);
+      for (String node : List.of("n1", "n2")) {
+        lab.on(node).run(UPGRADE);
+      }
+      lab.await("n2", LOCAL_PSQL + "'SELECT sync_state FROM pg_stat_replication'", "sync");
+      lab.on("n2").run("starling owns db");
+
+      guide.follow("Work on a host", swapped);
       lab.await(CLIENT, PSQL + "'SELECT pg_is_in_recovery()'", "f");
       lab.await("n2", "pg_lsclusters", "down");
       assertCommits(lab, 4, "1\n2\n3\n4");
+      assertThat(lab.on("n2").attempt(lab.adapt("pg_ctlcluster 15 main start")).code())
+          .as("the start of the old primary")
+          .isNotZero();
+
+      Map<String, String> first = Map.of("the primary", "n1", "the standby", "n2");
+      guide.follow("Build the standby", first);
+      guide.follow("Remove Starling", first);
+      assertCommits(lab, 5, "1\n2\n3\n4\n5");
       assertThat(guide.notFollowed()).isEmpty();
     }
   }

@@ -25,6 +25,7 @@ public record ApplicationStatus(
   public static final String PRIMARY = "primary";
 
   public static final String REPLICA = "replica";
+
   /** The built-in webhook, which the status lists as a command. */
   public static final String WEBHOOK = "webhook";
 

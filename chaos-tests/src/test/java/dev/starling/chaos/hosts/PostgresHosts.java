@@ -1,0 +1,164 @@
+package dev.starling.chaos.hosts;
+
+import static dev.starling.chaos.hosts.GuideLab.CLIENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.netns.Patience;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The hosts of the PostgreSQL guide, with a writer on each and on the client. The replication is
+ * asynchronous, because a synchronous one would hide a second primary.
+ */
+final class PostgresHosts {
+  private static final String PSQL = "cd / && runuser -u postgres -- psql -qAt app -c ";
+  private static final String TABLE =
+      """
+      CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), host text DEFAULT current_setting('lab.host'),
+        micros bigint DEFAULT extract(epoch FROM clock_timestamp()) * 1000000);
+      GRANT INSERT, SELECT ON t TO app""";
+
+  /** psql prints a row only after its commit. The argument is the server. */
+  private static final String WRITER =
+      """
+      cat >/run/writer <<'END'
+      while sleep 0.5; do
+        printf '%s\\n' 'INSERT INTO t DEFAULT VALUES RETURNING * \\watch 0.1' |
+          /usr/lib/postgresql/15/bin/psql -qAt \\
+            "postgresql://app:secret-2@$1/app?connect_timeout=2&tcp_user_timeout=2000"
+      done
+      END
+      setsid --fork sh /run/writer $1 >>/run/confirmed 2>/dev/null
+      """;
+
+  final List<String> nodes;
+  private final GuideLab lab;
+  private final Guide guide;
+  private String primary = "n1";
+  private long sinceMicros;
+
+  /** A commit that a server has confirmed. */
+  private record Write(String id, String host, long micros) {}
+
+  PostgresHosts(GuideLab lab, List<String> nodes) throws IOException {
+    this.lab = lab;
+    this.nodes = nodes;
+    guide = prepare(lab, nodes);
+    for (String node : nodes) {
+      run(node, "echo \"lab.host = '$(hostname)'\" >/etc/postgresql/15/main/conf.d/lab.conf");
+    }
+    if (nodes.contains("n3")) {
+      String peer = "sed -i '/name: n2/{p;s/n2/n3/;s/[.]12/.13/}' /etc/starling/starling.yaml";
+      nodes.forEach(node -> run(node, peer));
+      run("n3", "systemctl enable --now starling");
+    }
+    guide.follow("Start the primary");
+    lab.on(primary).run(PSQL + "\"$1\"", TABLE);
+    rebuild();
+    nodes.forEach(node -> lab.on(node).run(lab.adapt(WRITER), "127.0.0.1"));
+    lab.on(CLIENT).run(lab.adapt(WRITER), "192.0.2.100");
+    awaitWrites();
+  }
+
+  /** Follows the guide's first section. */
+  static Guide prepare(GuideLab lab, List<String> nodes) throws IOException {
+    var guide = new Guide("postgresql.md", lab);
+    for (String node : nodes) {
+      // The package's installation creates and starts this cluster.
+      lab.on(node).run(lab.adapt("pg_createcluster 15 main --start -- --no-sync"));
+      guide.follow("Prepare the hosts", Map.of("each host", node));
+    }
+    return guide;
+  }
+
+  String primary() {
+    return primary;
+  }
+
+  String run(String node, String script) {
+    Shell.Result result = lab.on(node).attempt(lab.adapt(script));
+    assertThat(result.code()).as(() -> script + result.output() + lab.logs()).isZero();
+    return result.output();
+  }
+
+  /** Makes a new standby of each host that is none, and waits until the cluster is healthy. */
+  void rebuild() {
+    for (String node : nodes) {
+      if (!node.equals(primary) && !isStreaming(node)) {
+        // A standby that was ahead of the promoted one cannot follow it.
+        var _ = lab.on(node).attempt(lab.adapt("pg_ctlcluster 15 main stop -m immediate"));
+        guide.follow("Build the standby", Map.of("the primary", primary, "the standby", node));
+      }
+    }
+    run(
+        primary,
+        PSQL + "'ALTER SYSTEM RESET synchronous_standby_names' -c 'SELECT pg_reload_conf()'");
+    lab.await(primary, "starling status --check", "healthy");
+  }
+
+  private boolean isStreaming(String node) {
+    return lab.on(node)
+        .attempt(PSQL + "'SELECT status FROM pg_stat_wal_receiver'")
+        .output()
+        .equals("streaming");
+  }
+
+  /** Waits until the client gets a new confirmation. */
+  void awaitWrites() {
+    lab.await(
+        CLIENT, "test $(wc -l </run/confirmed) -gt " + run(CLIENT, "wc -l </run/confirmed"), "");
+  }
+
+  /** Waits until a host other than the primary has confirmed a write. */
+  void awaitPromotion() {
+    Patience.await(
+        "a promotion",
+        GuideLab.LIMIT,
+        () -> confirmed().stream().anyMatch(it -> !it.host.equals(primary)),
+        lab::logs);
+  }
+
+  /**
+   * Judges the writes since the last call. The old primary must have confirmed its last one before
+   * the new primary's first, and the primary must have all that it has confirmed.
+   */
+  void judge(String event, int promotions) {
+    awaitWrites();
+    List<Write> writes = confirmed();
+    List<String> primaries = new ArrayList<>(List.of(primary));
+    for (Write write : writes) {
+      if (!write.host.equals(primaries.getLast())) {
+        primaries.add(write.host);
+      }
+    }
+    assertThat(primaries)
+        .as(() -> "the servers that confirmed writes, " + event + lab.logs())
+        .hasSize(1 + promotions);
+    primary = primaries.getLast();
+    String query = "psql -qAt postgresql://app:secret-2@192.0.2.100/app -c 'SELECT id FROM t'";
+    Set<String> stored = Set.copyOf(run(CLIENT, query).lines().toList());
+    assertThat(writes)
+        .filteredOn(write -> write.host.equals(primary))
+        .as("the writes that the primary confirmed, " + event)
+        .isNotEmpty()
+        .allMatch(write -> stored.contains(write.id));
+    sinceMicros = writes.getLast().micros;
+  }
+
+  private List<Write> confirmed() {
+    return Stream.concat(nodes.stream(), Stream.of(CLIENT))
+        .flatMap(machine -> run(machine, "cat /run/confirmed").lines())
+        .filter(line -> line.matches("[-0-9a-f]{36}[|]n\\d[|]\\d{16}"))
+        .map(line -> line.split("[|]", -1))
+        .map(fields -> new Write(fields[0], fields[1], Long.parseLong(fields[2])))
+        .filter(write -> write.micros > sinceMicros)
+        .sorted(Comparator.comparingLong(Write::micros))
+        .toList();
+  }
+}
