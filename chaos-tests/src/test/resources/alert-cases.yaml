@@ -441,8 +441,8 @@ tests:
   - name: a switchover, and then a second primary
     interval: 1m
     input_series:
-      - {series: 'starling_service_primary{node="n1", service="db"}', values: 1 1 0 0 1x5}
-      - {series: 'starling_service_primary{node="n2", service="db"}', values: 0 1 1 1 1x5}
+      - {series: 'starling_service_primary{node="n1", service="db"}', values: 1 1 0 0 1x3 0x2}
+      - {series: 'starling_service_primary{node="n2", service="db"}', values: 0 1 1 1 1x6}
     alert_rule_test:
       - {alertname: StarlingSeveralPrimaries, eval_time: 3m, exp_alerts: []}
       - alertname: StarlingSeveralPrimaries
@@ -450,6 +450,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, service: db}
             exp_annotations: {summary: 'db has 2 primaries'}
+      - {alertname: StarlingSeveralPrimaries, eval_time: 9m, exp_alerts: []}
 
   - name: the application dies on the owner, then on its successor, and returns
     interval: 1m

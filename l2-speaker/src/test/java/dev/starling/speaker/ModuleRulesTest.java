@@ -190,6 +190,7 @@ final class ModuleRulesTest {
                   "java.security..",
                   "java.util.concurrent..",
                   "java.util.random",
+                  "java.util.regex",
                   "javax.crypto..",
                   "org.bouncycastle.crypto.."));
 
@@ -208,12 +209,14 @@ final class ModuleRulesTest {
           "dev.starling.speaker.core.restart",
           "dev.starling.speaker.core.stale",
           "dev.starling.speaker.core.stall",
+          "dev.starling.speaker.core.time",
           "dev.starling.speaker.kube.model..",
           "dev.starling.election",
           "java.net",
           "java.nio",
           "java.nio.charset",
           "java.util.regex",
+          "java.io",
           "org.snakeyaml.engine..");
 
   @ArchTest

@@ -89,7 +89,7 @@ class ParsersTest {
           Map.entry(MEMBERSHIP + "seal.Opener", "FrameFuzzTest"),
           Map.entry(SPEAKER + "status.json.Json", "StatusFuzzTest"),
           Map.entry(SPEAKER + "kube.assign.json.PoolSpecReader", "AssignFuzzTest"),
-          Map.entry(SPEAKER + "http.Query", "HttpEndpointFuzzTest"),
+          Map.entry(SPEAKER + "serve.http.Query", "HttpEndpointFuzzTest"),
           Map.entry(SPEAKER + "config.Addresses", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.bgp.LabelReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.assign.PoolAddresses", "ConfigFileFuzzTest"),
@@ -129,10 +129,11 @@ class ParsersTest {
           Map.entry(SPEAKER + "core.placement.Standing", "StandingFuzzTest"),
           Map.entry(SPEAKER + "core.placement.IpListCodec", "StandingFuzzTest"),
           Map.entry(SPEAKER + "core.placement.ChallengeField", "ChallengeFieldFuzzTest"),
+          Map.entry(SPEAKER + "core.takeover.Declaration", "DeclarationFuzzTest"),
           Map.entry(SPEAKER + "core.placement.Share", "StandingFuzzTest"),
-          Map.entry(SPEAKER + "apps.health.Pem", "HealthFuzzTest"),
+          Map.entry("dev.starling.membership.tls.Pem", "HealthFuzzTest"),
           Map.entry(SPEAKER + "apps.health.StatusLine", "HealthFuzzTest"),
-          Map.entry(SPEAKER + "http.HttpEndpoint", "HttpEndpointFuzzTest"),
+          Map.entry(SPEAKER + "serve.http.HttpEndpoint", "HttpEndpointFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Directive", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Includes", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Instance", "KeepalivedFuzzTest"),
@@ -198,7 +199,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "cli.bundle.HostParts", "splits its own commands, and copies text"),
           Map.entry(SPEAKER + "config.SettingsSchema", "reads the defaults of the settings"),
           Map.entry(SPEAKER + "config.ValueSchemas", "splits the words of the settings' kinds"),
-          Map.entry(SPEAKER + "cli.StatusCommand", "what the caller himself has typed"),
+          Map.entry(SPEAKER + "config.Variables", "splits a variable into words"),
           Map.entry(SPEAKER + "cli.client.SpeakerClient", "hands over to Json"),
           Map.entry(SPEAKER + "cli.client.SpeakerOption", "the JDK parses the caller's address"),
           Map.entry(SPEAKER + "report.overview.Overview", "splits a list of names"),
@@ -243,8 +244,18 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.Reflector", "hands over to the readers of each kind"),
           Map.entry(SPEAKER + "kube.inputs.ApiObject", "holds what the readers have read"),
           Map.entry(SPEAKER + "serve.systemd.SystemdNotifier", "one number of systemd's"),
+          Map.entry(SPEAKER + "apps.hooks.UnitDaemons", "the kernel's numbers of processes"),
+          Map.entry(SPEAKER + "cli.SharedContainer", "the kernel's numbers of a cgroup"),
+          Map.entry(
+              SPEAKER + "control.ControlRequest", "splits at a space; the line is compared whole"),
+          Map.entry(SPEAKER + "host.WebhookFile", "the JDK parses the URL"),
+          Map.entry(SPEAKER + "kube.client.ClientKeys", "hands over to Pem"),
+          Map.entry(
+              SPEAKER + "report.node.MembershipReport", "splits the words that it has joined"),
+          Map.entry(SPEAKER + "serve.control.PauseSwitch", "one number, by a pattern"),
+          Map.entry(SPEAKER + "status.cluster.NodeReporter", "reads the times that the speaker has written"),
           Map.entry(SPEAKER + "jvm.ProcessStart", "the kernel's numbers of this process"),
-          Map.entry(SPEAKER + "realtime.RealTime", "the kernel's numbers of threads"));
+          Map.entry(SPEAKER + "jvm.realtime.RealTime", "the kernel's numbers of threads"));
 
   /** A seed is read in each build, by people as well. */
   private static final long SEED_BYTES_MAX = 32_768;

@@ -102,7 +102,8 @@ final class MigrationTest {
         example
             .with("labels: {implementation: kube-vip}", "")
             .with(", kube-vip.io/vipHost: n1", "");
-    assertThat(outcomes(cleaned)).contains("web CHANGED");
+    // The requested pool does not exist, and an IP in use stays until there is another.
+    assertThat(outcomes(cleaned)).contains("web kept");
   }
 
   @Test

@@ -65,7 +65,9 @@ class EmptyKeyFileTest {
   @Test
   void theSettingNeedsASecret() throws IOException {
     settings("true, secret: ''");
-    assertThat(source.poll(true).toString()).contains("is empty, but generateKey needs one");
+    var refused = (FileSource.Outcome.Refused) source.poll(true);
+    assertThat(refused.faults().getFirst().reveal())
+        .contains("is empty, but generateKey needs one");
   }
 
   @Test

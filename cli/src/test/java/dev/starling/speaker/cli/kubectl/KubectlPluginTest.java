@@ -57,7 +57,7 @@ final class KubectlPluginTest {
 
     assertThat(run("--context prod status --json --kubeconfig=/k")).isZero();
 
-    assertThat(out).hasToString("{\"node\":\"any\"}");
+    assertThat(out).hasToString("{\"node\":\"any\"}\n");
     assertThat(err.toString()).isEmpty();
     assertThat(cluster.calls()).allMatch(call -> call.startsWith("--context=prod --kubeconfig=/k"));
     assertThat(cluster.calls().getFirst()).endsWith("--all-namespaces");

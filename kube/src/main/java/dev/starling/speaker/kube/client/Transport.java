@@ -27,12 +27,15 @@ public final class Transport implements AutoCloseable {
   public Transport(Config config, Interceptor counter)
       throws IOException, GeneralSecurityException {
     System.getProperties().putIfAbsent("jdk.httpclient.windowsize", STREAM_WINDOW_BYTES);
-    SSLContext tls = SSLUtils.sslContext(SSLUtils.keyManagers(config), ClusterTrust.of(config));
+    SSLContext tls = SSLUtils.sslContext(ClientKeys.of(config), ClusterTrust.of(config));
     String name = config.getTlsServerName();
     Factory factory = new Factory(name == null || name.isEmpty() ? tls : ServerName.of(tls, name));
     HttpClient.Builder builder = factory.newBuilder();
     // The second factory serves an OIDC issuer, to which the cluster's TLS settings do not apply.
-    HttpClientUtils.applyCommonConfiguration(config, builder, new JdkHttpClientFactory());
+    ClientKeys.hiddenFrom(
+        config,
+        () ->
+            HttpClientUtils.applyCommonConfiguration(config, builder, new JdkHttpClientFactory()));
     // fabric8 would warn that it does not support the name.
     builder.tlsServerName("");
     http = builder.addOrReplaceInterceptor("COUNT", counter).build();

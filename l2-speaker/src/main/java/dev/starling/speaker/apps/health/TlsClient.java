@@ -1,5 +1,7 @@
 package dev.starling.speaker.apps.health;
 
+import dev.starling.membership.tls.ClientCertificate;
+import dev.starling.membership.tls.Pem;
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.host.SettingsFiles;
 import java.io.IOException;

@@ -120,7 +120,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
   private static NoteLine failedInPlace(Note.FailedInPlace failed) {
     return new Draft("failed-in-place", Level.WARN)
         .with("services", failed.services())
-        .with("ipCount", failed.ips())
+        .with("ips", failed.ips())
         .says(
             "this node cannot serve %s, but keeps the IPs, because no other node is fitter"
                 .formatted(String.join(", ", failed.services())));

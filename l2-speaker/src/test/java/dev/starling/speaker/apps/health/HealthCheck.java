@@ -3,6 +3,7 @@ package dev.starling.speaker.apps.health;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.membership.tls.Pem;
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.core.health.CheckResult;
 import java.io.ByteArrayInputStream;

@@ -30,6 +30,8 @@ class NoteLineTest {
       INFO released: released 10.0.0.81 (mail) to n3: RETURN
       INFO failover: failover from n2 to n1, death: 2 IPs in 212.4 ms (last heard, suspected 203.1, \
       view 207.9, claimed 208.0, first frame 212.4)
+      WARN failed-in-place: this node cannot serve web, but keeps the IPs, because \
+      no other node is fitter
       WARN permit-changed: permit lost (it was held for 60000 ms); this node stops answering
       INFO permit-changed: permit is back after 350 ms
       WARN link-changed: link eth0: carrier lost, not usable

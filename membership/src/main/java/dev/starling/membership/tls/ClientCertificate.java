@@ -1,10 +1,11 @@
-package dev.starling.speaker.apps.health;
+package dev.starling.membership.tls;
 
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
@@ -12,19 +13,29 @@ import org.jspecify.annotations.Nullable;
  * Presents one certificate to every server. The JDK's key manager silently withholds a certificate
  * whose issuer the server does not list, which hides the cause of the refusal.
  */
-final class ClientCertificate extends X509ExtendedKeyManager {
+public final class ClientCertificate extends X509ExtendedKeyManager {
   private static final String ALIAS = "client";
 
   private final List<X509Certificate> chain;
   private final PrivateKey key;
 
-  ClientCertificate(List<X509Certificate> chain, PrivateKey key) {
+  public ClientCertificate(List<X509Certificate> chain, PrivateKey key) {
     this.chain = chain;
     this.key = key;
   }
 
   @Override
   public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+    return aliasFor(types);
+  }
+
+  @Override
+  public @Nullable String chooseEngineClientAlias(
+      String[] types, Principal[] issuers, SSLEngine engine) {
+    return aliasFor(types);
+  }
+
+  private @Nullable String aliasFor(String[] types) {
     return List.of(types).contains(key.getAlgorithm()) ? ALIAS : null;
   }
 

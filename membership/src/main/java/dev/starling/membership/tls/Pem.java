@@ -1,4 +1,4 @@
-package dev.starling.speaker.apps.health;
+package dev.starling.membership.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /** Reads certificates and private keys from PEM text, which may hold both. */
-final class Pem {
+public final class Pem {
   private static final Pattern CERTIFICATE = block("CERTIFICATE");
   private static final Pattern KEY = block("(?:RSA |EC )?PRIVATE KEY");
 
@@ -30,7 +30,7 @@ final class Pem {
   }
 
   /** Returns the certificates in their order; at least one. */
-  static List<X509Certificate> certificates(String text) throws GeneralSecurityException {
+  public static List<X509Certificate> certificates(String text) throws GeneralSecurityException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<X509Certificate> certificates = new ArrayList<>();
     for (Matcher block = CERTIFICATE.matcher(text); block.find(); ) {
@@ -44,7 +44,8 @@ final class Pem {
   }
 
   /** Returns the private key of {@code certified}, from PKCS#8, PKCS#1 or SEC1. */
-  static PrivateKey privateKey(String text, PublicKey certified) throws GeneralSecurityException {
+  public static PrivateKey privateKey(String text, PublicKey certified)
+      throws GeneralSecurityException {
     Matcher block = KEY.matcher(text);
     if (!block.find()) {
       throw new GeneralSecurityException(
