@@ -253,7 +253,9 @@ class ParsersTest {
           Map.entry(
               SPEAKER + "report.node.MembershipReport", "splits the words that it has joined"),
           Map.entry(SPEAKER + "serve.control.PauseSwitch", "one number, by a pattern"),
-          Map.entry(SPEAKER + "status.cluster.NodeReporter", "reads the times that the speaker has written"),
+          Map.entry(
+              SPEAKER + "status.cluster.NodeReporter",
+              "reads the times that the speaker has written"),
           Map.entry(SPEAKER + "jvm.ProcessStart", "the kernel's numbers of this process"),
           Map.entry(SPEAKER + "jvm.realtime.RealTime", "the kernel's numbers of threads"));
 

@@ -160,7 +160,8 @@ final class TroubledCluster implements AutoCloseable {
         real.expected(),
         List.of(new ElectionSnapshot.Reporter(N1, "n1"), new ElectionSnapshot.Reporter(N2, "n2")),
         List.of(new Grace("n5", true, 0, new TreeMap<>(), Set.of())),
-        List.of());
+        List.of(),
+        Set.of());
   }
 
   private static StatusAssembler status(SpeakerStatus core, boolean kubernetes) {

@@ -6,6 +6,8 @@ import dev.starling.chaos.history.script.Line;
 import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.explain.WhatIf;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -137,6 +139,9 @@ class PrimarySimTest {
           run.play("drain FIRST for 8s");
           run.pass(8_000);
           assertThat(run.commands()).containsExactly("first runs onRelease: moved");
+          assertThat(run.player.hosts)
+              .flatMap(host -> host.report().election().status().ips())
+              .allMatch(ip -> ip.silence() == Silence.DEMOTION_FAILED);
           run.play("wait 0.01s");
           run.pass(1_000);
           run.play("wait 0.1s");
@@ -185,6 +190,11 @@ class PrimarySimTest {
         3,
         run -> {
           List<MixedHost> others = run.player.hosts.stream().filter(it -> it != run.first).toList();
+          var snapshot = others.getLast().report().election();
+          var forecast =
+              new WhatIf(snapshot, Set.of(run.first.name, others.getFirst().name), false);
+          assertThat(snapshot.outcome().rankings().values())
+              .allMatch(ip -> forecast.owner(ip) == null);
           run.play("power FIRST for 15s\npower " + others.getFirst() + " for 15s\nwait 8s");
           assertThat(run.writable()).isEmpty();
           run.player.cluster.step(others.getLast().node(), new Event.MissingNodesDismissed());

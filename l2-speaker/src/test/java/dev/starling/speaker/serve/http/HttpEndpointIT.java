@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -149,8 +151,9 @@ class HttpEndpointIT {
   @Test
   void whoIsClosedWhileTheAddressIsTakenTakesItNoMore() throws IOException, InterruptedException {
     InetSocketAddress taken = endpoint.address();
+    Set<Thread> before = binders();
     at(taken).close();
-    await().until(() -> !isTrying());
+    await().until(() -> before.containsAll(binders()));
     assertThat(get("/healthz").statusCode()).isEqualTo(200);
     endpoint.close();
     try (ServerSocket mine = new ServerSocket()) {
@@ -159,9 +162,10 @@ class HttpEndpointIT {
     }
   }
 
-  private static boolean isTrying() {
+  private static Set<Thread> binders() {
     return Thread.getAllStackTraces().keySet().stream()
-        .anyMatch(thread -> thread.getName().equals("http-bind"));
+        .filter(thread -> thread.getName().equals("http-bind"))
+        .collect(Collectors.toSet());
   }
 
   @Test

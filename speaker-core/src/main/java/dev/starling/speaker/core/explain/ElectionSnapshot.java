@@ -1,12 +1,14 @@
 package dev.starling.speaker.core.explain;
 
 import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.provider.PendingRoute;
 import dev.starling.speaker.core.restart.Grace;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -17,6 +19,7 @@ import java.util.SortedMap;
  * @param expected the nodes of the plan
  * @param reporters the members that exchange reports, this one included, oldest first
  * @param graces the nodes that keep their IPs while their speakers restart
+ * @param promoting the IPs whose owner is a primary
  */
 public record ElectionSnapshot(
     SpeakerStatus status,
@@ -25,7 +28,8 @@ public record ElectionSnapshot(
     List<String> expected,
     List<Reporter> reporters,
     List<Grace> graces,
-    List<PendingRoute> pendingRoutes) {
+    List<PendingRoute> pendingRoutes,
+    Set<ServiceIp> promoting) {
   /** Whether all members have {@code spread: even}. */
   public boolean spreadsEvenly() {
     return !facts.isEmpty() && facts.keySet().stream().allMatch(outcome.standings()::spreads);

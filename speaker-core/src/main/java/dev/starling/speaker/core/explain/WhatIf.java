@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.explain;
 
 import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.ownership.IpRanking;
@@ -16,6 +17,7 @@ public final class WhatIf {
   private final SortedMap<String, NodeFacts> facts;
   private final QuorumStatus quorum;
   private final List<Grace> graces;
+  private final Set<ServiceIp> promoting;
 
   /**
    * Takes {@code nodes} out. A node that is left alone is assumed to reach its witness.
@@ -28,6 +30,7 @@ public final class WhatIf {
       facts.computeIfPresent(node, (_, now) -> drained ? draining(now) : null);
     }
     graces = snapshot.graces().stream().filter(grace -> !nodes.contains(grace.node())).toList();
+    promoting = snapshot.promoting();
     int members = facts.size();
     quorum =
         new QuorumStatus(
@@ -46,7 +49,8 @@ public final class WhatIf {
 
   /** Returns the node that would own the IP, or null. */
   public @Nullable String owner(IpRanking ip) {
-    if (quorum.silence(ip.service().unique()) != null) {
+    if (quorum.silence(ip.service().unique()) != null
+        || (promoting.contains(ip.ip()) && quorum.missingNodesAreQuorum())) {
       return null;
     }
     for (Grace grace : graces) {

@@ -34,6 +34,10 @@ public final class Proposal {
     return ranking.service();
   }
 
+  public String winner() {
+    return winner;
+  }
+
   /** Whether this node is the winner. */
   public boolean isLocal() {
     return winner.equals(round.node);

@@ -101,8 +101,10 @@ public final class Inspector {
     var reporters = reporters();
     List<Grace> graces = parts.restarts.graces();
     var pending = parts.provider.pending();
+    var promoting = parts.takeovers.promotingIps();
     return () ->
-        new ElectionSnapshot(status.get(), outcome, facts, expected, reporters, graces, pending);
+        new ElectionSnapshot(
+            status.get(), outcome, facts, expected, reporters, graces, pending, promoting);
   }
 
   /** Returns this speaker and the members that can send it their status reports. */

@@ -42,6 +42,11 @@ record TakeoverRule(
     if (takeover.promotes() && !(keeps ? mayKeep : mayPromote)) {
       return Silence.NO_MAJORITY;
     }
+    if (!proposal.isLocal()) {
+      return takeover.isOrdered() && isBlocked(proposal.winner(), ip, takeover)
+          ? Silence.DEMOTION_FAILED
+          : null;
+    }
     for (int i = 0; !keeps && i < rivals.size(); i++) {
       Rival rival = rivals.get(i);
       // The rival's file may list another IP of the service, or still allow that node.
@@ -55,6 +60,19 @@ record TakeoverRule(
       }
     }
     return null;
+  }
+
+  /** A failed demotion may last, so each node's status must show that the winner does not serve. */
+  private boolean isBlocked(String winner, ServiceIp ip, Takeover takeover) {
+    boolean blocked = undemoted.contains(ip) && !kept.contains(ip);
+    for (Rival rival : rivals) {
+      if (!rival.node().equals(winner)) {
+        blocked |= rival.objection(ip, takeover) == Silence.DEMOTION_FAILED;
+      } else if (rival.declared().has(ip)) {
+        return false;
+      }
+    }
+    return blocked;
   }
 
   /** A primary that could not be demoted gets its IP back, unless there is another one. */

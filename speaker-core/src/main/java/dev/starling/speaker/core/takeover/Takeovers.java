@@ -75,6 +75,7 @@ public final class Takeovers implements ElectionPart, FieldSource {
   private Map<ServiceIp, Takeover> takeovers = Map.of();
   private List<ServicePlan> promoting = List.of();
   private NavigableSet<Long> delays = new TreeSet<>();
+  private Set<ServiceIp> promotingIps = Set.of();
   private Set<String> eligible = Set.of();
   private Set<ServiceIp> inherited = Set.of();
   private long election = -1;
@@ -142,6 +143,8 @@ public final class Takeovers implements ElectionPart, FieldSource {
       }
     }
     takeovers = byIp;
+    promotingIps =
+        promoting.stream().flatMap(it -> it.ips().stream()).collect(Collectors.toUnmodifiableSet());
     eligible.remove(step.node());
     Set<String> peers = new TreeSet<>(byIp.isEmpty() ? Set.of() : plan.plan().expected());
     peers.remove(step.node());
@@ -265,6 +268,11 @@ public final class Takeovers implements ElectionPart, FieldSource {
               "Name an always-on neighbour in `witness`, or add a node."));
     }
     return found;
+  }
+
+  /** Returns the IPs of the services that promote. Immutable. */
+  public Set<ServiceIp> promotingIps() {
+    return promotingIps;
   }
 
   /** Returns the claim rule of this step. */
