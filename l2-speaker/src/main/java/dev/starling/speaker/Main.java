@@ -18,6 +18,10 @@ public final class Main {
 
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] given) {
+    System.exit(run(given));
+  }
+
+  static int run(String... given) {
     // The image's `starling` is a #! line, so the kernel passes that file's path first.
     String[] arguments =
         SharedContainer.isEntered() && given.length > 0
@@ -41,7 +45,7 @@ public final class Main {
     String version = packaged == null ? "development" : packaged;
     Starling starling =
         new Starling(options -> new SpeakerRun(version).run(options), Main::keyFault, version);
-    System.exit((plugin ? starling.asPlugin("kubectl") : starling).run(console, arguments));
+    return (plugin ? starling.asPlugin("kubectl") : starling).run(console, arguments);
   }
 
   private static void refuse(String why) {

@@ -92,12 +92,7 @@ class LauncherIT {
 
   @Test
   void leavesACacheOfAnotherBuildUnusedWithoutAWord() throws IOException, InterruptedException {
-    Files.createSymbolicLink(
-        folder.resolve("lib"), Path.of("target/starling/lib").toAbsolutePath());
-    Path copy = Files.createDirectories(folder.resolve("bin")).resolve("starling");
-    Files.copy(LAUNCHER, copy);
-    assertThat(copy.toFile().setExecutable(true)).isTrue();
-    Files.writeString(folder.resolve("starling.aot"), "not a cache");
+    Path copy = installWith("starling.aot");
     assertThat(run(copy, "owners", "--nodes", "n1", "--ip", "10.0.0.1"))
         .isEqualTo(new Ran(0, "n1\n", ""));
   }
@@ -109,17 +104,34 @@ class LauncherIT {
   })
   void onlyASpeakerInKubernetesModeGetsTheCacheOfItsClasses(String line, String cache)
       throws IOException, InterruptedException {
+    Path copy = installWith("starling.aot", "starling-kubernetes.aot");
+    Path config = Files.writeString(folder.resolve("s.yaml"), "node: n1\n" + line + "\n");
+    environment.put("STARLING_JAVA_OPTS", "-XX:+PrintCommandLineFlags -version");
+
+    assertThat(run(copy, "speaker", "--config", config.toString()).out()).contains("/" + cache);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"speaker, starling.aot", "owns, starling-commands.aot"})
+  void aCommandGetsTheSmallCache(String command, String cache)
+      throws IOException, InterruptedException {
+    Path copy = installWith("starling.aot", "starling-commands.aot");
+    environment.put("STARLING_JAVA_OPTS", "-XX:+PrintCommandLineFlags -version");
+
+    assertThat(run(copy, command).out()).contains("/" + cache);
+  }
+
+  /** Returns a launcher in a folder that has the jars, and caches that no JVM can use. */
+  private Path installWith(String... caches) throws IOException {
     Files.createSymbolicLink(
         folder.resolve("lib"), Path.of("target/starling/lib").toAbsolutePath());
     Path copy = Files.createDirectories(folder.resolve("bin")).resolve("starling");
     Files.copy(LAUNCHER, copy);
     assertThat(copy.toFile().setExecutable(true)).isTrue();
-    Files.writeString(folder.resolve("starling.aot"), "not a cache");
-    Files.writeString(folder.resolve("starling-kubernetes.aot"), "not a cache");
-    Path config = Files.writeString(folder.resolve("s.yaml"), "node: n1\n" + line + "\n");
-    environment.put("STARLING_JAVA_OPTS", "-XX:+PrintCommandLineFlags -version");
-
-    assertThat(run(copy, "speaker", "--config", config.toString()).out()).contains("/" + cache);
+    for (String cache : caches) {
+      Files.writeString(folder.resolve(cache), "not a cache");
+    }
+    return copy;
   }
 
   /** Or the AOT cache, made for one class path, would be of no use there. */
