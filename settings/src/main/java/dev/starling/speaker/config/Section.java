@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of one section of the file, with those that are unknown or repeated told as faults. */
 public final class Section {
+  private static final Map<String, List<String>> NAMES = namesByPrefix();
+
   private final YamlNode node;
   private final String prefix;
   private final String path;
@@ -335,19 +338,23 @@ public final class Section {
 
   /** The names in a section, in the order of the table. */
   static List<String> known(String prefix) {
-    List<String> names = new ArrayList<>();
+    return NAMES.getOrDefault(prefix, List.of());
+  }
+
+  private static Map<String, List<String>> namesByPrefix() {
+    Map<String, List<String>> all = new HashMap<>();
     for (Setting setting : Settings.ALL) {
-      if (!setting.key().startsWith(prefix)) {
-        continue;
-      }
-      String rest = setting.key().substring(prefix.length());
-      int end = rest.indexOf('.');
-      String name = end < 0 ? rest : rest.substring(0, end);
-      if (!name.endsWith("[]") && !names.contains(name)) {
-        names.add(name);
+      String prefix = "";
+      for (String name : setting.key().split("\\.", -1)) {
+        List<String> names = all.computeIfAbsent(prefix, _ -> new ArrayList<>());
+        if (!name.endsWith("[]") && !names.contains(name)) {
+          names.add(name);
+        }
+        prefix += name + ".";
       }
     }
-    return names;
+    all.replaceAll((_, names) -> List.copyOf(names));
+    return all;
   }
 
   private static String firstSentence(String doc) {

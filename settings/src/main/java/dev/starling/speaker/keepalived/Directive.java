@@ -1,7 +1,10 @@
 package dev.starling.speaker.keepalived;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,10 @@ final class Directive {
   private final Place place;
   private final List<String> words;
   private final List<Directive> children = new ArrayList<>();
+
+  /** Each of thousands of instances asks the file's root the same. */
+  private final Map<String, List<Directive>> peeked = new HashMap<>();
+
   private final String text;
   private boolean block;
   private boolean read;
@@ -60,8 +67,17 @@ final class Directive {
 
   /** The children whose keyword matches a regular expression. It marks none as read. */
   List<Directive> peek(String keywords) {
-    Pattern wanted = Pattern.compile(keywords);
-    return children.stream().filter(child -> wanted.matcher(child.keyword()).matches()).toList();
+    return peeked.computeIfAbsent(
+        keywords,
+        _ -> {
+          Predicate<String> wanted = Pattern.compile(keywords).asMatchPredicate();
+          return children.stream().filter(child -> wanted.test(child.keyword())).toList();
+        });
+  }
+
+  void add(Directive child) {
+    children.add(child);
+    peeked.clear();
   }
 
   /** Its words with their quotes. */

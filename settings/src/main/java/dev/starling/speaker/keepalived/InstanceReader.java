@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class InstanceReader {
   private final Directive root;
   private final Includes files;
   private final Map<String, String> unknownLinks;
+  private final Map<List<String>, Optional<String>> faults = new HashMap<>();
   private final Report report;
   private final TrackerReader trackers;
   private final Map<String, Directive> groupOfInstance = new HashMap<>();
@@ -276,7 +278,7 @@ final class InstanceReader {
   private @Nullable ServiceIp serviceIp(Directive entry) {
     String address = entry.keyword().replaceFirst("(?s)/.*", "");
     ServiceIp ip = ServiceIp.parse(address);
-    String fault = Validator.faultOf("ips", Text.yaml(List.of(address)));
+    String fault = faultOf("ips", address);
     if (fault == null && ip != null) {
       return ip;
     }
@@ -301,7 +303,7 @@ final class InstanceReader {
   private String link(Directive directive, String name) {
     // An alias such as eth0:1 is a label of an address of eth0.
     String link = name.replaceFirst(":\\w+$", "");
-    String fault = Validator.faultOf("interfaces", Text.yaml(List.of(link)));
+    String fault = faultOf("interfaces", link);
     if (fault == null) {
       return link;
     }
@@ -323,12 +325,21 @@ final class InstanceReader {
     ServiceIp ip = ServiceIp.parse(text.replaceFirst("/[0-9]+$", ""));
     if (ip == null
         || (ip.isIpv6() && ip.address().isLinkLocalAddress())
-        || Validator.faultOf("ips", Text.yaml(ip.text())) != null) {
+        || faultOf("ips", ip.text()) != null) {
       report.missing(
           directive, Text.shown(text) + " is not a usable speaker address; fill in peers");
       return null;
     }
     return ip;
+  }
+
+  /** Most instances repeat the same card and the same peers. */
+  private @Nullable String faultOf(String key, String item) {
+    return faults
+        .computeIfAbsent(
+            List.of(key, item),
+            _ -> Optional.ofNullable(Validator.faultOf(key, Text.yaml(List.of(item)))))
+        .orElse(null);
   }
 
   static boolean has(Directive block, String keyword) {

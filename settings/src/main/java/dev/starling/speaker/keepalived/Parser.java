@@ -82,7 +82,7 @@ final class Parser {
   private void flush(List<String> words, Place place) {
     if (!words.isEmpty()) {
       previous = new Directive(place, words);
-      open.element().children().add(previous);
+      open.element().add(previous);
       words.clear();
     }
   }
