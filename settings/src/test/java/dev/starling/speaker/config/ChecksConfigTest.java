@@ -265,8 +265,8 @@ class ChecksConfigTest {
 
   @Test
   void equalChecksCountOnceTowardsTheLimit() {
-    assertThat(read(services(100, 64)).config()).isNotNull();
-    assertThat(faults(services(100, 70))).singleElement().asString().contains("at most 64");
+    assertThat(read(services(1_100, 1_000)).config()).isNotNull();
+    assertThat(faults(services(1_100, 1_010))).singleElement().asString().contains("at most 1000");
   }
 
   private static String services(int count, int ports) {
@@ -275,8 +275,7 @@ class ChecksConfigTest {
             i ->
                 "- {name: s"
                     + i
-                    + ", ips: 10.0.1."
-                    + i
+                    + ", ips: 10.0.%d.%d".formatted(1 + i / 250, 1 + i % 250)
                     + ", checks: {tcp: "
                     + (1 + i % ports)
                     + "}}\n")

@@ -4,6 +4,7 @@ import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.host.CommandLines;
 import java.io.File;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +74,10 @@ public final class Launcher {
       throws InterruptedException {
     boolean started = false;
     try (Output output = new Output()) {
-      ProcessBuilder builder = builder(program, variables).redirectOutput(output.target());
+      List<String> line = CommandLines.of(program);
+      ProcessBuilder builder =
+          builder(program, leftovers == Leftovers.KEEP ? unprotected(line) : line, variables)
+              .redirectOutput(output.target());
       descendants.mark(builder.environment());
       // A child inherits the capabilities of the thread that starts it.
       Libc.clearAmbientCapabilities();
@@ -82,6 +86,9 @@ public final class Launcher {
       }
       Process process = start(builder);
       started = true;
+      if (leftovers == Leftovers.KILL) {
+        unprotect(process);
+      }
       boolean ended = false;
       try {
         ended = await(process, output, timeout);
@@ -106,10 +113,10 @@ public final class Launcher {
     }
   }
 
-  private static ProcessBuilder builder(Program program, Map<String, String> variables)
-      throws IOException {
+  private static ProcessBuilder builder(
+      Program program, List<String> line, Map<String, String> variables) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(unprotected(CommandLines.of(program)))
+        new ProcessBuilder(line)
             .directory(new File("/"))
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true);
@@ -129,6 +136,15 @@ public final class Launcher {
     }
     String script = "echo 0 2>/dev/null >" + OOM_SCORE + "; exec \"$@\"";
     return Stream.concat(Stream.of(SHELL, "-c", script, "starling"), line.stream()).toList();
+  }
+
+  /** For a check, the shell would double the cost of a run, and an early child ends with it. */
+  private static void unprotect(Process process) {
+    try (var score = new FileOutputStream("/proc/" + process.pid() + "/oom_score_adj")) {
+      score.write('0');
+    } catch (IOException _) {
+      // The process has ended.
+    }
   }
 
   /** A child inherits the scheduling policy of the thread that starts it. */

@@ -7,13 +7,13 @@ import dev.starling.speaker.core.health.OwnerCheck;
 import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.core.health.RunHistory;
 import dev.starling.speaker.core.health.Tenure;
-import java.time.Duration;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Repeats one test on a thread of its own, so that runs never overlap or delay another test. */
+/** Repeats one test. Its runs never overlap, and never delay another test. */
 final class CheckWorker {
   /** The least pause between two runs: a slow check must not occupy a processor. */
   private static final long PAUSE_MIN_NANOS = 10_000_000;
@@ -24,14 +24,25 @@ final class CheckWorker {
   private final Runnable changed;
   private final Runnable ran;
   private final Object lock;
-  private final Thread thread;
-  private final Semaphore requests = new Semaphore(0);
+  private final @Nullable OwnerCheck ownerCheck;
   private volatile RunHistory history = RunHistory.NONE;
   private volatile CheckState state = CheckState.untested(System.nanoTime());
-  private volatile boolean stopped;
+  private @Nullable Prober opened;
+
+  // The next turn. Guarded by this object, which calls nothing while it is locked.
+  private @Nullable Future<?> timer;
+  private @Nullable Thread runner;
+  private long ticket;
+  private long dueNanos;
+  private long earliestNanos;
+  private boolean requested;
+  private boolean stopped;
+
+  /** When a check with {@code when: owner} runs next. */
+  private long ownerRunNanos = System.nanoTime();
 
   /**
-   * Creates a worker, which calls back on its own thread.
+   * Creates a worker, which calls back on the thread of a run.
    *
    * @param lock held while the history changes and {@code changed} runs, so that both are one step
    * @param changed runs after each change of the verdict
@@ -50,11 +61,15 @@ final class CheckWorker {
     this.changed = changed;
     this.ran = ran;
     this.lock = lock;
-    thread = Thread.ofPlatform().daemon().name("check").unstarted(this::run);
+    Check.Owner owner = test.owner();
+    ownerCheck =
+        owner == null ? null : new OwnerCheck(test.thresholds(), owner.startup(), owner.backoff());
   }
 
-  void start() {
-    thread.start();
+  synchronized void start(long delayNanos) {
+    dueNanos = System.nanoTime() + delayNanos;
+    earliestNanos = dueNanos;
+    schedule();
   }
 
   CheckState state() {
@@ -67,79 +82,113 @@ final class CheckWorker {
   }
 
   /** Asks for one run ahead of the interval, after any run that is under way. */
-  void runSoon() {
-    requests.release();
+  synchronized void runSoon() {
+    requested = true;
+    if (runner == null) {
+      schedule();
+    }
   }
 
   /** Starts no further run, and kills a running program. */
-  void stop() {
+  synchronized void stop() {
     stopped = true;
-    thread.interrupt();
+    schedule();
+    if (runner != null) {
+      runner.interrupt();
+    }
   }
 
-  void awaitStop(Duration limit) throws InterruptedException {
-    var _ = thread.join(limit);
+  synchronized void awaitStop(long endNanos) throws InterruptedException {
+    while (runner != null && endNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+    }
   }
 
-  private void run() {
-    Prober running = prober.get();
+  /** Replaces the next turn. The ticket voids one that the timer has already handed on. */
+  private void schedule() {
+    long next = ++ticket;
+    if (timer != null) {
+      timer.cancel(false);
+    }
+    if (!stopped) {
+      long nanos = (requested ? earliestNanos : dueNanos) - System.nanoTime();
+      timer = CheckThreads.runAfter(nanos, () -> turn(next));
+    }
+  }
+
+  private void turn(long scheduled) {
+    boolean early;
+    synchronized (this) {
+      if (scheduled != ticket) {
+        return;
+      }
+      runner = Thread.currentThread();
+      early = requested;
+      requested = false;
+    }
+    long pause = 0;
     try {
       Check.Owner owner = test.owner();
-      if (owner == null) {
-        runAlways(running);
-      } else {
-        runOnOwner(running, owner);
-      }
+      pause = ownerCheck == null || owner == null ? runAlways() : runOnOwner(ownerCheck, owner);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+    // Requests skip the least pause only once in a row, so that peers cannot cause a busy loop.
+    endTurn(pause, !history.isSteady() ? pause : early ? PAUSE_MIN_NANOS : 0);
   }
 
-  private void runAlways(Prober running) throws InterruptedException {
-    boolean requested = false;
-    while (!stopped) {
-      var _ = requests.drainPermits();
-      long start = System.nanoTime();
+  private synchronized void endTurn(long pauseNanos, long leastNanos) {
+    long now = System.nanoTime();
+    runner = null;
+    dueNanos = now + pauseNanos;
+    earliestNanos = now + leastNanos;
+    schedule();
+    notifyAll();
+  }
+
+  /** Returns the pause until the next turn. */
+  private long runAlways() throws InterruptedException {
+    Prober running = open();
+    long start = System.nanoTime();
+    CheckResult result = runOnce(running);
+    long now = System.nanoTime();
+    RunHistory next = history.after(result, test.thresholds(), start, now);
+    CheckState after = state.after(result, next.verdict(), start, now);
+    synchronized (lock) {
+      history = next;
+      publish(after);
+    }
+    ran.run();
+    return Math.max(test.interval().toNanos() - (now - start), PAUSE_MIN_NANOS);
+  }
+
+  private long runOnOwner(OwnerCheck check, Check.Owner owner) throws InterruptedException {
+    Prober running = open();
+    Tenure tenure = tenures.apply(owner.service());
+    long start = System.nanoTime();
+    if (!check.follow(tenure, start)) {
+      ownerRunNanos = start + CommandScheduler.TICK_NANOS;
+    }
+    publish(state.with(check.verdict(), start));
+    if (start - ownerRunNanos >= 0) {
+      ownerRunNanos = start + test.interval().toNanos();
       CheckResult result = runOnce(running);
       long now = System.nanoTime();
-      RunHistory next = history.after(result, test.thresholds(), start, now);
-      CheckState after = state.after(result, next.verdict(), start, now);
-      synchronized (lock) {
-        history = next;
-        publish(after);
+      check.follow(tenures.apply(owner.service()), now);
+      if (check.record(result, tenure, start)) {
+        publish(state.after(result, check.verdict(), start, now));
       }
-      ran.run();
-      long pause = Math.max(test.interval().toNanos() - (now - start), PAUSE_MIN_NANOS);
-      // Requests skip the least pause only once in a row, so that peers cannot cause a busy loop.
-      long fixed = !next.isSteady() ? pause : requested ? PAUSE_MIN_NANOS : 0;
-      TimeUnit.NANOSECONDS.sleep(fixed);
-      requested = requests.tryAcquire(pause - fixed, TimeUnit.NANOSECONDS);
     }
+    return Math.clamp(
+        ownerRunNanos - System.nanoTime(), PAUSE_MIN_NANOS, CommandScheduler.TICK_NANOS);
   }
 
-  private void runOnOwner(Prober running, Check.Owner owner) throws InterruptedException {
-    var check = new OwnerCheck(test.thresholds(), owner.startup(), owner.backoff());
-    long due = System.nanoTime();
-    while (!stopped) {
-      Tenure tenure = tenures.apply(owner.service());
-      long start = System.nanoTime();
-      if (!check.follow(tenure, start)) {
-        due = start + CommandScheduler.TICK_NANOS;
-      }
-      publish(state.with(check.verdict(), start));
-      if (start - due >= 0) {
-        due = start + test.interval().toNanos();
-        CheckResult result = runOnce(running);
-        long now = System.nanoTime();
-        check.follow(tenures.apply(owner.service()), now);
-        if (check.record(result, tenure, start)) {
-          publish(state.after(result, check.verdict(), start, now));
-        }
-      }
-      long pause =
-          Math.clamp(due - System.nanoTime(), PAUSE_MIN_NANOS, CommandScheduler.TICK_NANOS);
-      Thread.sleep(Duration.ofNanos(pause));
+  /** A prober may read certificates, so the first turn creates it. */
+  private Prober open() {
+    if (opened == null) {
+      opened = prober.get();
     }
+    return opened;
   }
 
   private void publish(CheckState next) {

@@ -4,8 +4,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Closes a socket after a timeout, which also ends a reply that trickles in. The timeout passes in
@@ -13,13 +11,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class Deadline implements AutoCloseable {
   private static final int SLICES = 4;
-  private static final ScheduledThreadPoolExecutor TIMER =
-      new ScheduledThreadPoolExecutor(
-          1, Thread.ofPlatform().daemon().name("check-timer").factory());
-
-  static {
-    TIMER.setRemoveOnCancelPolicy(true);
-  }
 
   private final Closeable socket;
   private final Future<?> ticks;
@@ -28,8 +19,7 @@ final class Deadline implements AutoCloseable {
 
   Deadline(Closeable socket, Duration timeout) {
     this.socket = socket;
-    long slice = timeout.toNanos() / SLICES;
-    ticks = TIMER.scheduleWithFixedDelay(this::tick, slice, slice, TimeUnit.NANOSECONDS);
+    ticks = CheckThreads.repeat(timeout.toNanos() / SLICES, this::tick);
   }
 
   boolean hasExpired() {

@@ -19,8 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +44,13 @@ public final class HealthMonitor {
   /** A challenge whose request does not fit ends by its deadline. */
   private static final int REQUESTS_MAX = 1024;
 
+  /** So many new checks start at once. Each further one waits a little, to spread their runs. */
+  private static final int START_BURST = 64;
+
+  private static final long START_GAP_NANOS = 2_000_000;
+
   private final Function<Check.Test, Prober> probers;
+  private final Map<Check.Test, Set<String>> users = new HashMap<>();
   private final Map<Check.Test, CheckWorker> workers = new HashMap<>();
   private final Map<Check.Test, Verdict.State> logged = new HashMap<>();
   private final Map<String, Penalty> health = new HashMap<>();
@@ -98,11 +106,15 @@ public final class HealthMonitor {
     posted.keySet().removeIf(name -> services.getOrDefault(name, List.of()).isEmpty());
     Map<Check.Test, CheckWorker> unused = new HashMap<>(workers);
     workers.clear();
-    for (List<Check> checks : services.values()) {
-      for (Check check : checks) {
-        CheckWorker kept = unused.remove(check.test());
-        workers.computeIfAbsent(check.test(), test -> kept == null ? startWorker(test) : kept);
-      }
+    users.clear();
+    services.forEach(
+        (service, checks) ->
+            checks.forEach(
+                it -> users.computeIfAbsent(it.test(), _ -> new TreeSet<>()).add(service)));
+    int started = 0;
+    for (Check.Test test : users.keySet()) {
+      CheckWorker kept = unused.remove(test);
+      workers.put(test, kept == null ? startWorker(test, started++) : kept);
     }
     unused.values().forEach(CheckWorker::stop);
     logged.keySet().retainAll(workers.keySet());
@@ -120,7 +132,7 @@ public final class HealthMonitor {
 
   private synchronized void open(Effect.RunChecks request) {
     List<Reruns.Check<Check.Test>> checks = new ArrayList<>();
-    for (Check check : services.getOrDefault(request.service(), List.of())) {
+    for (Check check : checksOf(request.service())) {
       checks.add(new Reruns.Check<>(check.test(), check.name(), lagNanos(check.test())));
     }
     for (Check.Test test : reruns.open(request, checks, System.nanoTime())) {
@@ -147,16 +159,16 @@ public final class HealthMonitor {
         : 0;
   }
 
-  private CheckWorker startWorker(Check.Test test) {
+  private CheckWorker startWorker(Check.Test test, int index) {
     CheckWorker worker =
         new CheckWorker(
             test,
             () -> probers.apply(test),
             name -> tenures.apply(name),
             this,
-            this::evaluate,
+            () -> changed(test),
             this::finishReruns);
-    worker.start();
+    worker.start(Math.max(0, index - START_BURST) * START_GAP_NANOS);
     return worker;
   }
 
@@ -205,7 +217,7 @@ public final class HealthMonitor {
     running.forEach(CheckWorker::stop);
     long end = System.nanoTime() + STOP_LIMIT.toNanos();
     for (CheckWorker worker : running) {
-      worker.awaitStop(Duration.ofNanos(end - System.nanoTime()));
+      worker.awaitStop(end);
     }
   }
 
@@ -216,8 +228,23 @@ public final class HealthMonitor {
   private synchronized void evaluate() {
     if (!stopped) {
       services.forEach(this::evaluate);
-      log();
+      workers.keySet().forEach(this::log);
     }
+  }
+
+  private synchronized void changed(Check.Test test) {
+    if (!stopped && workers.containsKey(test)) {
+      usersOf(test).forEach(service -> evaluate(service, checksOf(service)));
+      log(test);
+    }
+  }
+
+  private Set<String> usersOf(Check.Test test) {
+    return users.getOrDefault(test, Set.of());
+  }
+
+  private List<Check> checksOf(String service) {
+    return services.getOrDefault(service, List.of());
   }
 
   private void evaluate(String service, List<Check> checks) {
@@ -241,26 +268,17 @@ public final class HealthMonitor {
     }
   }
 
-  private void log() {
-    Map<Check.Test, CheckState> changed = new HashMap<>();
-    workers.forEach(
-        (test, worker) -> {
-          CheckState state = worker.state();
-          Verdict.State now = state.verdict().state();
-          if (now != Verdict.State.UNTESTED && logged.put(test, now) != now) {
-            changed.put(test, state);
-          }
-        });
-    Map<Check.Test, Integer> lines = new HashMap<>();
-    services.forEach(
-        (service, checks) -> {
-          for (Check check : checks) {
-            CheckState state = changed.get(check.test());
-            if (state != null && lines.merge(check.test(), 1, Integer::sum) <= LINES_MAX) {
-              log(service, check, state);
-            }
-          }
-        });
+  private void log(Check.Test test) {
+    CheckState state = Objects.requireNonNull(workers.get(test)).state();
+    Verdict.State now = state.verdict().state();
+    if (now == Verdict.State.UNTESTED || logged.put(test, now) == now) {
+      return;
+    }
+    for (String service : usersOf(test).stream().limit(LINES_MAX).toList()) {
+      checksOf(service).stream()
+          .filter(check -> check.test().equals(test))
+          .forEach(check -> log(service, check, state));
+    }
   }
 
   private static void log(String service, Check check, CheckState state) {

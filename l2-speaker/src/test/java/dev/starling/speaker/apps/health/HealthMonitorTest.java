@@ -3,6 +3,7 @@ package dev.starling.speaker.apps.health;
 import static dev.starling.speaker.ServiceFiles.config;
 import static dev.starling.speaker.ServiceFiles.web;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.core.Effect;
@@ -16,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TransferQueue;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +69,22 @@ class HealthMonitorTest {
     assertThat(next()).isEqualTo("web EXCLUDED");
     monitor.configure(config(web("checks: " + ONE)));
     assertThat(next()).isEqualTo("web HEALTHY");
+  }
+
+  @Test
+  void aHungCheckDelaysNoneOfManyOthers() throws InterruptedException {
+    connect();
+    monitor.configure(
+        config(
+            IntStream.rangeClosed(1, 200)
+                .mapToObj(i -> "{name: s%d, ips: 10.0.1.%d, checks: {tcp: %d}}".formatted(i, i, i))
+                .toArray(String[]::new)));
+    await()
+        .until(
+            () ->
+                results.values().stream().filter(TransferQueue::hasWaitingConsumer).count() == 200);
+    give(200, DOWN);
+    assertThat(next()).isEqualTo("s200 DEMOTED");
   }
 
   @Test

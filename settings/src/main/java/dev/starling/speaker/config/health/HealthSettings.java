@@ -8,8 +8,8 @@ import java.util.List;
 
 /** The rows of the settings table for health checks and commands. */
 public final class HealthSettings {
-  /** The most distinct tests in one file. Each takes a thread. */
-  public static final int TESTS_MAX = 64;
+  /** The most distinct tests in one file. Each takes a thread while it runs. */
+  public static final int TESTS_MAX = 1_000;
 
   /** The most checks of one service. */
   public static final int CHECKS_MAX = 16;
