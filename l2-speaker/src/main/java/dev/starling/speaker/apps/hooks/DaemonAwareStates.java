@@ -44,5 +44,6 @@ public final class DaemonAwareStates implements ReportedStates {
     if (!hidden.isEmpty() && !daemons.getAsBoolean()) {
       hidden.forEach(stored::put);
     }
+    stored.flush();
   }
 }

@@ -306,12 +306,7 @@ public final class HookRunner {
     scheduler
         .update(latest, held, stallGraceNanos.getAsLong(), System.nanoTime())
         .forEach(this::start);
-    for (Thread worker : List.copyOf(reporting.keySet())) {
-      if (scheduler.isOutdated(Objects.requireNonNull(reporting.get(worker)))) {
-        reporting.remove(worker);
-        worker.interrupt();
-      }
-    }
+    killOutdatedReports();
     scheduler.reports(System.nanoTime()).forEach(this::report);
     owed.follow(name -> scheduler.tenure(name, held).phase() != Tenure.Phase.STANDBY);
     unstarted.start(System.nanoTime());
@@ -322,6 +317,31 @@ public final class HookRunner {
     }
     postRoles();
     return !stopped;
+  }
+
+  private void killOutdatedReports() {
+    for (Thread worker : List.copyOf(reporting.keySet())) {
+      if (scheduler.isOutdated(Objects.requireNonNull(reporting.get(worker)))) {
+        reporting.remove(worker);
+        worker.interrupt();
+      }
+    }
+  }
+
+  /** Among thousands of services, an update for each command would cost more than the commands. */
+  private void proceed() {
+    long now = System.nanoTime();
+    if (scheduler.hasBacklog(
+        Objects.requireNonNull(election.get()), permitHeld.getAsBoolean(), now)) {
+      scheduler.nextCommands().forEach(this::start);
+      killOutdatedReports();
+      scheduler.nextReports(now).forEach(this::report);
+      unstarted.start(now);
+      if (!running.isEmpty() && scheduler.hasBacklog(election.get(), true, now)) {
+        return;
+      }
+    }
+    update();
   }
 
   private void postRoles() {
@@ -414,7 +434,7 @@ public final class HookRunner {
   private synchronized boolean confirm(CommandScheduler.Start<Hooks> start) {
     // A permit that returns during the update may belong to a later election.
     boolean held = permitHeld.getAsBoolean();
-    update();
+    proceed();
     return scheduler.confirm(start, held && permitHeld.getAsBoolean());
   }
 
@@ -427,7 +447,7 @@ public final class HookRunner {
     }
     statusOf(invocation.service())
         .computeIfPresent(invocation.command(), (_, it) -> it.ended(exit, System.nanoTime()));
-    update();
+    proceed();
     notifyAll();
   }
 }

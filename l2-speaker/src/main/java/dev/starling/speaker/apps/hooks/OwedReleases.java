@@ -35,6 +35,7 @@ public final class OwedReleases {
   private final @Nullable ReleaseFile file;
   private final Map<String, Owed> owed = new TreeMap<>();
   private final ReentrantLock releasing = new ReentrantLock();
+  private final BatchedWrite writer = new BatchedWrite(this, this::save);
   private List<Command> configured = List.of();
   private boolean inCharge;
 
@@ -119,7 +120,7 @@ public final class OwedReleases {
   /** Records the end of a service's {@code onRelease}. */
   synchronized void released(String service) {
     if (owed.remove(service) != null) {
-      save();
+      writer.changed(owed.size());
     }
   }
 
@@ -146,6 +147,8 @@ public final class OwedReleases {
   public void close(boolean followed, long nowNanos) {
     release(_ -> !inCharge && !followed);
     synchronized (this) {
+      // A late write would replace the file of the next speaker.
+      writer.flush();
       beginGrace(nowNanos);
       if (file != null) {
         file.close();

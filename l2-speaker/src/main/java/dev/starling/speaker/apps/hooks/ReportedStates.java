@@ -21,4 +21,7 @@ public interface ReportedStates {
 
   /** Stores a state. It may wait for the disk. */
   void put(String service, HostState state);
+
+  /** Ends any delay with which states are stored. */
+  default void flush() {}
 }

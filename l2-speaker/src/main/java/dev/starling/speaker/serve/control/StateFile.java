@@ -1,5 +1,6 @@
 package dev.starling.speaker.serve.control;
 
+import dev.starling.speaker.apps.hooks.BatchedWrite;
 import dev.starling.speaker.apps.hooks.ReportedStates;
 import dev.starling.speaker.core.health.HostState;
 import dev.starling.speaker.files.AtomicFile;
@@ -25,6 +26,7 @@ final class StateFile implements ReportedStates {
   private final Path path;
   private final Path bootId;
   private final Map<String, HostState> states = new ConcurrentHashMap<>();
+  private final BatchedWrite writer = new BatchedWrite(this, this::write);
 
   /** The file's format. */
   record Stored(int version, String boot, Map<String, String> states) {}
@@ -63,6 +65,15 @@ final class StateFile implements ReportedStates {
   public synchronized void put(String service, HostState state) {
     states.put(service, state);
     states.remove(service, HostState.STOPPED);
+    writer.changed(states.size());
+  }
+
+  @Override
+  public synchronized void flush() {
+    writer.flush();
+  }
+
+  private void write() {
     Map<String, String> words = new TreeMap<>();
     states.forEach((name, each) -> words.put(name, each.word()));
     try {

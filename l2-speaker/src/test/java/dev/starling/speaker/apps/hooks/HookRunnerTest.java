@@ -16,9 +16,11 @@ import dev.starling.speaker.core.health.Mandate;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
@@ -133,6 +135,36 @@ class HookRunnerTest {
   }
 
   @Test
+  void eachOfManyServicesRunsEachCommandOnceAndInOrder() throws InterruptedException {
+    var owners = new TreeMap<ServiceIp, String>();
+    List<String> services = new ArrayList<>();
+    for (int i = 1; i <= 200; i++) {
+      owners.put(ServiceIp.of("10.0.1." + i), "n1");
+      services.add("{name: s%d, ips: 10.0.1.%d, %s, onStateChange: tell}".formatted(i, i, BOTH));
+    }
+    finish.release(800);
+    runner.configure(config(services.toArray(String[]::new)));
+    own(owners, true);
+    await().until(() -> started.size() == 400);
+    runner.stop(Duration.ofSeconds(20));
+
+    Map<String, List<String>> byService =
+        started.stream()
+            .map(it -> it.split(" ", 2))
+            .collect(
+                Collectors.groupingBy(
+                    it -> it[0], Collectors.mapping(it -> it[1], Collectors.toList())));
+    assertThat(byService).hasSize(200);
+    assertThat(Set.copyOf(byService.values()))
+        .containsExactly(
+            List.of(
+                "claim MASTER start",
+                "state MASTER start",
+                "release STOP stop",
+                "state STOP stop"));
+  }
+
+  @Test
   void aRenamedServiceRunsNothing() throws InterruptedException {
     finish.release(100);
     runner.configure(config(web(BOTH)));
@@ -239,8 +271,11 @@ class HookRunnerTest {
   }
 
   private void own(String node, boolean settled) {
+    own(new TreeMap<>(Map.of(ServiceIp.of("10.0.0.80"), node)), settled);
+  }
+
+  private void own(SortedMap<ServiceIp, String> owners, boolean settled) {
     var nodes = new TreeSet<>(List.of("n1", "n2"));
-    var owners = new TreeMap<>(Map.of(ServiceIp.of("10.0.0.80"), node));
     Plan plan = new Plan(nodes, List.of(), "");
     runner.ownersChanged(
         new Owners(owners, new TreeSet<>(), plan, nodes, false),

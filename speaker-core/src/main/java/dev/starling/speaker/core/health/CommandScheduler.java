@@ -6,12 +6,14 @@ import dev.starling.speaker.core.placement.Takeover;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +36,7 @@ public final class CommandScheduler<T> {
   public static final String STOP = "stop";
 
   private static final int RUNNING_MAX = 8;
+  private static final int BACKLOG_MIN = 32;
 
   /** After the settle time, the first claim may still wait for probes and for other speakers. */
   private static final Duration FIRST_CLAIM = Duration.ofSeconds(4);
@@ -135,7 +138,17 @@ public final class CommandScheduler<T> {
   private final Map<StateChanges, Report<T>> reporting = new HashMap<>();
   private final SortedMap<String, Entry> entries = new TreeMap<>();
   private final Map<Entry, Start<T>> running = new HashMap<>();
+
+  /** The services whose command, or whose report, the last update has left without a free slot. */
+  private final Queue<Entry> waitingCommands = new ArrayDeque<>();
+
+  private final Queue<Entry> waitingReports = new ArrayDeque<>();
+
+  /** The services that had a release to run at the last update. */
+  private List<Entry> releasing = List.of();
+
   private Election observed = Election.NONE;
+  private boolean leased;
   private final Lapses lapses = new Lapses();
   private boolean awaitsPermit;
   private boolean begun;
@@ -176,6 +189,7 @@ public final class CommandScheduler<T> {
   public void configure(
       List<Service<T>> services, Duration settle, Duration restartGrace, long nowNanos) {
     observedNanos = nowNanos;
+    forgetBacklog();
     decidedNanos = nowNanos + settle.plus(FIRST_CLAIM).toNanos();
     Set<String> gone = new TreeSet<>(entries.keySet());
     services.forEach(service -> gone.remove(service.name));
@@ -247,11 +261,13 @@ public final class CommandScheduler<T> {
   /** Gives each later release the reason {@link #STOP}, and makes the stop the next state. */
   public void expectStop() {
     stopping = true;
+    forgetBacklog();
   }
 
   /** Records no further change of the services that survive a restart, so they stay claimed. */
   public void expectRestart() {
     restarting = true;
+    forgetBacklog();
   }
 
   /** Sets whether a stop spares the draining IPs, because the next speaker inherits them. */
@@ -262,6 +278,7 @@ public final class CommandScheduler<T> {
   /** Releases every IP with the next update. */
   public void stop() {
     stopped = true;
+    forgetBacklog();
   }
 
   /** Starts no further command, and returns how many services still waited for one. */
@@ -269,6 +286,7 @@ public final class CommandScheduler<T> {
     long waiting =
         entries.values().stream().filter(it -> !it.tracker.transitions().isIdle()).count();
     entries.clear();
+    forgetBacklog();
     return waiting;
   }
 
@@ -333,26 +351,70 @@ public final class CommandScheduler<T> {
   /** Returns the {@code onStateChange} commands to start. Call it after each {@link #update}. */
   public List<Report<T>> reports(long nowNanos) {
     List<Report<T>> reports = new ArrayList<>();
-    for (Entry entry : entries.values()) {
-      StateChanges states = entry.states;
-      if (states == null
-          || isKept(entry)
-          || running.containsKey(entry)
-          || !entry.tracker.transitions().isIdle()) {
-        continue;
-      }
-      observeState(entry, states, nowNanos);
-      if (!reporting.containsKey(states) && reporting.size() < RUNNING_MAX) {
-        StateChange change = states.poll(nowNanos);
-        boolean repeated = change == null && !stopping;
-        change = repeated ? states.pollRetry(nowNanos) : change;
-        if (change != null) {
-          reports.add(new Report<>(entry.service, change, repeated));
-          reporting.put(states, reports.getLast());
-        }
-      }
+    waitingReports.clear();
+    entries.values().forEach(entry -> report(entry, nowNanos, reports));
+    return reports;
+  }
+
+  private void report(Entry entry, long nowNanos, List<Report<T>> reports) {
+    StateChanges states = entry.states;
+    if (states == null
+        || isKept(entry)
+        || running.containsKey(entry)
+        || !entry.tracker.transitions().isIdle()) {
+      return;
+    }
+    observeState(entry, states, nowNanos);
+    if (reporting.containsKey(states)) {
+      return;
+    }
+    if (reporting.size() == RUNNING_MAX) {
+      waitingReports.add(entry);
+      return;
+    }
+    StateChange change = states.poll(nowNanos);
+    boolean repeated = change == null && !stopping;
+    change = repeated ? states.pollRetry(nowNanos) : change;
+    if (change != null) {
+      reports.add(new Report<>(entry.service, change, repeated));
+      reporting.put(states, reports.getLast());
+    }
+  }
+
+  /**
+   * Whether the last update still holds, and has left so much to start that {@link #nextCommands}
+   * and {@link #nextReports} should replace the next one, which would visit every service.
+   */
+  @SuppressWarnings("ReferenceEquality") // equality would compare the owner of each IP
+  public boolean hasBacklog(Election election, boolean permitHeld, long nowNanos) {
+    return waitingCommands.size() + waitingReports.size() > BACKLOG_MIN
+        && election == observed
+        && permitHeld
+        && leased
+        && nowNanos - observedNanos < TICK_NANOS;
+  }
+
+  /** Returns the waiting commands for which a slot is free. */
+  public List<Start<T>> nextCommands() {
+    List<Start<T>> starts = new ArrayList<>();
+    while (running.size() < RUNNING_MAX && !waitingCommands.isEmpty()) {
+      dispatch(waitingCommands.remove(), starts);
+    }
+    return starts;
+  }
+
+  /** Returns the waiting {@code onStateChange} commands for which a slot is free. */
+  public List<Report<T>> nextReports(long nowNanos) {
+    List<Report<T>> reports = new ArrayList<>();
+    while (reporting.size() < RUNNING_MAX && !waitingReports.isEmpty()) {
+      report(waitingReports.remove(), nowNanos, reports);
     }
     return reports;
+  }
+
+  private void forgetBacklog() {
+    waitingCommands.clear();
+    waitingReports.clear();
   }
 
   /**
@@ -532,12 +594,19 @@ public final class CommandScheduler<T> {
     return new Roles(observed.mandate.claims(), roles);
   }
 
-  private List<Start<T>> dispatch(boolean leased) {
+  private List<Start<T>> dispatch(boolean permitHeld) {
     List<Start<T>> starts = new ArrayList<>();
+    leased = permitHeld;
+    releasing =
+        entries.values().stream().filter(it -> it.tracker.transitions().isReleasing()).toList();
     // A release without a command frees a claim of another service, hence the second pass.
     for (int pass = 0; pass < 2; pass++) {
-      entries.values().forEach(entry -> dispatch(entry, leased, starts));
+      entries.values().forEach(entry -> dispatch(entry, starts));
     }
+    waitingCommands.clear();
+    entries.values().stream()
+        .filter(it -> !running.containsKey(it) && !it.tracker.transitions().isIdle())
+        .forEach(waitingCommands::add);
     entries.values().removeIf(this::isFinished);
     return starts;
   }
@@ -550,7 +619,7 @@ public final class CommandScheduler<T> {
             || (entry.states.hasEnded() && !reporting.containsKey(entry.states)));
   }
 
-  private void dispatch(Entry entry, boolean leased, List<Start<T>> starts) {
+  private void dispatch(Entry entry, List<Start<T>> starts) {
     Transitions transitions = entry.tracker.transitions();
     while (!running.containsKey(entry) && !transitions.isIdle() && running.size() < RUNNING_MAX) {
       // Without its lease a speaker may win IPs in a view that its peers have left.
@@ -585,6 +654,6 @@ public final class CommandScheduler<T> {
   /** A reload may give an IP to another service, whose claim must follow the old one's release. */
   private boolean isInUse(ServiceIp ip) {
     return running.values().stream().anyMatch(other -> other.run.ips().contains(ip))
-        || entries.values().stream().anyMatch(it -> it.tracker.transitions().isReleasing(ip));
+        || releasing.stream().anyMatch(it -> it.tracker.transitions().isReleasing(ip));
   }
 }

@@ -97,6 +97,11 @@ public final class Transitions {
     return pending.isEmpty();
   }
 
+  /** Whether the release of any IP waits. */
+  boolean isReleasing() {
+    return !pending.isEmpty() && pending.values().stream().anyMatch(change -> !change.owned());
+  }
+
   /**
    * Takes the next run: all waiting releases, or else all waiting claims.
    *
