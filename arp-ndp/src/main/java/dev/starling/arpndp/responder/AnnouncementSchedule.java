@@ -33,10 +33,13 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
   private static final int REPETITIONS_PER_SECOND = 4_000;
   private static final int FRAME_BURST = 250;
 
-  /** First frames are sent in batches of this size: one millisecond at the rate limit. */
-  private static final int BATCH = 8;
+  /** First frames are sent in batches of this size: four milliseconds at the rate limit. */
+  private static final int BATCH = 32;
 
   private static final long MILLIS = 1_000_000L;
+
+  /** Among many IPs, repetitions wait this long for one another, to save wake-ups. */
+  private static final long GATHER_NANOS = 20 * MILLIS;
 
   /** The rest of the first round follows as soon as every IP has had its first frame. */
   private static final long[] IPV4_GAPS = {
@@ -148,8 +151,9 @@ public final class AnnouncementSchedule<K extends Comparable<K>> {
       return pace.availableAtNanos(1, reminders.firstEntry().getValue());
     }
     Entry<K> next = repetitions.first();
-    return pace.availableAtNanos(
-        next.frames(), repetitionPace.availableAtNanos(next.frames(), next.dueNanos));
+    long dueNanos = repetitionPace.availableAtNanos(next.frames(), next.dueNanos);
+    return pace.availableAtNanos(next.frames(), dueNanos)
+        + (size() > FRAME_BURST ? GATHER_NANOS : 0);
   }
 
   /** Returns up to {@code limit} due items in sending order, and counts them as sent. */

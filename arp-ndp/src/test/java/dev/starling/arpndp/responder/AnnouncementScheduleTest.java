@@ -83,7 +83,7 @@ class AnnouncementScheduleTest {
 
     assertThat(schedule.due(START, ANY)).hasSize(250);
     assertThat(schedule.due(START, ANY)).isEmpty();
-    assertThat(schedule.nextDeadlineNanos()).isEqualTo(START + MILLIS);
+    assertThat(schedule.nextDeadlineNanos()).isEqualTo(START + 4 * MILLIS);
     assertThat(schedule.due(after(10), ANY)).hasSize(80);
   }
 

@@ -26,17 +26,27 @@ public final class IsolationDetector {
   private static final long EARLY_PROBE_NANOS = 1_000_000_000L;
 
   /**
-   * How long a lone speaker delays its claims once its witness answers. It sends a hello to all
-   * missing members, and one that was evicted by mistake replies within this time.
-   */
-  private static final long HELLO_WAIT_NANOS = 30_000_000L;
-
-  /**
    * How long no witness may answer before this speaker counts as cut off. It outlasts one lost
    * probe or a slow router.
    */
   private static final long CUT_OFF_NANOS = WitnessMonitor.PROBE_INTERVAL_NANOS * 3 / 2;
 
+  /** Why the speaker that a view leaves alone may keep its IPs. */
+  private enum Survival {
+    NONE,
+    /** It still had its lease, so no peer has claimed them. */
+    LEASED,
+    /** The hosts of its peers are silent, so a probe would find no other owner. */
+    HOSTS_SILENT
+  }
+
+  /**
+   * How long a lone speaker delays its claims once its witness answers. It sends a hello to all
+   * missing members, and one that was evicted by mistake replies within this time.
+   */
+  private final long helloWaitNanos;
+
+  private Survival survival = Survival.NONE;
   private final WitnessMonitor witness = new WitnessMonitor();
   private final NeighbourMonitor neighbours = new NeighbourMonitor();
   private long suspicionUntilNanos = NEVER;
@@ -65,6 +75,11 @@ public final class IsolationDetector {
    */
   public record GroupState(
       boolean alone, boolean pair, boolean peerLeaving, boolean leased, boolean tied) {}
+
+  /** Creates a detector that gives a hello as much time as a round of probes has. */
+  public IsolationDetector(long probeGapNanos) {
+    helloWaitNanos = 3 * probeGapNanos;
+  }
 
   public void plan(Plan plan, LinkPolicy policy) {
     neighbours.plan(plan, policy);
@@ -109,6 +124,17 @@ public final class IsolationDetector {
     provenByLeave.clear();
     helloEndsNanos = NEVER;
     helloWaitIsOver = false;
+    survival = Survival.NONE;
+  }
+
+  /** Records that the view has dropped the last peers, and what is known against their claims. */
+  public void peersLost(boolean leased, boolean hostsSilent) {
+    survival = leased ? Survival.LEASED : hostsSilent ? Survival.HOSTS_SILENT : Survival.NONE;
+  }
+
+  /** Whether this speaker may claim nothing yet, but keeps the IPs that it had beside its peers. */
+  public boolean keepsOwnIps() {
+    return survival != Survival.NONE;
   }
 
   /**
@@ -204,10 +230,16 @@ public final class IsolationDetector {
     if (!group.alone() || !witness.answers()) {
       helloEndsNanos = NEVER;
     } else if (helloEndsNanos == NEVER) {
-      helloEndsNanos = peersLeftOrderly ? nowNanos : nowNanos + HELLO_WAIT_NANOS;
+      helloEndsNanos = peersLeftOrderly ? nowNanos : nowNanos + helloWaitNanos;
       effects.add(new Effect.Hail());
     }
     helloWaitIsOver = Instants.hasCome(helloEndsNanos, nowNanos);
+    boolean awaitsWitness =
+        survival == Survival.LEASED
+            && !witness.answers()
+            && !witness.isOverdue(nowNanos)
+            && !cutOff;
+    survival = awaitsHelloReplies() || awaitsWitness ? survival : Survival.NONE;
     // The neighbours' evidence bridges the wait for the hello's replies.
     if (!awaitsHelloReplies()) {
       boolean doubts = (group.alone() || !group.leased()) && witness.isOverdue(nowNanos);

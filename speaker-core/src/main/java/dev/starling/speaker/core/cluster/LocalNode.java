@@ -12,7 +12,7 @@ public record LocalNode(
     IsolationDetector isolation) {
 
   /** Returns the state of a speaker that has no view yet. */
-  public static LocalNode start(MemberId self, String node, long settleNanos) {
+  public static LocalNode start(MemberId self, String node, long settleNanos, long probeGapNanos) {
     var members = new MemberTable(self, node);
     var own = new LocalMemberState();
     return new LocalNode(
@@ -21,7 +21,7 @@ public record LocalNode(
         new DescriptionExchange(self, members, own),
         new Settling(settleNanos),
         new DrainState(),
-        new IsolationDetector());
+        new IsolationDetector(probeGapNanos));
   }
 
   /** Whether this speaker has settled, and has described itself so. */

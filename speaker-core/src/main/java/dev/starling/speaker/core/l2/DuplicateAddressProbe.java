@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * Without a quorum, a missing member may be alive and answering: the path between the speakers is
  * cut, but the segment is not.
  *
- *   PROBING    not claimed, no reply so far      --  30 ms of silence  -->  CLEAR
- *   ELSEWHERE  not claimed, another host answers --  30 ms of silence  -->  CLEAR
+ *   PROBING    not claimed, no reply so far      --  a silent round    -->  CLEAR
+ *   ELSEWHERE  not claimed, another host answers --  a silent round    -->  CLEAR
  *   CLEAR      claimed, or about to be           --  a foreign claim   -->  ELSEWHERE
  *
  * A host outside the view that has served the IP gets a second round of probes half a second
  * later, because the first may have fallen into an outage of this node.
  *
- * While a host with many IPs (LargeOwners) may have the IP, 30 ms of silence are not enough: that
+ * While a host with many IPs (LargeOwners) may have the IP, one silent round is not enough: that
  * host must be gone, or the IP must stay unanswered for LargeOwners.SILENCE_NANOS, in several
  * rounds.
  *
@@ -45,11 +45,8 @@ import org.jspecify.annotations.Nullable;
  * from the {@link ListeningClock}, except for the age of a claim.
  */
 public final class DuplicateAddressProbe {
-  /** A round counts as unanswered if no reply arrives within this time of its first probe. */
-  static final long ANSWER_NANOS = 30_000_000L;
-
-  /** The interval between the probes of one round. */
-  static final long REPEAT_NANOS = 10_000_000L;
+  /** A round is unanswered if no reply has arrived one gap after its last probe. */
+  private static final int PROBES = 3;
 
   /** The first wait between two rounds. It doubles up to one of the two limits below. */
   static final long WAIT_MIN_NANOS = 125_000_000L;
@@ -65,6 +62,9 @@ public final class DuplicateAddressProbe {
 
   /** IPs found free within this time are claimed together, because an election visits all IPs. */
   static final long BATCH_NANOS = 50_000_000L;
+
+  /** With thousands of IPs a batch lasts this long for each, so that elections stay few. */
+  private static final long BATCH_PER_IP_NANOS = 50_000L;
 
   /** A round whose timeout is handled this late may have missed its reply, and is repeated. */
   private static final long LATE_NANOS = 20_000_000L;
@@ -134,9 +134,10 @@ public final class DuplicateAddressProbe {
   private final List<ServiceIp> silent = new ArrayList<>();
   private final SplittableRandom jitter;
   private final ListeningClock clock;
+  private final long gapNanos;
   private final PauseDetector pauses = new PauseDetector();
   private final LargeOwners largeOwners = new LargeOwners();
-  private long clearedNanos = NEVER;
+  private long batchEndNanos = NEVER;
   private boolean cleared;
   private Set<ServiceIp> onCards = Set.of();
   private long election;
@@ -144,8 +145,14 @@ public final class DuplicateAddressProbe {
   private int answeredElsewhere;
   private int newlyWanted;
 
-  /** Creates an idle probe. The {@code seed} of the jitter must differ between speakers. */
-  public DuplicateAddressProbe(long seed, ListeningClock clock) {
+  /**
+   * Creates an idle probe.
+   *
+   * @param seed of the jitter, which must differ between speakers
+   * @param gapNanos between the probes of one round
+   */
+  public DuplicateAddressProbe(long seed, ListeningClock clock, long gapNanos) {
+    this.gapNanos = gapNanos;
     this.clock = clock;
     jitter = new SplittableRandom(seed);
   }
@@ -402,15 +409,15 @@ public final class DuplicateAddressProbe {
       Check check = scheduled.removeFirst();
       if (check.probes == 0) {
         enqueue(check);
-      } else if (nowNanos - check.firstNanos >= ANSWER_NANOS) {
+      } else if (nowNanos - check.firstNanos >= PROBES * gapNanos) {
         unanswered(check, nowNanos);
       } else {
         repeat(check, nowNanos);
       }
     }
-    if (cleared && (clearedNanos == NEVER || nowNanos - clearedNanos >= BATCH_NANOS)) {
+    if (cleared && (batchEndNanos == NEVER || nowNanos - batchEndNanos >= 0)) {
       cleared = false;
-      clearedNanos = nowNanos;
+      batchEndNanos = nowNanos + Math.max(BATCH_NANOS, checks.size() * BATCH_PER_IP_NANOS);
       changes++;
     }
   }
@@ -438,7 +445,7 @@ public final class DuplicateAddressProbe {
         check.probes = 1;
         check.firstNanos = nowNanos;
         check.gaps = clock.gaps();
-        at(check, nowNanos + REPEAT_NANOS);
+        at(check, nowNanos + gapNanos);
         probes.add(ip);
       } else {
         break;
@@ -450,7 +457,7 @@ public final class DuplicateAddressProbe {
   public long deadlineNanos() {
     long next = scheduled.isEmpty() ? NEVER : scheduled.first().dueNanos;
     next = Instants.earlier(next, waiting.deadlineNanos());
-    return cleared ? Instants.earlier(next, clearedNanos + BATCH_NANOS) : next;
+    return cleared ? Instants.earlier(next, batchEndNanos) : next;
   }
 
   private void repeat(Check check, long nowNanos) {
@@ -459,11 +466,11 @@ public final class DuplicateAddressProbe {
       repeated.add(check.ip);
     }
     check.probes++;
-    at(check, check.firstNanos + Math.min(check.probes * REPEAT_NANOS, ANSWER_NANOS));
+    at(check, check.firstNanos + Math.min(check.probes, PROBES) * gapNanos);
   }
 
   private void unanswered(Check check, long nowNanos) {
-    boolean tooLate = nowNanos - check.firstNanos > ANSWER_NANOS + LATE_NANOS;
+    boolean tooLate = nowNanos - check.firstNanos > PROBES * gapNanos + LATE_NANOS;
     check.probes = 0;
     if ((tooLate || check.gaps != clock.gaps()) && check.lateRounds < LATE_ROUNDS_MAX) {
       check.lateRounds++;

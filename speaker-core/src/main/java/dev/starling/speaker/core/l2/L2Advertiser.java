@@ -101,7 +101,7 @@ public final class L2Advertiser implements Advertiser {
     announcer = new Announcer(seed);
     deference = new Deference(members, hidden);
     conflicts = new AddressConflicts(node, this::isClusterMac);
-    probe = new DuplicateAddressProbe(seed, listening);
+    probe = new DuplicateAddressProbe(seed, listening, step.probeGapNanos());
     segment = new SegmentCheck(step, links, configuration, probe, deference);
   }
 

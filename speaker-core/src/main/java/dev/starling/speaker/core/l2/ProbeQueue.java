@@ -15,6 +15,9 @@ final class ProbeQueue {
   /** The most probes in one burst. The capture can report four hosts' replies to each probe. */
   static final int BURST = 500;
 
+  /** While the rate limit binds, one step sends this many probes. */
+  private static final int BATCH = 20;
+
   /** Why an IP is probed, in the order of priority. */
   enum Reason {
     /** This speaker wants to claim the IP. */
@@ -36,6 +39,8 @@ final class ProbeQueue {
     if (!same.contains(ip)) {
       remove(ip);
       same.add(ip);
+      // A new claim waits for no batch.
+      blockedNanos = reason == Reason.WANTED ? NEVER : blockedNanos;
     }
   }
 
@@ -65,8 +70,11 @@ final class ProbeQueue {
 
   /** Takes a token for one probe, and returns false if the rate limit allows none now. */
   boolean tryAcquire(long nowNanos) {
+    if (blockedNanos != NEVER && blockedNanos - nowNanos > 0) {
+      return false;
+    }
     boolean may = rate.take(nowNanos);
-    blockedNanos = may ? NEVER : rate.availableAtNanos(1, nowNanos);
+    blockedNanos = may ? NEVER : rate.availableAtNanos(BATCH, nowNanos);
     return may;
   }
 

@@ -44,6 +44,7 @@ public final class SegmentCheck implements SegmentProbe {
       boolean mustProbe,
       boolean mayProbe,
       Set<ServiceIp> weaklyProbed,
+      boolean keepsOwnIps,
       boolean yields,
       long probeChanges,
       List<SortedSet<ServiceIp>> incomplete,
@@ -72,7 +73,15 @@ public final class SegmentCheck implements SegmentProbe {
   private boolean newGroup;
   private Input input =
       new Input(
-          Collections.emptySortedMap(), false, false, Set.of(), false, 0, List.of(), Set.of());
+          Collections.emptySortedMap(),
+          false,
+          false,
+          Set.of(),
+          false,
+          false,
+          0,
+          List.of(),
+          Set.of());
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private long revision;
   private boolean missingNodesAreQuorum;
@@ -147,6 +156,7 @@ public final class SegmentCheck implements SegmentProbe {
             quorum.mustProbe(),
             mayProbe,
             step.hasLease() && !quorum.yields() ? inputs.weak().claimable() : Set.of(),
+            inputs.keepsOwnIps(),
             quorum.yields(),
             probe.changes(),
             incomplete,
@@ -222,7 +232,7 @@ public final class SegmentCheck implements SegmentProbe {
       return null;
     }
     if (!input.mayProbe(proposal.ip())) {
-      return Silence.LOCAL_STALL;
+      return input.keepsOwnIps() && proposal.stays() ? null : Silence.LOCAL_STALL;
     }
     Silence other = waiting.get(proposal.ip());
     Silence own = probe.silenceOf(proposal.ip());

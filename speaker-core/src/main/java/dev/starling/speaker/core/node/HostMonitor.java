@@ -5,6 +5,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * this speaker is no silence of the host. Times are those of the listening clock.
  */
 public final class HostMonitor {
-  static final long INTERVAL_NANOS = 20_000_000L;
-  static final long RETRY_NANOS = 10_000_000L;
+  /** A shorter silence may be a late capture thread. */
+  private static final long SILENCE_MIN_NANOS = 4 * Delays.PROBE_GAP_NANOS;
 
   /** Unanswered probes that mean a dead host with {@code detection.hostProbe}. */
   public static final int MISSES_MIN = 4;
@@ -23,6 +24,7 @@ public final class HostMonitor {
   private final String link;
   private final ServiceIp target;
   private final Set<MacAddress> macs;
+  private final long gapNanos;
   private @Nullable MacAddress mac;
   private long dueNanos;
   private int unanswered;
@@ -32,8 +34,11 @@ public final class HostMonitor {
    *
    * @param macs those of the node's cards; a reply from another one is from a proxy or a foreign
    *     host
+   * @param gapNanos the wait for a reply; the next probe follows a reply after twice that
    */
-  public HostMonitor(String link, ServiceIp target, Set<MacAddress> macs, long nowNanos) {
+  public HostMonitor(
+      String link, ServiceIp target, Set<MacAddress> macs, long gapNanos, long nowNanos) {
+    this.gapNanos = gapNanos;
     this.link = link;
     this.target = target;
     this.macs = macs;
@@ -41,9 +46,9 @@ public final class HostMonitor {
   }
 
   /** Returns how many unanswered probes in a row mean a dead host. */
-  public static int missesWithin(long timeoutNanos) {
+  public static int missesWithin(long timeoutNanos, long gapNanos) {
     // A third of the timeout is left for the wait until the first probe and for the claim.
-    return Math.clamp(timeoutNanos * 2 / 3 / RETRY_NANOS, MISSES_MIN, 1_000);
+    return Math.clamp(Math.max(timeoutNanos * 2 / 3, SILENCE_MIN_NANOS) / gapNanos, 1, 1_000);
   }
 
   /** Returns the MAC address that has answered, or null. */
@@ -59,7 +64,7 @@ public final class HostMonitor {
     }
     mac = reply.mac();
     unanswered = 0;
-    dueNanos = nowNanos + INTERVAL_NANOS;
+    dueNanos = nowNanos + 2 * gapNanos;
     return true;
   }
 
@@ -86,7 +91,7 @@ public final class HostMonitor {
   public void probe(long nowNanos, StepEffects out) {
     if (Instants.hasCome(dueNanos, nowNanos)) {
       unanswered++;
-      dueNanos = nowNanos + RETRY_NANOS;
+      dueNanos = nowNanos + gapNanos;
       out.frame(new Effect.ProbeLink(link, target, mac));
     }
   }

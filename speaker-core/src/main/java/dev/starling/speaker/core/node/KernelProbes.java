@@ -4,6 +4,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +36,8 @@ public final class KernelProbes {
         .forEach(
             (link, target) -> {
               if (names.contains(link) && !links.containsKey(link)) {
-                var monitor = new HostMonitor(link, target, host.macs(), nowNanos);
+                var monitor =
+                    new HostMonitor(link, target, host.macs(), Delays.PROBE_GAP_NANOS, nowNanos);
                 links.put(link, new OnLink(monitor, new DeadHostCheck()));
               }
             });

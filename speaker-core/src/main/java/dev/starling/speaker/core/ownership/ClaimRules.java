@@ -64,7 +64,7 @@ public final class ClaimRules implements ElectionPart {
    * objection, or else that of the first rule that has one.
    */
   List<ClaimRule> current(ElectionInputs inputs, long nowNanos) {
-    var quorum = Quorum.of(inputs.quorum(), inputs.weak().claimable());
+    var quorum = Quorum.of(inputs.quorum(), inputs.keepsOwnIps(), inputs.weak().claimable());
     return List.of(
         new Guard(guard.verdict()),
         new Fencing(fencing.isOpen(nowNanos), fencing.followsMerge(), fencing.leftOut(nowNanos)),
@@ -201,11 +201,11 @@ public final class ClaimRules implements ElectionPart {
       boolean keepsUnique,
       Set<ServiceIp> despiteIsolation)
       implements ClaimRule {
-    static Quorum of(QuorumStatus status, Set<ServiceIp> despiteIsolation) {
+    static Quorum of(QuorumStatus status, boolean keepsOwnIps, Set<ServiceIp> despiteIsolation) {
       return new Quorum(
           status.silence(false),
           status.silence(true),
-          status.keeps(false),
+          status.keeps(false) || (keepsOwnIps && !status.yields()),
           status.keeps(true),
           despiteIsolation);
     }

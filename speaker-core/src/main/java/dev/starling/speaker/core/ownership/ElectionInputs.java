@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param usableLinks the link names that are in effect in this speaker's description
  * @param draining whether this speaker is handing its IPs over
  * @param awaitsHellos whether this speaker is alone and waits for replies to its last hello
+ * @param keepsOwnIps whether it has just lost its last peers, and keeps its IPs without a probe
  * @param lacksWitness whether this speaker is alone and may claim although its witness is silent
  * @param weak what the replies of other neighbours allow a lone speaker
  * @param described whether every member has sent its description, or the wait for it is over
@@ -31,6 +32,7 @@ public record ElectionInputs(
     QuorumStatus quorum,
     boolean draining,
     boolean awaitsHellos,
+    boolean keepsOwnIps,
     boolean lacksWitness,
     WeakEvidence weak,
     boolean described,

@@ -56,7 +56,7 @@ public final class Proposal {
   }
 
   /** Whether the winner owns the IP already. */
-  boolean stays() {
+  public boolean stays() {
     return winner.equals(previous);
   }
 

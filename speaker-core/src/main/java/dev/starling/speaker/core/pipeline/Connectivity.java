@@ -11,6 +11,7 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumTracker;
 import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.node.NodeRecords;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the link checks and the isolation detector, and applies their verdicts to the links. */
 final class Connectivity implements Part, FieldSource {
   private final LocalNode local;
+  private final NodeRecords nodes;
   private final LinkTable links;
   private final QuorumTracker quorums;
   private final RestartGrace restarts;
@@ -41,6 +43,7 @@ final class Connectivity implements Part, FieldSource {
   Connectivity(
       StepContext step,
       LocalNode local,
+      NodeRecords nodes,
       LinkTable links,
       LinkChecks linkChecks,
       QuorumTracker quorums,
@@ -48,6 +51,7 @@ final class Connectivity implements Part, FieldSource {
       BgpAdvertiser bgp) {
     this.step = step;
     this.local = local;
+    this.nodes = nodes;
     this.links = links;
     this.linkChecks = linkChecks;
     this.quorums = quorums;
@@ -79,12 +83,21 @@ final class Connectivity implements Part, FieldSource {
       if (change.orderly() && !change.leavers().isEmpty() && step.hasLease()) {
         isolation.peersDrained(step.listening().at(nowNanos));
       }
+      if (!change.leavers().isEmpty() && local.members().others().isEmpty()) {
+        isolation.peersLost(step.hasLease(), areFormerPeersMissing());
+      }
     } else if (event instanceof Event.Suspected(_, long heardNanos, boolean silent)) {
       isolation.suspected(step.listening().at(nowNanos));
       if (silent && heardNanos != 0) {
         discardEarlyReplies(heardNanos, nowNanos);
       }
     }
+  }
+
+  private boolean areFormerPeersMissing() {
+    MemberTable members = local.members();
+    return members.previous().members().stream()
+        .allMatch(it -> members.isSelf(it) || nodes.speaker(it).isMissing());
   }
 
   /*

@@ -87,7 +87,7 @@ final class Parts {
       long seed,
       long nowNanos) {
     step = new StepContext(node, leaseNanos);
-    local = LocalNode.start(self, node, settleNanos);
+    local = LocalNode.start(self, node, settleNanos, step.probeGapNanos());
     MemberTable members = local.members();
     var failovers = new FailoverTracker();
     quorums = new QuorumTracker(step, local);
@@ -162,7 +162,7 @@ final class Parts {
         new DrainAbility(local, placement.rank(), probes.dataPlane(), connections),
         probes,
         placement,
-        new Connectivity(step, local, links, linkChecks, quorums, restarts, bgp),
+        new Connectivity(step, local, nodes, links, linkChecks, quorums, restarts, bgp),
         nodes,
         continuity,
         serviceLists,

@@ -110,6 +110,7 @@ public final class Pipeline {
         parts.quorums.at(nowNanos),
         own.wanted().draining(),
         local.isolation().awaitsHelloReplies(),
+        local.isolation().keepsOwnIps(),
         local.isolation().lacksWitness() && !parts.linkChecks.reachesWitness(),
         local.isolation().weakEvidence(),
         described || step.isViewOld(nowNanos),

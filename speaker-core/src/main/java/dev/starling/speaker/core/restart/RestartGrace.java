@@ -23,6 +23,7 @@ import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
@@ -118,7 +119,7 @@ public final class RestartGrace implements Part, FieldSource {
     waits = new StartWaits(step, self, peers, placement, own, resumption);
     missed = new MissedRestarts(members, nodes, peers, table);
     absent = new AbsentNodes(members, nodes, peers, missed, table, step.crashHints());
-    missLimit = HostMonitor.missesWithin(step.leaseNanos());
+    missLimit = HostMonitor.missesWithin(step.leaseNanos(), Delays.PROBE_GAP_NANOS);
   }
 
   @Override
@@ -128,7 +129,9 @@ public final class RestartGrace implements Part, FieldSource {
       case Event.RestartConfigured(long graceNanos, boolean hostProbe) -> {
         own.configure(graceNanos);
         missLimit =
-            hostProbe ? HostMonitor.MISSES_MIN : HostMonitor.missesWithin(step.leaseNanos());
+            hostProbe
+                ? HostMonitor.MISSES_MIN
+                : HostMonitor.missesWithin(step.leaseNanos(), Delays.PROBE_GAP_NANOS);
       }
       case Event.RestartRequested _ -> own.request(nowNanos);
       case Event.Restored(RestartState state) when !state.isExpired(nowNanos) -> {

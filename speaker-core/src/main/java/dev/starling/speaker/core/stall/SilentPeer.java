@@ -90,12 +90,13 @@ final class SilentPeer {
   }
 
   /** Begins to probe its kernel. Without a known MAC address its links would only seem silent. */
-  void monitor(HostFacts host, long listeningNanos) {
+  void monitor(HostFacts host, long gapNanos, long listeningNanos) {
     if (!host.macs().isEmpty()) {
       host.addresses()
           .forEach(
               (link, ip) ->
-                  monitors.put(link, new HostMonitor(link, ip, host.macs(), listeningNanos)));
+                  monitors.put(
+                      link, new HostMonitor(link, ip, host.macs(), gapNanos, listeningNanos)));
     }
   }
 

@@ -122,8 +122,11 @@ public final class StallGrace implements ElectionPart, FieldSource {
 
   /** See {@link ServingPeers}. */
   public void reserveForEvicted(View view, long nowNanos) {
-    serving.viewInstalled(
-        view, terms.uniqueRoutes(), HostMonitor.missesWithin(step.leaseNanos()), nowNanos);
+    serving.viewInstalled(view, terms.uniqueRoutes(), missLimit(), nowNanos);
+  }
+
+  private int missLimit() {
+    return HostMonitor.missesWithin(step.leaseNanos(), step.probeGapNanos());
   }
 
   public StallStatus stalls() {
@@ -205,7 +208,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
       host = new HostFacts(peer.node, macs, linkChecks.addressesOf(peer.node));
     }
-    peer.monitor(host, step.listening().at(nowNanos));
+    peer.monitor(host, step.probeGapNanos(), step.listening().at(nowNanos));
     return peer;
   }
 
@@ -284,7 +287,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   private void review(boolean draining, long nowNanos, StepEffects out) {
     boolean evicted =
         eviction.review(linkChecks.isUnheard(), guard.isSparse() && !draining, nowNanos);
-    int misses = HostMonitor.missesWithin(step.leaseNanos());
+    int misses = missLimit();
     long listeningNanos = step.listening().at(nowNanos);
     for (SilentPeer peer : silent.values()) {
       if (outage != null && outage.awaitsReply()) {

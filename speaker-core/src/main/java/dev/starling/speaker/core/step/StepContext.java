@@ -2,6 +2,7 @@ package dev.starling.speaker.core.step;
 
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.Collections;
 import java.util.Objects;
@@ -103,6 +104,11 @@ public final class StepContext {
   /** Returns the failure timeout: the longest time that a lease outlasts its last heartbeat. */
   public long leaseNanos() {
     return leaseNanos;
+  }
+
+  /** See {@link Delays#probeGapNanos}. */
+  public long probeGapNanos() {
+    return Delays.probeGapNanos(leaseNanos);
   }
 
   public ListeningClock listening() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class IsolationDetectorTest {
   private static final Effect ASK = new Effect.AskWitness("eth0");
   private static final Effect HAIL = new Effect.Hail();
 
-  private final IsolationDetector isolation = new IsolationDetector();
+  private final IsolationDetector isolation = new IsolationDetector(Delays.PROBE_GAP_NANOS);
 
   @ParameterizedTest
   @CsvSource({

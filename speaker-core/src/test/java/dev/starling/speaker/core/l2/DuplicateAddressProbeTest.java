@@ -7,6 +7,7 @@ import dev.starling.arpndp.responder.Radar;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.ownership.ClaimRequest.Previous;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ class DuplicateAddressProbeTest {
   private static final boolean LOWER = true;
 
   private final ListeningClock clock = new ListeningClock();
-  private final DuplicateAddressProbe wire = new DuplicateAddressProbe(1, clock);
+  private final DuplicateAddressProbe wire =
+      new DuplicateAddressProbe(1, clock, Delays.PROBE_GAP_NANOS);
   private final List<ServiceIp> asked = new ArrayList<>();
   private long nowNanos = -20 * MILLI_NANOS;
 
@@ -140,7 +142,8 @@ class DuplicateAddressProbeTest {
   void twoThatHaveHeardEachOtherDoNotAskInStepForEver() {
     long[] waited = new long[2];
     for (int seed = 0; seed < 2; seed++) {
-      DuplicateAddressProbe one = new DuplicateAddressProbe(seed, new ListeningClock());
+      DuplicateAddressProbe one =
+          new DuplicateAddressProbe(seed, new ListeningClock(), Delays.PROBE_GAP_NANOS);
       one.begin();
       one.admits(IP, Previous.OWN, true, 0);
       one.end();
@@ -317,7 +320,7 @@ class DuplicateAddressProbeTest {
 
   private void claim() {
     seek(IP);
-    runMillis(DuplicateAddressProbe.ANSWER_NANOS / MILLI_NANOS);
+    runMillis(3 * Delays.PROBE_GAP_NANOS / MILLI_NANOS);
     assertThat(seek(IP)).isTrue();
   }
 

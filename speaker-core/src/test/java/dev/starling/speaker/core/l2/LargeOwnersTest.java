@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.ownership.ClaimRequest.Previous;
+import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A cut-off speaker probes for many IPs of one owner. */
 class LargeOwnersTest {
   private final ListeningClock clock = new ListeningClock();
-  private final DuplicateAddressProbe probe = new DuplicateAddressProbe(1, clock);
+  private final DuplicateAddressProbe probe =
+      new DuplicateAddressProbe(1, clock, Delays.PROBE_GAP_NANOS);
   private final List<ServiceIp> ips = new ArrayList<>();
   private long nowNanos;
   private boolean backlog;

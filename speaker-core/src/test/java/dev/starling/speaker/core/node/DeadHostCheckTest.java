@@ -8,6 +8,7 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.node.KernelProbes.Witnesses;
 import dev.starling.speaker.core.step.StepEffects;
+import dev.starling.speaker.core.time.Delays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +44,9 @@ class DeadHostCheckTest {
   private static @Nullable Integer probesUntilDead(
       Witnesses evidence, boolean witnessAnswers, long ageNanos) {
     var check = new DeadHostCheck();
-    var monitor = new HostMonitor("eth0", HOST, Set.of(MAC), 0);
+    var monitor = new HostMonitor("eth0", HOST, Set.of(MAC), Delays.PROBE_GAP_NANOS, 0);
     for (int probes = 0; probes < 200; probes++) {
-      long now = probes * HostMonitor.RETRY_NANOS;
+      long now = probes * Delays.PROBE_GAP_NANOS;
       var out = new StepEffects();
       if (check.isHostDead("eth0", monitor, evidence, false, HostMonitor.MISSES_MIN, now, out)) {
         return probes;

@@ -23,9 +23,11 @@ import org.junit.jupiter.api.Test;
 /** This node is a. It wins {@code web} and {@code lock}, and b wins {@code theirs}. */
 class ClaimRulesTest {
   private static final ClaimRules.Quorum QUORUM =
-      ClaimRules.Quorum.of(new QuorumStatus(2, 2, 3, false, false, false, false, false), Set.of());
+      ClaimRules.Quorum.of(
+          new QuorumStatus(2, 2, 3, false, false, false, false, false), false, Set.of());
   private static final ClaimRules.Quorum MINORITY =
-      ClaimRules.Quorum.of(new QuorumStatus(2, 2, 4, false, false, false, false, false), Set.of());
+      ClaimRules.Quorum.of(
+          new QuorumStatus(2, 2, 4, false, false, false, false, false), false, Set.of());
 
   private final ServiceIp web = ipOf("a", "b", "c");
   private final ServiceIp lock = ipOf("a", "c", "b");

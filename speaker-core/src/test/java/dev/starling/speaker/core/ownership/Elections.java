@@ -19,7 +19,7 @@ final class Elections {
       QuorumStatus status,
       @Nullable String waiting,
       long nowNanos) {
-    var quorum = ClaimRules.Quorum.of(status, Set.of());
+    var quorum = ClaimRules.Quorum.of(status, false, Set.of());
     Ballot ballot =
         Ballot.propose(
             Objects.requireNonNullElse(waiting, "a"),
