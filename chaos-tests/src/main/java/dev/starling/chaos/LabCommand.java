@@ -51,9 +51,6 @@ public final class LabCommand implements Callable<Integer> {
   @Option(names = "--pages", paramLabel = "N")
   private int pages;
 
-  @Option(names = "--host-probe")
-  private boolean hostProbe;
-
   @Option(names = "--busy")
   private boolean busy;
 
@@ -142,8 +139,7 @@ public final class LabCommand implements Callable<Integer> {
         LabSetup.of(nodes, home)
             .withLauncher(program)
             .with(all -> faults.contains(Fault.APP) ? all.withCheck(Plan.of(nodes)) : all)
-            .with(all -> faults.contains(Fault.GRACE) ? all.with("restartGrace", "30s") : all)
-            .with(all -> hostProbe ? all.withHostProbe() : all);
+            .with(all -> faults.contains(Fault.GRACE) ? all.with("restartGrace", "30s") : all);
     try (Lab lab = new Lab(setup)) {
       Thread hook = new Thread(() -> interrupt(screen, lab), "interrupt");
       Runtime.getRuntime().addShutdownHook(hook);

@@ -265,8 +265,12 @@ final class Simulation {
     if (!calm && dice < 4) {
       service.ips = List.of();
       forms.remove(service.uid);
-    } else if (!calm && variety > 1 && dice < (narrow ? 5 : 9)) {
+    } else if (!calm && variety > 1 && dice < (narrow ? 5 : 8)) {
       reshape(service);
+    } else if (!calm && variety > 1 && !narrow) {
+      // An IP in use stays until its Service has another, so few other edits take one away.
+      service.requesting("");
+      service.fromPool(service.ips.stream().anyMatch(MAIN::contains) ? "spare" : "main");
     }
     server.touch(service);
   }

@@ -6,11 +6,11 @@ import java.util.function.LongConsumer;
 
 /** Sends probes that a peer's kernel answers without its speaker. Thread-safe; never blocks. */
 public interface HostProber extends AutoCloseable {
-  /** Sends the probe {@code number}. Returns whether the local kernel accepted it for sending. */
-  boolean send(InetAddress host, long number);
+  /** Sends the probe {@code number}. */
+  void send(InetAddress host, long number);
 
-  /** Passes on the number of each queued reply, and returns whether the queue is now empty. */
-  boolean read(LongConsumer replied);
+  /** Passes on the number of each queued reply. */
+  void read(LongConsumer replied);
 
   @Override
   void close();
@@ -18,7 +18,7 @@ public interface HostProber extends AutoCloseable {
   /** Opens a prober. It is called again after a failure. */
   @FunctionalInterface
   interface Opener {
-    /** Returns a new prober, or none after a failure, which the opener reports itself. */
+    /** Returns a new prober, or none after a failure. */
     Optional<HostProber> open();
   }
 }

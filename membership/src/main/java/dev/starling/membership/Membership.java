@@ -78,11 +78,6 @@ public interface Membership extends AutoCloseable {
     return List.of();
   }
 
-  /** Returns the state of the host probe, by node name. */
-  default HostProbeStatus<String> hostProbe() {
-    return HostProbeStatus.off();
-  }
-
   /** Returns whether a join or a merge is running. The value may be slightly stale. */
   default Activity activity() {
     return Activity.NONE;

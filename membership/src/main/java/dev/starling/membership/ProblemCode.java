@@ -87,12 +87,6 @@ public enum ProblemCode {
   KEY_SECRET_UNWRITABLE(Topic.PEER_KEY, Severity.FAILURE, Blame.NO_NODE),
   /** Replace or remove the entry `secretkey`. */
   KEY_SECRET_MALFORMED(Topic.PEER_KEY, Severity.FAILURE, Blame.NO_NODE),
-  /** Set [`detection.hostProbe`](../guides/host-probe.md) on every node. */
-  HOST_PROBE_WAITING(Topic.SPEAKER, Severity.FAILURE, Blame.PEER),
-  /** Allow ICMP echo without a rate limit. */
-  HOST_PROBE_UNANSWERED(Topic.SPEAKER, Severity.FAILURE),
-  /** Grant `CAP_NET_RAW`, or correct `bind`. */
-  HOST_PROBE_SOCKET(Topic.SPEAKER, Severity.FAILURE),
   /** [A deadline](http-api.md#health-and-readiness) has passed. Restart the speaker. */
   SPEAKER_STUCK(Topic.SPEAKER, Severity.FAILURE),
 

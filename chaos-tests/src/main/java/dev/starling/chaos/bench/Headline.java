@@ -19,7 +19,7 @@ record Headline(Duration limit, int runs, double restMinutes, double loadMinutes
   static final List<String> PRODUCTS =
       List.of(
           "starling-package",
-          "starling-probe",
+          "starling-fast",
           "starling-kubernetes",
           "metallb",
           "keepalived-10ms",

@@ -9,23 +9,19 @@ import java.util.Map;
  * What the speakers logged while nothing was broken, summed over all nodes.
  *
  * @param suspicions suspicions on any ground
- * @param byHostProbe those of them that the host probe caused
  * @param views views that were installed
  * @param claims claims of a service IP
  */
-public record FalseFailovers(long suspicions, long byHostProbe, long views, long claims) {
+public record FalseFailovers(long suspicions, long views, long claims) {
   /** Counts the events of each node. */
   public static FalseFailovers in(Map<String, List<LogEvent>> events) {
     return new FalseFailovers(
-        count(events, "suspected"),
-        count(events, "host-silent"),
-        count(events, "view-installed"),
-        count(events, "claimed"));
+        count(events, "suspected"), count(events, "view-installed"), count(events, "claimed"));
   }
 
   /** Whether {@link #in} counts this event. */
   public static boolean counts(LogEvent event) {
-    return !in(Map.of("", List.of(event))).equals(new FalseFailovers(0, 0, 0, 0));
+    return !in(Map.of("", List.of(event))).equals(new FalseFailovers(0, 0, 0));
   }
 
   private static long count(Map<String, List<LogEvent>> events, String name) {
@@ -51,11 +47,6 @@ public record FalseFailovers(long suspicions, long byHostProbe, long views, long
   /** Returns the counts for a progress line. */
   public String text() {
     return String.format(
-        Locale.ROOT,
-        "%d suspicions (%d by the host probe), %d views, %d claims",
-        suspicions,
-        byHostProbe,
-        views,
-        claims);
+        Locale.ROOT, "%d suspicions, %d views, %d claims", suspicions, views, claims);
   }
 }

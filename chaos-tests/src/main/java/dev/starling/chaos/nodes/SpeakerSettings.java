@@ -77,11 +77,6 @@ public record SpeakerSettings(
     return new SpeakerSettings(services, Plan::ipv6Of, others);
   }
 
-  /** The same with the host probe, and otherwise the default detection. */
-  public SpeakerSettings withHostProbe() {
-    return with("detection", "{hostProbe: true}");
-  }
-
   /** The same with a setting of the top level changed. */
   public SpeakerSettings with(String name, String yaml) {
     TreeMap<String, String> changed = new TreeMap<>(others);

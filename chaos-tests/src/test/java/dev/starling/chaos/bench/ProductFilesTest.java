@@ -55,8 +55,7 @@ class ProductFilesTest {
             "starling-baseline",
             "starling-fast",
             "starling-kubernetes",
-            "starling-package",
-            "starling-probe");
+            "starling-package");
   }
 
   @Test
@@ -69,8 +68,7 @@ class ProductFilesTest {
             "keepalived-10ms",
             "keepalived-1s",
             "starling-fast",
-            "starling-package",
-            "starling-probe");
+            "starling-package");
   }
 
   @Test

@@ -206,6 +206,7 @@ class HostPackagesIT {
         printf '[Service]\\nExecStart=sleep 600\\n' >/etc/systemd/system/app.service
         systemctl daemon-reload
         sed -i -e /^typo/d -e 's/connections: {drain.*/onClaim: [systemctl, start, app]/' \\
+          -e 's/# prefer: .*/promotes: false/' \\
           -e 's/# together: .*/onRelease: [systemctl, stop, app]/' /etc/starling/starling.yaml
         systemctl reload starling
         """);
@@ -227,7 +228,7 @@ class HostPackagesIT {
     deb.run(
         """
         cp /etc/starling/starling.yaml /tmp/plain.yaml
-        sed -i '/ onClaim:/a\\    onStateChange: [setsid, -f, env, -i, sleep, "777"]' \\
+        sed -i '/^    onClaim:/a\\    onStateChange: [setsid, -f, env, -i, sleep, "777"]' \\
           /etc/starling/starling.yaml
         systemctl reload starling
         """);

@@ -44,6 +44,10 @@ class StoppedHostIT extends ServedCase {
       }
       awaitServedBy(heir);
     }
+    try (var _ = listen(owner)) {
+      startIfEnded(owner);
+      Steadiness.await(lab);
+    }
   }
 
   private TcpServer listen(String node) {

@@ -16,7 +16,7 @@ class FalseFailoversTest {
             Map.of("n1", events("suspected", "host-silent"), "n2", events("suspected", "warm")));
 
     assertThat(found.isNone()).isTrue();
-    assertThat(found.text()).isEqualTo("2 suspicions (1 by the host probe), 0 views, 0 claims");
+    assertThat(found.text()).isEqualTo("2 suspicions, 0 views, 0 claims");
   }
 
   @Test

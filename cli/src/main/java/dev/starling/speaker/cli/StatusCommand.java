@@ -9,7 +9,6 @@ import dev.starling.speaker.cli.status.StatusFilter;
 import dev.starling.speaker.cli.status.StatusView;
 import dev.starling.speaker.cli.status.UnknownNames;
 import dev.starling.speaker.cli.status.Watch;
-import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeStatus;
@@ -96,7 +95,11 @@ final class StatusCommand implements Command {
             arguments.matchedOptionValue("--node", ""),
             arguments.hasMatchedOption("--problems"));
     boolean local = !arguments.hasMatchedOption("--address");
-    Supplier<Parsed<NodeStatus>> source = () -> read(client, local);
+    Supplier<Parsed<NodeStatus>> source =
+        () ->
+            local
+                ? PrivateDetails.read(client)
+                : client.parse(client.get("/status"), NodeStatus.class);
     if (arguments.hasMatchedOption("--watch")) {
       if (check) {
         throw wrong(arguments, "--check cannot be used with --watch, which does not end");
@@ -126,12 +129,6 @@ final class StatusCommand implements Command {
       view.print(all, console.out());
     }
     return check ? view.exitCode() : ExitCode.OK;
-  }
-
-  private static Parsed<NodeStatus> read(SpeakerClient client, boolean local) {
-    var status = client.parse(client.get("/status"), NodeStatus.class);
-    Path folder = Path.of(ControlRequest.folder(System.getenv()));
-    return local ? PrivateDetails.addTo(status, client.address(), folder) : status;
   }
 
   private NagiosLine nagios(ParseResult arguments) {

@@ -35,7 +35,7 @@ final class MembershipWiring {
                 listener,
                 config.detection().fewerObservers())
             .inPod(config.kubernetes() != null);
-    group.probeHostsBy(echo, config.detection().hostProbe());
+    group.probeHostsBy(echo);
     group.restBy(
         KernelAlarm::open,
         refused -> BatchSocket.open(new InetSocketAddress(config.bind(), config.port()), refused),

@@ -1,7 +1,6 @@
 package dev.starling.speaker.app;
 
 import dev.starling.membership.Membership;
-import dev.starling.speaker.announce.link.EchoProbers;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.loop.Loop;
@@ -10,7 +9,6 @@ import dev.starling.speaker.report.assignment.UnadvertisedServices;
 import dev.starling.speaker.report.assignment.UnassignedServices;
 import dev.starling.speaker.report.node.BindLinkProblems;
 import dev.starling.speaker.report.node.GraceFilter;
-import dev.starling.speaker.report.node.HostProbeMonitor;
 import dev.starling.speaker.report.node.OwnCardFilter;
 import dev.starling.speaker.report.node.ProblemSource;
 import dev.starling.speaker.report.node.ProgressDeadline;
@@ -38,16 +36,6 @@ final class ProblemWiring {
         new GraceFilter(
             new BindLinkProblems(bind, membership::problems), () -> loop.diagnosis().graces()),
         () -> membership.problems().isEmpty());
-  }
-
-  /** The probe's status needs the detector's lock, so a speaker with the probe is never quiet. */
-  static ProblemSource ofHostProbe(
-      SpeakerSettings config, Membership membership, EchoProbers echo) {
-    boolean on = config.detection().hostProbe();
-    return new ProblemSource(
-        new HostProbeMonitor(
-            membership::hostProbe, () -> on ? echo.failure() : "", System::nanoTime),
-        () -> !on);
   }
 
   /** Only a look at its file shows that a command has become unusable. */

@@ -286,7 +286,6 @@ final class RunningSpeaker {
         ProblemWiring.ofProgress(deadline),
         ProblemWiring.ofCore(loop),
         ProblemWiring.ofPeers(config.bind(), membership, loop),
-        ProblemWiring.ofHostProbe(config, membership, echo),
         ProblemSource.published(addresses::problems),
         ProblemSource.published(kernel::problems),
         ProblemSource.published(gateways::problems),
@@ -405,9 +404,7 @@ final class RunningSpeaker {
   }
 
   private void configureRestart(SpeakerSettings config) {
-    queue.post(
-        new Event.RestartConfigured(
-            config.restartGrace().toNanos(), config.detection().hostProbe()));
+    queue.post(new Event.RestartConfigured(config.restartGrace().toNanos()));
     queue.post(new Event.StallConfigured(config.detection().stallGrace().toNanos()));
     queue.post(new Event.DampingConfigured(config.failbackDamping()));
     queue.post(FilePlan.routeCommands(config));

@@ -163,11 +163,7 @@ record StatusWiring(
         .config(reloader.status())
         .membership(
             MembershipReport.of(
-                membership.status(),
-                membership.hostProbe(),
-                loop.outdatedNodes(),
-                diagnosis.stalls(),
-                System.nanoTime()))
+                membership.status(), loop.outdatedNodes(), diagnosis.stalls(), System.nanoTime()))
         .bgp(BgpFields.of(bgp.report()))
         .assignment(
             AssignmentReport.of(plans.allocatorStatus(), plans.allocatorLeader(), settings.get()))

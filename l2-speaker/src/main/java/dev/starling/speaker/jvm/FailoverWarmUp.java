@@ -126,7 +126,7 @@ final class FailoverWarmUp {
         new EffectExecutor(ports, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now);
     executor.askKernelBy(this::applyRules);
     loop = new Loop(queue, core, executor, this::now, permit, cause -> broken = cause);
-    queue.post(new Event.RestartConfigured(30 * SETTLE_NANOS, false));
+    queue.post(new Event.RestartConfigured(30 * SETTLE_NANOS));
     configure(ips, PlacementRules.NONE);
     queue.post(new Event.LinkSeen(port.state()));
   }

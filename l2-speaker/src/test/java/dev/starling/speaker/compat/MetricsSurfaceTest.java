@@ -40,7 +40,6 @@ class MetricsSurfaceTest {
             "",
             empty.counts(),
             one,
-            empty.hostProbe(),
             List.of(key),
             List.of(),
             "",

@@ -1,6 +1,5 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Problem;
@@ -178,8 +177,7 @@ final class TroubledCluster implements AutoCloseable {
         .config(
             new NodeStatus.Config(
                 "", "", List.of(PrivateText.quoting("line 3: no such setting", "s3cr"))))
-        .membership(
-            MembershipReport.of(MEMBERSHIP, HostProbeStatus.off(), List.of(), StallStatus.NONE, 0))
+        .membership(MembershipReport.of(MEMBERSHIP, List.of(), StallStatus.NONE, 0))
         .problems(problems)
         .diagnosis(
             new Diagnosis(

@@ -9,7 +9,6 @@ import dev.starling.chaos.history.script.Line.Mark;
 import dev.starling.chaos.history.script.Pace;
 import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup.Option;
 import dev.starling.chaos.history.script.Simulation;
 import dev.starling.chaos.history.script.Step;
 import dev.starling.chaos.search.Harm;
@@ -88,7 +87,6 @@ final class MixedPlayer {
     cluster.delayMaxNanos = random.nextLong(MS / 2, 4 * MS);
     cluster.graceNanos = MixedSettings.GRACE_MILLIS * MS;
     cluster.stallNanos = MixedSettings.STALL_MILLIS * MS;
-    cluster.kernels.hasSetting = _ -> script.setup().has(Option.HOST_PROBE);
     var joins = new SplittableRandom(~timing);
     cluster.groups.joinPauseMillis = _ -> joins.nextInt(4) == 0 ? joins.nextLong(200, 600) : 0;
     cluster.timeline.eventsMax = 2_000_000;

@@ -1,6 +1,5 @@
 package dev.starling.membership.detect;
 
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ObserverRings;
 import dev.starling.membership.Observers;
@@ -21,8 +20,8 @@ import java.util.TreeSet;
  * <p>Each member exchanges heartbeats with a few observers, so its cost does not grow with the
  * view. An observer sends an alert after a timeout of silence, and alerts of more than half of the
  * observers make a suspicion. The member's {@link Lease} ends before that many can have timed out,
- * so it has stopped answering when it is evicted. A crash hint or {@link HostProbes} may evict it
- * sooner, with a valid lease. The package comment has the terms and the other cases.
+ * so it has stopped answering when it is evicted. A crash hint may evict it sooner, with a valid
+ * lease. The package comment has the terms and the other cases.
  *
  * <p>Reads no clock: the caller passes the time, calls {@link #tick} at {@link #nextDeadlineNanos},
  * and carries out the effects in order. Not thread-safe.
@@ -40,7 +39,6 @@ public final class Detector {
   private SortedMap<MemberId, SortedSet<MemberId>> observers = new TreeMap<>();
   private final Subjects subjects;
   private final Heartbeats heartbeats;
-  private final HostProbes hostProbes;
   private final StallProbes stalls;
   private final RoundPhase phase;
   private long nextRoundNanos;
@@ -48,11 +46,8 @@ public final class Detector {
   private boolean acksAwaited;
   private final LeaseEnd leaseEnd = new LeaseEnd();
 
-  /**
-   * Creates a detector whose view contains only {@code self}. With {@code hostProbe}, the caller
-   * must also call {@link #hostRepliesRead}.
-   */
-  public Detector(MemberId self, DetectorSettings settings, boolean hostProbe) {
+  /** Creates a detector whose view contains only {@code self}. */
+  public Detector(MemberId self, DetectorSettings settings) {
     this.self = self;
     this.settings = settings;
     subjects = new Subjects(settings);
@@ -60,9 +55,7 @@ public final class Detector {
     quorum = new QuorumLease(self, settings);
     heartbeats = new Heartbeats(self, settings, subjects, lease);
     stalls = new StallProbes(settings, subjects, lease);
-    hostProbes = new HostProbes(self, hostProbe, subjects, heartbeats, stalls, this::observersOf);
-    verdicts =
-        new Verdicts(self, settings, subjects, heartbeats, stalls, hostProbes, this::observersOf);
+    verdicts = new Verdicts(self, settings, subjects, heartbeats, stalls, this::observersOf);
     phase = new RoundPhase(self, settings);
     members = List.of(self);
   }
@@ -96,7 +89,6 @@ public final class Detector {
     if (before.size() == 1 && !merge && view.indexOf(self) > 0) {
       subjects.markElders(self);
     }
-    hostProbes.viewInstalled(members, nowNanos);
     verdicts.viewInstalled(members);
     lease.observedBy(observers.getOrDefault(self, new TreeSet<>()), nowNanos);
     if (before.size() == 1) {
@@ -161,18 +153,13 @@ public final class Detector {
       case Signal.Alert(MemberId subject) -> verdicts.alerted(subject, from, nowNanos, effects);
       case Signal.Clear(MemberId subject) -> verdicts.cleared(subject, from, nowNanos, effects);
       case Signal.Hint(MemberId subject) -> verdicts.hinted(subject, from, nowNanos, effects);
-      case Signal.HostOffer offer -> hostProbes.offered(from, offer, effects);
-      case Signal.HostCall(MemberId subject) -> hostProbes.called(subject, nowNanos, effects);
-      case Signal.HostReport(MemberId subject) ->
-          verdicts.hostReported(subject, from, nowNanos, effects);
     }
     return quorum.attach(effects, nowNanos);
   }
 
   /**
    * Both this member and {@code peer} read routine heartbeats in batches. From then on, the caller
-   * passes the waiting ones to {@link #receivedRoutine} before each other input. The host probe
-   * needs each heartbeat at once, so its caller must offer no batches.
+   * passes the waiting ones to {@link #receivedRoutine} before each other input.
    */
   public void batchWith(MemberId peer, long nowNanos) {
     Subject subject = subjects.get(peer);
@@ -209,11 +196,7 @@ public final class Detector {
   /** See {@link dev.starling.membership.Membership#judgeStall}. */
   public void judgeStall(MemberId member, Stall.Finding finding, long nowNanos) {
     switch (finding) {
-      case HOST_ANSWERS -> {
-        if (stalls.repliedOnLink(member, nowNanos)) {
-          hostProbes.repliedOnLink(member, nowNanos);
-        }
-      }
+      case HOST_ANSWERS -> stalls.repliedOnLink(member, nowNanos);
       case LINKS_SILENT -> stalls.linksSilent(member);
       case REVOKE -> stalls.revoke(member);
       case WITNESS_SILENT -> subjects.outage.awaitWitness(true);
@@ -227,52 +210,20 @@ public final class Detector {
     subjects.leaving(member);
   }
 
-  /** The local kernel has accepted the {@link Effect.ProbeHost} with this number for sending. */
-  public void hostProbeLeft(long number, long nowNanos) {
-    if (!StallProbes.isOwn(number)) {
-      hostProbes.sent(number, nowNanos);
-    }
-  }
-
   /** A kernel has replied to the {@link Effect.ProbeHost} with this number. */
   public void hostReplied(long number, long nowNanos) {
     subjects.outage.heard(nowNanos);
-    hostProbes.replied(number, nowNanos);
     stalls.replied(number);
     updateLeaseEnd(nowNanos);
   }
 
-  /** Whether the caller must read the kernels' replies and call {@link #hostRepliesRead}. */
-  public boolean awaitsHostReplies(long nowNanos) {
-    return stalls.awaitsReplies() || hostProbes.isDue(nowNanos);
-  }
-
-  /**
-   * Advances the host probes. Only this call counts a probe as missed, so a late caller causes no
-   * false report.
-   *
-   * @param all whether {@link #hostReplied} has had each reply that came before {@code nowNanos}
-   */
-  public List<Effect> hostRepliesRead(boolean all, long nowNanos) {
-    List<Effect> effects = new ArrayList<>();
-    for (MemberId silent : hostProbes.step(all, nowNanos, effects)) {
-      verdicts.hostSilent(silent, nowNanos, effects);
-    }
-    return effects;
-  }
-
-  /** Returns the state of the host probe. */
-  public HostProbeStatus<MemberId> hostProbeStatus() {
-    return hostProbes.status();
+  /** Whether the caller must read the kernels' replies before the next {@link #tick}. */
+  public boolean awaitsHostReplies() {
+    return stalls.awaitsReplies();
   }
 
   private SortedSet<MemberId> observersOf(MemberId member) {
     return observers.getOrDefault(member, new TreeSet<>());
-  }
-
-  private void probePort(MemberId member, long nowNanos, List<Effect> effects) {
-    effects.add(new Effect.Knock(member));
-    hostProbes.late(member, nowNanos, effects);
   }
 
   /** Handles a crash hint: the host of {@code subject} has reported its cluster port closed. */
@@ -318,7 +269,7 @@ public final class Detector {
       acksAwaited = subjects.isAnyUnanswered();
     } else if (acksAwaited && nowNanos - acksLateNanos >= 0) {
       acksAwaited = false;
-      subjects.unanswered().forEach(id -> probePort(id, nowNanos, effects));
+      subjects.unanswered().forEach(id -> effects.add(new Effect.Knock(id)));
     }
     verdicts.review(nowNanos, effects);
     stalls.report(nowNanos, effects);
@@ -341,7 +292,7 @@ public final class Detector {
       return Long.MAX_VALUE;
     }
     long next = subjects.nextVerificationNanos(subjects.nextTimeoutNanos(nextRoundNanos));
-    next = stalls.nextNanos(hostProbes.nextNanos(subjects.nextOverdueNanos(next)));
+    next = stalls.nextNanos(subjects.nextOverdueNanos(next));
     next =
         subjects.outage.nextNanos(verdicts.isIdle() ? next : subjects.nextLongSilenceNanos(next));
     return acksAwaited && acksLateNanos - next < 0 ? acksLateNanos : next;
@@ -392,7 +343,7 @@ public final class Detector {
       subject.markSilentIfTimedOut(nowNanos, subjects.timeoutNanos(id));
     }
     if (subject.takeOverdue(nowNanos)) {
-      probePort(id, nowNanos, effects);
+      effects.add(new Effect.Knock(id));
       heartbeats.sendUrgent(id, subject, nowNanos, effects);
     } else if (round && subject.isDue(nowNanos, settings)) {
       heartbeats.sendInRound(id, subject, nowNanos, effects);
@@ -410,7 +361,6 @@ public final class Detector {
     }
     subjects.answered(subject, number, arrivedNanos);
     stalls.report(nowNanos, effects);
-    hostProbes.speakerAnswered(from, number);
     verdicts.answered(from, subject, number, nowNanos, effects);
   }
 }

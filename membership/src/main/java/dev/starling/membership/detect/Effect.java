@@ -35,7 +35,7 @@ public sealed interface Effect {
    */
   record Knock(MemberId member) implements Effect {}
 
-  /** Ping the host of {@code member}. If that is sent, call {@link Detector#hostProbeLeft}. */
+  /** Ping the host of {@code member}. */
   record ProbeHost(MemberId member, long number) implements Effect {}
 
   /** Notify the speaker that an observed member is late, is stalled, or has ceased to be so. */

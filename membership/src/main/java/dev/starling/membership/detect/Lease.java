@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Not covered.</b> In a partition, a member that reaches neither us nor our observers counts
  * them as alerting ({@link Alerts#count}), while they still renew our lease. Each side then serves
- * its own clients; {@link QuorumLease} prevents that for a unique IP. A crash hint and the host
- * probe do not wait for the lease either.
+ * its own clients; {@link QuorumLease} prevents that for a unique IP. A crash hint does not wait
+ * for the lease either.
  */
 final class Lease {
   /** Acknowledgements remembered for each observer: far more than can be in transit. */

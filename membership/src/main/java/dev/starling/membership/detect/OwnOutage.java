@@ -3,8 +3,7 @@ package dev.starling.membership.detect;
 /**
  * Recognizes that this observer was itself cut off or paused. The silence of its subjects then
  * proves nothing, so it waits until they have had time to reply: it sends no alert, and acts on no
- * alert or host report. Leases stay safe, because an observer may always alert later than the
- * timeout.
+ * alert. Leases stay safe, because an observer may always alert later than the timeout.
  */
 final class OwnOutage {
   /** The most waits in a row. A starved observer must still detect dead members. */

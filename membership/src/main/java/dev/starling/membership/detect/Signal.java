@@ -31,19 +31,6 @@ public sealed interface Signal {
   /** A crash hint: the host of {@code subject} has reported its cluster port closed. */
   record Hint(MemberId subject) implements Signal {}
 
-  /**
-   * The sender has the host probe switched on. Speakers that do not know this signal ignore it.
-   *
-   * @param reply whether this answers an offer, and needs no answer itself
-   */
-  record HostOffer(boolean reply) implements Signal {}
-
-  /** The kernel of {@code subject} has missed a probe: its other observers should probe it too. */
-  record HostCall(MemberId subject) implements Signal {}
-
-  /** The kernel of {@code subject} has left several probes of an observer unanswered. */
-  record HostReport(MemberId subject) implements Signal {}
-
   /** A {@link Probe} or an {@link Ack} that carries the evidence for quorum leases. */
   record Relay(Signal heartbeat, Sightings sightings) implements Signal {}
 

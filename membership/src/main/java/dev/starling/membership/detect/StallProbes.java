@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Subjects#timeoutNanos}.
  */
 final class StallProbes {
-  /** The first probe number: high, because {@link HostProbes} shares the socket and starts at 1. */
-  private static final long FIRST_NUMBER = 1L << 62;
-
   private static final int REMEMBERED = 256;
 
   /** The interval of test pings to a kernel that has never replied to one. */
@@ -37,7 +34,7 @@ final class StallProbes {
   private final Lease lease;
   private final @Nullable Sent[] sent = new Sent[REMEMBERED];
   private final SortedMap<MemberId, KernelWatch> watches = new TreeMap<>();
-  private long nextNumber = FIRST_NUMBER;
+  private long nextNumber = 1;
   private long lastSentNanos;
   private boolean awaitsReplies;
   private boolean hasGrace;
@@ -48,10 +45,6 @@ final class StallProbes {
     this.settings = settings;
     this.subjects = subjects;
     this.lease = lease;
-  }
-
-  static boolean isOwn(long number) {
-    return number >= FIRST_NUMBER;
   }
 
   void policy(StallPolicy policy) {
@@ -108,13 +101,6 @@ final class StallProbes {
     }
   }
 
-  /** Makes our speaker send ARP or NDP requests to {@code member} now, earlier than usual. */
-  void watch(MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
-    if (subjects.hasGrace(subject)) {
-      report(member, watchOf(member, subject), nowNanos, effects);
-    }
-  }
-
   private KernelWatch watchOf(MemberId member, Subject subject) {
     KernelWatch watch = subject.kernel;
     if (watch == null) {
@@ -139,7 +125,7 @@ final class StallProbes {
 
   /** A kernel has replied to the echo request {@code number}. */
   void replied(long number) {
-    boolean known = isOwn(number) && number < nextNumber && nextNumber - number <= REMEMBERED;
+    boolean known = number > 0 && number < nextNumber && nextNumber - number <= REMEMBERED;
     Sent probe = known ? sent[(int) (number % REMEMBERED)] : null;
     if (probe != null) {
       probe.subject.echoes = true;
@@ -150,30 +136,23 @@ final class StallProbes {
   }
 
   /**
-   * Records an ARP or NDP reply of {@code member}. Returns false if it is ignored: the member is
-   * not late, or only its echo replies count, because the grace is off.
+   * Records an ARP or NDP reply of {@code member}. It is ignored if the member is not late, or only
+   * its echo replies count, because the grace is off.
    */
-  boolean repliedOnLink(MemberId member, long nowNanos) {
+  void repliedOnLink(MemberId member, long nowNanos) {
     subjects.outage.heard(nowNanos);
     Subject subject = subjects.get(member);
     KernelWatch watch = watches.get(member);
     if (subject == null || watch == null || (subject.echoes && !hasGrace)) {
-      return false;
+      return;
     }
     watch.linksSilent = false;
     kernelReplied(member, watch, watch.lastProbe(), watch.dueNanos - settings.intervalNanos() / 2);
-    return true;
   }
 
   void linksSilent(MemberId member) {
     Optional.ofNullable(watches.get(member)).ifPresent(watch -> watch.linksSilent = true);
     subjects.timeoutShortened(member);
-  }
-
-  /** Whether our speaker, which may be late, has yet to probe the member by ARP or NDP. */
-  boolean awaitsLinks(MemberId member) {
-    KernelWatch watch = watches.get(member);
-    return watch != null && !watch.linksSilent;
   }
 
   private void kernelReplied(MemberId member, KernelWatch watch, int index, long sentNanos) {

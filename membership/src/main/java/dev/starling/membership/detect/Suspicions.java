@@ -19,8 +19,6 @@ final class Suspicions {
     ALERTS(Integer.MAX_VALUE),
     /** The member did not reply after a crash hint. */
     CRASH(5),
-    /** Enough observers find the member's kernel silent. Its lease may still be valid. */
-    HOST(5),
     /** The member owes a view as coordinator, but neither it nor its observers reply. */
     NO_VIEW(300);
 

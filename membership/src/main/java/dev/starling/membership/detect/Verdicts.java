@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Turns alerts, crash hints and reports of silent hosts into suspicions, and withdraws them. */
+/** Turns alerts and crash hints into suspicions, and withdraws them. */
 final class Verdicts {
   /**
    * An alert goes to this many of the oldest members, which may become the coordinator. Each
@@ -20,7 +20,6 @@ final class Verdicts {
   private final Subjects subjects;
   private final Heartbeats heartbeats;
   private final StallProbes stalls;
-  private final HostProbes hostProbes;
   private final Function<MemberId, SortedSet<MemberId>> observersOf;
   private final Alerts alerts;
   private final RefutedHints refutedHints;
@@ -34,14 +33,12 @@ final class Verdicts {
       Subjects subjects,
       Heartbeats heartbeats,
       StallProbes stalls,
-      HostProbes hostProbes,
       Function<MemberId, SortedSet<MemberId>> observersOf) {
     this.self = self;
     this.settings = settings;
     this.subjects = subjects;
     this.heartbeats = heartbeats;
     this.stalls = stalls;
-    this.hostProbes = hostProbes;
     this.observersOf = observersOf;
     alerts = new Alerts(settings);
     refutedHints = new RefutedHints(settings);
@@ -118,23 +115,6 @@ final class Verdicts {
     if (members.contains(subject) && beginVerification(subject, nowNanos, effects)) {
       // Every member gets the hint: any may take over an IP, and treats a crash unlike a dead host.
       sendToOldest(subject, new Signal.Hint(subject), Integer.MAX_VALUE, effects);
-    }
-  }
-
-  /** This observer has found the kernel of {@code subject} silent. */
-  void hostSilent(MemberId subject, long nowNanos, List<Effect> effects) {
-    sendToOldest(subject, new Signal.HostReport(subject), ALERT_RECIPIENTS, effects);
-    hostReported(subject, self, nowNanos, effects);
-  }
-
-  void hostReported(MemberId subject, MemberId observer, long nowNanos, List<Effect> effects) {
-    if (!subjects.outage.isWaiting()
-        && hostProbes.reported(subject, observer, nowNanos)
-        && !suspicions.contains(subject)) {
-      hostProbes.suspected(subject, nowNanos);
-      suspect(subject, Suspicions.Ground.HOST, nowNanos, effects);
-      // Sends the suspect heartbeats even if we are not its observer: a reply ends the suspicion.
-      probeTemporarily(subject, nowNanos);
     }
   }
 

@@ -14,10 +14,9 @@
  *
  * <p>An observer may always alert later than the timeout, and does so for a stalled speaker ({@link
  * StallProbes}), after its own outage ({@link OwnOutage}), under congestion ({@link RoundTrips})
- * and under CPU starvation ({@link StarvationDetector}). Two paths are faster than the timeout, and
- * do not wait for the lease: a crash hint ({@link Verification}) and a silent kernel ({@link
- * HostProbes}). {@link Effect.Suspect#silent} tells the caller whether the lease is known to have
- * ended.
+ * and under CPU starvation ({@link StarvationDetector}). Only a crash hint ({@link Verification})
+ * is faster than the timeout, and does not wait for the lease. {@link Effect.Suspect#silent} tells
+ * the caller whether the lease is known to have ended.
  */
 @NullMarked
 package dev.starling.membership.detect;

@@ -1,7 +1,6 @@
 package dev.starling.membership.jgroups;
 
 import dev.starling.membership.Alarm;
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.HostProber;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -139,15 +138,11 @@ final class DetectorProtocol extends Protocol {
     if (!running) {
       return List.of();
     }
-    List<Effect> effects;
-    if (prober != null && detector.awaitsHostReplies(now)) {
+    if (prober != null && detector.awaitsHostReplies()) {
       // The socket is read after the clock, so no reply that came before now is missed.
-      boolean all = prober.read(number -> detector.hostReplied(number, now));
-      effects = new ArrayList<>(detector.tick(now));
-      effects.addAll(detector.hostRepliesRead(all, now));
-    } else {
-      effects = detector.tick(now);
+      prober.read(number -> detector.hostReplied(number, now));
     }
+    List<Effect> effects = detector.tick(now);
     if (detector.isStrained()) {
       onTrouble.run();
     }
@@ -255,22 +250,9 @@ final class DetectorProtocol extends Protocol {
   }
 
   private void probeHost(MemberId member, long number) {
-    if (prober != null
-        && physical(member) instanceof IpAddress host
-        && prober.send(host.getIpAddress(), number)) {
-      lock.lock();
-      try {
-        detector.hostProbeLeft(number, System.nanoTime());
-        moveAlarm();
-      } finally {
-        lock.unlock();
-      }
+    if (prober != null && physical(member) instanceof IpAddress host) {
+      prober.send(host.getIpAddress(), number);
     }
-  }
-
-  /** See {@link Detector#hostProbeStatus}. */
-  HostProbeStatus<MemberId> hostProbeStatus() {
-    return locked(() -> detector.hostProbeStatus());
   }
 
   private boolean isSuspected(Address address) {

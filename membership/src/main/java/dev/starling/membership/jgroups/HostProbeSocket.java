@@ -27,15 +27,19 @@ final class HostProbeSocket implements HostProber {
   }
 
   @Override
-  public boolean send(InetAddress host, long number) {
+  public void send(InetAddress host, long number) {
     HostProber prober = open;
-    return prober != null && prober.send(host, number);
+    if (prober != null) {
+      prober.send(host, number);
+    }
   }
 
   @Override
-  public boolean read(LongConsumer replied) {
+  public void read(LongConsumer replied) {
     HostProber prober = open;
-    return prober != null && prober.read(replied);
+    if (prober != null) {
+      prober.read(replied);
+    }
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.starling.membership.jgroups;
 import static java.util.function.Predicate.not;
 
 import dev.starling.membership.Alarm;
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.HostProber;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
@@ -80,7 +79,6 @@ public final class JGroupsMembership implements Membership {
   private boolean closed;
   private volatile @Nullable ProtocolStack stack;
   private volatile @Nullable HostProbeSocket prober;
-  private volatile boolean evictsEarly;
   private volatile Supplier<Optional<Alarm>> alarms = Optional::empty;
   private volatile HeartbeatSocket.@Nullable Opener batches;
   private volatile Runnable onLeaseChange = () -> {};
@@ -117,13 +115,8 @@ public final class JGroupsMembership implements Membership {
     diagnostics = new PeerDiagnostics(config, gate, hosts);
   }
 
-  /**
-   * Sets how kernels are probed. Call it before {@link #start}.
-   *
-   * @param evictEarly the setting {@code detection.hostProbe}
-   */
-  public void probeHostsBy(HostProber.Opener opener, boolean evictEarly) {
-    evictsEarly = evictEarly;
+  /** Sets how kernels are probed. Call it before {@link #start}. */
+  public void probeHostsBy(HostProber.Opener opener) {
     prober = new HostProbeSocket(opener);
   }
 
@@ -239,7 +232,7 @@ public final class JGroupsMembership implements Membership {
     }
     var detector =
         new DetectorProtocol(
-            new Detector(self, config.detector(), evictsEarly),
+            new Detector(self, config.detector()),
             listener,
             transport,
             probing,
@@ -415,18 +408,6 @@ public final class JGroupsMembership implements Membership {
   }
 
   @Override
-  public HostProbeStatus<String> hostProbe() {
-    ProtocolStack current = stack;
-    if (current == null || !evictsEarly) {
-      return HostProbeStatus.off();
-    }
-    return current
-        .detector()
-        .hostProbeStatus()
-        .named(member -> hosts.of(member.node()).map(Hosts.Host::name).orElse(member.toString()));
-  }
-
-  @Override
   public Activity activity() {
     return activity;
   }
@@ -487,7 +468,7 @@ public final class JGroupsMembership implements Membership {
       Optional.ofNullable(probing).ifPresent(HostProbeSocket::open);
       Optional.ofNullable(stack).ifPresent(ProtocolStack::followHosts);
       HeartbeatSocket.Opener opener = batches;
-      if (!evictsEarly && opener != null) {
+      if (opener != null) {
         Optional.ofNullable(stack).ifPresent(current -> current.detector().openBatches(opener));
       }
       return gate.isChangingKeys(newest)

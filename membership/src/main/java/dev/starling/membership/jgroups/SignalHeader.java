@@ -23,20 +23,11 @@ public final class SignalHeader extends Header {
   private static final byte CLEAR = 4;
   private static final byte HINT = 5;
   private static final byte KEYS_CHANGED = 6;
+  // Release 0.3 uses the types 7 to 10.
   private static final byte RELAY = 16;
   private static final byte DROPPED = 17;
 
   private static final int SIGHTINGS_HEAD_BYTES = 3 * Long.BYTES + Integer.BYTES + Short.BYTES;
-
-  /**
-   * The types of the host probe's signals. An offer has no body, because it also goes to older
-   * speakers, which skip only the type byte of an unknown signal.
-   */
-  private static final byte HOST_OFFER = 7;
-
-  private static final byte HOST_OFFER_REPLY = 8;
-  private static final byte HOST_CALL = 9;
-  private static final byte HOST_REPORT = 10;
 
   /** The flag bits of a heartbeat; see {@link Signal.Probe}. */
   private static final int ACCUSING = 1;
@@ -69,9 +60,6 @@ public final class SignalHeader extends Header {
           case Signal.Alert alert -> ALERT;
           case Signal.Clear clear -> CLEAR;
           case Signal.Hint hint -> HINT;
-          case Signal.HostOffer(boolean reply) -> reply ? HOST_OFFER_REPLY : HOST_OFFER;
-          case Signal.HostCall call -> HOST_CALL;
-          case Signal.HostReport report -> HOST_REPORT;
           case Signal.Relay relay -> RELAY;
           case Signal.Dropped dropped -> DROPPED;
         };
@@ -90,7 +78,7 @@ public final class SignalHeader extends Header {
     return header;
   }
 
-  /** The signal; empty for a goodbye, a key change, or a type of a later release. */
+  /** The signal; empty for a goodbye, a key change, or a type of another release. */
   Optional<Signal> signal() {
     return Optional.ofNullable(signal);
   }
@@ -122,9 +110,6 @@ public final class SignalHeader extends Header {
           case Signal.Alert alert -> 2 * Long.BYTES;
           case Signal.Clear clear -> 2 * Long.BYTES;
           case Signal.Hint hint -> 2 * Long.BYTES;
-          case Signal.HostOffer offer -> 0;
-          case Signal.HostCall call -> 2 * Long.BYTES;
-          case Signal.HostReport report -> 2 * Long.BYTES;
           case Signal.Relay(Signal heartbeat, Sightings sightings) ->
               of(heartbeat).serializedSize() + SIGHTINGS_HEAD_BYTES + sightings.members();
           case Signal.Dropped dropped -> 4 * Long.BYTES;
@@ -150,9 +135,6 @@ public final class SignalHeader extends Header {
       case Signal.Alert(MemberId subject) -> write(subject, out);
       case Signal.Clear(MemberId subject) -> write(subject, out);
       case Signal.Hint(MemberId subject) -> write(subject, out);
-      case Signal.HostOffer offer -> {}
-      case Signal.HostCall(MemberId subject) -> write(subject, out);
-      case Signal.HostReport(MemberId subject) -> write(subject, out);
       case Signal.Relay(Signal heartbeat, Sightings sightings) -> {
         of(heartbeat, batches).writeTo(out);
         writeSightings(sightings, out);
@@ -181,9 +163,6 @@ public final class SignalHeader extends Header {
           case ALERT -> new Signal.Alert(readMember(in));
           case CLEAR -> new Signal.Clear(readMember(in));
           case HINT -> new Signal.Hint(readMember(in));
-          case HOST_OFFER, HOST_OFFER_REPLY -> new Signal.HostOffer(type == HOST_OFFER_REPLY);
-          case HOST_CALL -> new Signal.HostCall(readMember(in));
-          case HOST_REPORT -> new Signal.HostReport(readMember(in));
           case RELAY -> new Signal.Relay(readHeartbeat(in), readSightings(in));
           case DROPPED -> new Signal.Dropped(readMember(in), in.readLong(), in.readLong());
           default -> null;

@@ -1,6 +1,5 @@
 package dev.starling.membership.detect;
 
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.membership.QuorumDemand;
@@ -19,7 +18,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import java.util.function.IntPredicate;
 import java.util.function.LongUnaryOperator;
 
 /** Detectors in one view, on a network and a clock that a seed drives. */
@@ -62,9 +60,6 @@ final class DetectorNet {
   /** Whether a host probe to the second member is answered, where frames pass. */
   BiPredicate<MemberId, MemberId> echoes = (from, to) -> true;
 
-  /** Whether a member's own kernel takes a host probe to the second member. */
-  BiPredicate<MemberId, MemberId> probeLeaves = (from, to) -> true;
-
   /** Whether the second member's kernel answers ARP requests of the first. */
   BiPredicate<MemberId, MemberId> answersArp = (from, to) -> false;
 
@@ -73,9 +68,6 @@ final class DetectorNet {
 
   /** Sees each signal that is sent, and its receiver. */
   BiConsumer<MemberId, Signal> tap = (to, signal) -> {};
-
-  /** Whether a member can read its socket of host probes to the end. */
-  boolean readsAllReplies = true;
 
   /** Whether simultaneous timers run in the members' order, and not in the order they were set. */
   boolean ordersTimers;
@@ -112,32 +104,25 @@ final class DetectorNet {
   private long orders;
 
   DetectorNet(int size, long seed) {
-    this(size, seed, _ -> false);
-  }
-
-  /** {@code hostProbe} tells by index which members have that setting. */
-  DetectorNet(int size, long seed, IntPredicate hostProbe) {
-    this(size, seed, hostProbe, LongUnaryOperator.identity());
+    this(size, seed, LongUnaryOperator.identity());
   }
 
   /** Returns a net whose members support quorum leases. */
   static DetectorNet relaying(int size, long seed) {
-    return new DetectorNet(size, seed, _ -> false, drawn -> Observers.incarnation(drawn, true));
+    return new DetectorNet(size, seed, drawn -> Observers.incarnation(drawn, true));
   }
 
-  private DetectorNet(int size, long seed, IntPredicate hostProbe, LongUnaryOperator incarnation) {
+  private DetectorNet(int size, long seed, LongUnaryOperator incarnation) {
     random = new SplittableRandom(seed);
     nowNanos = random.nextLong();
     for (int i = 0; i < size; i++) {
       members.add(MemberId.of("n" + (i + 1), incarnation.applyAsLong(random.nextLong())));
     }
     for (MemberId member : members) {
-      var detector =
-          new Detector(
-              member, DetectorSettings.standard(), hostProbe.test(members.indexOf(member)));
+      var detector = new Detector(member, DetectorSettings.standard());
       detectors.put(member, detector);
       // A third of the seeds mixes old and new speakers.
-      if (!hostProbe.test(members.indexOf(member)) && (seed % 3 != 0 || member.node() % 2 == 0)) {
+      if (seed % 3 != 0 || member.node() % 2 == 0) {
         batching.add(member);
       }
       run(member, detector.viewInstalled(members, 0, /* merge= */ true, nowNanos));
@@ -246,15 +231,10 @@ final class DetectorNet {
     queue.add(new Event(nowNanos + Math.max(0, deadline - nowNanos), order, action));
   }
 
-  HostProbeStatus<MemberId> hostProbe(MemberId member) {
-    return of(member).hostProbeStatus();
-  }
-
   private void readHostReplies(MemberId member) {
-    if (of(member).awaitsHostReplies(nowNanos)) {
+    if (of(member).awaitsHostReplies()) {
       repliesTo(member).forEach(number -> of(member).hostReplied(number, nowNanos));
       repliesTo(member).clear();
-      run(member, of(member).hostRepliesRead(readsAllReplies, nowNanos));
     }
   }
 
@@ -264,11 +244,8 @@ final class DetectorNet {
 
   /* A kernel replies and receives while its speaker is paused. */
   private void probeHost(MemberId from, MemberId to, long number) {
-    if (probeLeaves.test(from, to)) {
-      of(from).hostProbeLeft(number, nowNanos);
-      if (echoes.test(from, to)) {
-        carry(from, to, () -> carry(to, from, () -> repliesTo(from).add(number)));
-      }
+    if (echoes.test(from, to)) {
+      carry(from, to, () -> carry(to, from, () -> repliesTo(from).add(number)));
     }
   }
 

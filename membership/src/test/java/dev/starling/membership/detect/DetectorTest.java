@@ -272,7 +272,7 @@ class DetectorTest {
   void aLostPermitDoesNotComeBackWithAViewBeforeTheViewIsTaken() {
     MemberId one = MemberId.of("n1", 1);
     MemberId other = MemberId.of("n2", 1);
-    var detector = new Detector(one, STANDARD, /* hostProbe= */ false);
+    var detector = new Detector(one, STANDARD);
     long now = 0;
     detector.viewInstalled(List.of(one, other), 0, /* merge= */ true, now);
     detector.viewTaken(List.of(one, other), now);
@@ -310,7 +310,7 @@ class DetectorTest {
 
   @Test
   void aLonelyMemberHasAPermitWithoutEnd() {
-    var detector = new Detector(MemberId.of("n1", 1), STANDARD, /* hostProbe= */ false);
+    var detector = new Detector(MemberId.of("n1", 1), STANDARD);
     assertThat(detector.permitUntilNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(detector.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
   }

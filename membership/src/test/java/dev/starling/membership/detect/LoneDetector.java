@@ -33,7 +33,7 @@ final class LoneDetector {
   /** The detector of the first of {@code members}. */
   LoneDetector(DetectorSettings settings, List<MemberId> members) {
     self = members.getFirst();
-    detector = new Detector(self, settings, /* hostProbe= */ false);
+    detector = new Detector(self, settings);
     install(members);
   }
 

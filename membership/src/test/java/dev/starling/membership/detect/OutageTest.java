@@ -128,12 +128,12 @@ class OutageTest {
     net.answersArp = (_, _) -> true;
   }
 
-  /** The members have the host probe, and their rounds are out of step. */
+  /** The members' rounds are out of step. */
   private static void forSeeds(int size, StallPolicy policy, Consumer<DetectorNet> test) {
     LongStream.of(Seeds.of(20))
         .forEach(
             seed -> {
-              var net = new DetectorNet(size, seed, _ -> policy.graceNanos() > 0);
+              var net = new DetectorNet(size, seed);
               net.stallPolicy(policy);
               var random = new SplittableRandom(seed);
               for (MemberId member : net.members) {

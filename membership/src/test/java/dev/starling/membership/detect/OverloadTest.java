@@ -20,8 +20,7 @@ class OverloadTest {
 
   private final Map<MemberId, List<Long>> heartbeats = new HashMap<>();
   private final MemberId self = MemberId.of("n0", 1);
-  private final Detector detector =
-      new Detector(self, DetectorSettings.standard(), /* hostProbe= */ false);
+  private final Detector detector = new Detector(self, DetectorSettings.standard());
   private long nowNanos;
   private long number;
   private boolean kernelsLive;

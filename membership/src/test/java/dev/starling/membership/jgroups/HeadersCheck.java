@@ -23,7 +23,7 @@ final class HeadersCheck {
     return switch (type) {
       case 1 -> 26;
       case 2 -> 9;
-      case 3, 4, 5, 9, 10 -> 17;
+      case 3, 4, 5 -> 17;
       case 17 -> 33;
       default -> 1;
     };
@@ -54,8 +54,7 @@ final class HeadersCheck {
             wanted[26] &= 15;
           }
           require(Arrays.equals(write(header), wanted), bytes, "written otherwise");
-          boolean known =
-              (bytes[0] >= 1 && bytes[0] <= 10 && bytes[0] != 6) || relay || bytes[0] == 17;
+          boolean known = (bytes[0] >= 1 && bytes[0] <= 5) || relay || bytes[0] == 17;
           require(header.signal().isPresent() == known, bytes, "of the wrong kind");
           require(header.isGoodbye() == (bytes[0] == 0), bytes, "mistaken for a goodbye");
         });

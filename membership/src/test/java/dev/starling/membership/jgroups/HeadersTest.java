@@ -40,10 +40,6 @@ final class HeadersTest {
           new Signal.Alert(MEMBER),
           new Signal.Clear(MEMBER),
           new Signal.Hint(MEMBER),
-          new Signal.HostOffer(false),
-          new Signal.HostOffer(true),
-          new Signal.HostCall(MEMBER),
-          new Signal.HostReport(MEMBER),
           new Signal.Relay(new Signal.Probe(7, 5, true, 3, false, true), sightings()),
           new Signal.Dropped(MEMBER, 9, 4));
 
@@ -61,13 +57,6 @@ final class HeadersTest {
           arguments(
               SignalHeader.of(new Signal.Hint(MEMBER)), "05 1111111111111111 2222222222222222"),
           arguments(SignalHeader.keysChanged(), "06"),
-          arguments(SignalHeader.of(new Signal.HostOffer(false)), "07"),
-          arguments(SignalHeader.of(new Signal.HostOffer(true)), "08"),
-          arguments(
-              SignalHeader.of(new Signal.HostCall(MEMBER)), "09 1111111111111111 2222222222222222"),
-          arguments(
-              SignalHeader.of(new Signal.HostReport(MEMBER)),
-              "0a 1111111111111111 2222222222222222"),
           arguments(
               SignalHeader.of(new Signal.Relay(new Signal.Ack(7), sightings())),
               "10 02 0000000000000007 " + SIGHTINGS),

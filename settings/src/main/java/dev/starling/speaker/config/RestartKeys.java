@@ -36,7 +36,6 @@ public final class RestartKeys {
     if (was.detection().observers() == next.detection().observers()) {
       found.compare(Settings.DETECTION_OBSERVERS.key(), it -> it.detection().fewerObservers());
     }
-    found.compare(Settings.DETECTION_HOST_PROBE.key(), it -> it.detection().hostProbe());
     return found.keys;
   }
 

@@ -203,12 +203,12 @@ public final class Settings {
                   + " service IPs never count.");
   static final Setting DRAIN = ROWS.flag("drain").doc("[Drains](../guides/drain.md) this node.");
   static final Setting DETECTION_INTERVAL =
-      ROWS.row("detection.interval", Kind.DURATION, 5, 5_000)
+      ROWS.row("detection.interval", Kind.DURATION, 2, 5_000)
           .byDefault("50ms")
           .needsRestart()
           .doc("Time between heartbeats. A shorter time tolerates more loss.");
   static final Setting DETECTION_TIMEOUT =
-      ROWS.row("detection.timeout", Kind.DURATION, 20, 60_000)
+      ROWS.row("detection.timeout", Kind.DURATION, 8, 60_000)
           .byDefault("200ms")
           .needsRestart()
           .doc(
@@ -224,10 +224,7 @@ public final class Settings {
                   + " `unique` needs 3, or all peers.");
   static final Setting DETECTION_HOST_PROBE =
       ROWS.flag("detection.hostProbe")
-          .needsRestart()
-          .doc(
-              "Fails over before the timeout if [a late peer's kernel is"
-                  + " silent](../guides/host-probe.md). A short network pause can then move IPs.");
+          .doc("Has no effect. [Short timers](../guides/fast-failover.md) fail over sooner.");
   static final Setting DETECTION_STALL_GRACE =
       ROWS.row("detection.stallGrace", Kind.DURATION, 0, 8_000)
           .byDefault(SpeakerSettings.STALL_GRACE.toSeconds() + "s")

@@ -275,7 +275,7 @@ class ChecksConfigTest {
             i ->
                 "- {name: s"
                     + i
-                    + ", ips: 10.0.%d.%d".formatted(1 + i / 250, 1 + i % 250)
+                    + ", ips: 10.0.%s.%s".formatted(1 + i / 250, 1 + i % 250)
                     + ", checks: {tcp: "
                     + (1 + i % ports)
                     + "}}\n")

@@ -276,12 +276,12 @@ public sealed interface Event {
   record DrainRequested() implements Event {}
 
   /**
-   * The settings {@code restartGrace} and {@code detection.hostProbe}.
+   * The setting {@code restartGrace}.
    *
    * @param graceNanos how long the peers answer for this node's IPs after a restart or a crash; 0
    *     is off
    */
-  record RestartConfigured(long graceNanos, boolean hostProbe) implements Event {}
+  record RestartConfigured(long graceNanos) implements Event {}
 
   /**
    * The speaker is to end and will be started again. It ends with {@link Effect.Restart}, or as

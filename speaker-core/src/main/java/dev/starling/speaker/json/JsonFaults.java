@@ -10,8 +10,8 @@ public final class JsonFaults {
 
   /** Returns the stream's own exception, or one whose cause is the fault in the JSON. */
   public static IOException checked(JacksonException fault) {
-    return fault instanceof JacksonIOException stream
-        ? stream.getCause()
+    return fault instanceof JacksonIOException && fault.getCause() instanceof IOException stream
+        ? stream
         : new IOException(fault.getMessage(), fault);
   }
 }

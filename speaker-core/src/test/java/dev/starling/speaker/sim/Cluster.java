@@ -159,7 +159,7 @@ final class Cluster {
     say("start " + node.name);
     groups.start(node);
     if (graceNanos > 0) {
-      step(node, new Event.RestartConfigured(graceNanos, false));
+      step(node, new Event.RestartConfigured(graceNanos));
     }
     RestartState state = stored.remove(index);
     if (state != null) {
@@ -183,14 +183,7 @@ final class Cluster {
   private SimNode newLife(int index) {
     long drawn = random.nextLong();
     MemberId id = MemberId.of(SimNode.nameOf(index), Observers.incarnation(drawn, fewerObservers));
-    var node =
-        new SimNode(
-            index,
-            id,
-            timing,
-            kernels.hasSetting.test(index),
-            random.nextLong(),
-            timeline.nowNanos());
+    var node = new SimNode(index, id, timing, random.nextLong(), timeline.nowNanos());
     byId.put(id, node);
     return node;
   }
@@ -376,7 +369,7 @@ final class Cluster {
     }
   }
 
-  /** The others drop a member whose lease still runs, as after a host probe. */
+  /** The others drop a member whose lease still runs, as after a false crash hint. */
   void evictEarly(SimNode member) {
     say("evict " + member.name);
     for (SimNode node : nodes) {

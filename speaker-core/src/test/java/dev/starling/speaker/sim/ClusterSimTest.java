@@ -84,12 +84,11 @@ class ClusterSimTest {
           seed,
           cluster -> {
             cluster.sabotage = sabotage;
-            if (sabotage == Sabotage.ANSWER_AT_ONCE) {
-              cluster.timing = cluster.timing.withSettle(1_000_000L);
-            } else if (sabotage == Sabotage.NO_SUCCESSION) {
-              cluster.timing = cluster.timing.withLease(1);
-            } else if (sabotage == Sabotage.CONFIRM_LINKS_EARLY) {
-              cluster.links.delayMaxNanos = 3_000_000_000L;
+            switch (sabotage) {
+              case ANSWER_AT_ONCE -> cluster.timing = cluster.timing.withSettle(1_000_000L);
+              case NO_SUCCESSION -> cluster.timing = cluster.timing.withLease(1);
+              case CONFIRM_LINKS_EARLY -> cluster.links.delayMaxNanos = 3_000_000_000L;
+              default -> {}
             }
           });
       return false;

@@ -8,9 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The times that docs/guides/host-probe.md states for the fast timeout. */
-class FastTimeoutSimTest {
+/** The times that docs/guides/fast-failover.md states for short timers. */
+@ParameterizedClass
+@CsvSource({"25, 90, 40", "3, 12, 5"})
+record FastTimeoutSimTest(int intervalMillis, int timeoutMillis, int outageMillis) {
   @Test
   void theIpOfADeadHostMovesAfterOneTimeout() {
     simulate(
@@ -18,17 +22,18 @@ class FastTimeoutSimTest {
           placed.strict = true;
           placed.cluster.faults.cut(owner);
           // The survivor of a pair first probes the segment.
-          placed.cluster.runMillis(placed.size == 2 ? 130 : 100);
+          int probesMillis = placed.size == 2 ? Math.min(30, timeoutMillis * 3 / 5) : 0;
+          placed.cluster.runMillis(timeoutMillis + probesMillis + 10);
           assertThat(answering(placed)).hasSize(1).doesNotContain(SimNode.nameOf(owner));
         });
   }
 
   @Test
-  void aHostMayBeOutOfReachFor40Milliseconds() {
+  void aHostMayBeOutOfReachBriefly() {
     simulate(
         (placed, owner) -> {
           placed.cluster.faults.cut(owner);
-          expectUnmoved(placed, owner, 40);
+          expectUnmoved(placed, owner, outageMillis);
         });
   }
 
@@ -66,11 +71,14 @@ class FastTimeoutSimTest {
     return placed.answering(placed.cluster.ips.getFirst());
   }
 
-  private static int start(PlacedCluster placed) {
+  private int start(PlacedCluster placed) {
     Cluster cluster = placed.cluster;
     cluster.timing =
-        SimNode.Timing.of(DetectorSettings.of(Duration.ofMillis(25), Duration.ofMillis(90), 4));
-    cluster.delayMaxNanos = 1_000_000;
+        SimNode.Timing.of(
+            DetectorSettings.of(
+                Duration.ofMillis(intervalMillis), Duration.ofMillis(timeoutMillis), 4));
+    cluster.delayMaxNanos = Math.min(1_000_000, intervalMillis * 100_000);
+    cluster.timeline.eventsMax = 4_000_000;
     cluster.stallNanos = 3_000_000_000L;
     cluster.configuration.unique = placed.random.nextBoolean();
     placed.startAll();
@@ -78,7 +86,7 @@ class FastTimeoutSimTest {
     return Integer.parseInt(answering(placed).getFirst().substring(1)) - 1;
   }
 
-  private static void simulate(ObjIntConsumer<PlacedCluster> history) {
+  private void simulate(ObjIntConsumer<PlacedCluster> history) {
     assertThat(
             Histories.firstFailure(
                 Seeds.share(60),

@@ -40,6 +40,20 @@ class GraceProbesSimTest {
         });
   }
 
+  /** A script that kills all of a node's containers reaches the speaker at any time. */
+  @Test
+  void rulesThatGoJustBeforeTheSpeakerEndTheGraceToo() {
+    simulate(
+        placed -> {
+          placed.cluster.probes.answers.put(0, 0.0);
+          placed.cluster.runMillis(placed.random.nextInt(8_000));
+          stopSpeaker(placed);
+          placed.cluster.runMillis(4_500);
+          assertThat(placed.cluster.segment.given(placed.cluster.ips.getFirst()))
+              .containsExactly(placed.cluster.segment.macOf(placed.size - 1));
+        });
+  }
+
   @Test
   void aSlowRestartWithShortLapsesAndDeadPodsMovesNothing() {
     simulate(

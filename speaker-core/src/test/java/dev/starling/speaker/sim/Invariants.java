@@ -20,7 +20,6 @@ import java.util.function.Predicate;
  *   <li>A drain, until the successor's announcement arrives ({@link Handovers}).
  *   <li>The two do not share a segment ("The network fails"), a host reaches both sides of a
  *       partition, or that has just healed ({@link #grace}).
- *   <li>The host probe has evicted a living owner, for one lease.
  *   <li>Two claim at once, for a round trip ({@link #moment}). {@link Scenarios} extends that while
  *       a majority forms, after a drain without a majority, in a view of more than five, and while
  *       datagrams are cut and probes get lost.
@@ -163,12 +162,6 @@ final class Invariants {
     if (ip.equals(cluster.uniqueIp) && cluster.configuration.unique) {
       fail(
           Harm.TWO_OWNERS, "two answer for the unique " + ip + ": " + one.name + ", " + other.name);
-    }
-    // The price of the host probe: an owner that was only out of reach answers until its lease
-    // ends.
-    if (cluster.kernels.mayOutliveItsMembership(one)
-        || cluster.kernels.mayOutliveItsMembership(other)) {
-      return;
     }
     if (strict) {
       fail("two answer for " + ip + ": " + one.name + ", " + other.name);

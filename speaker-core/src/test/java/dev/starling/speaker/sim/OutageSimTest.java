@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.placement.Preference;
@@ -126,7 +125,7 @@ class OutageSimTest {
           assertThat(run.placed.answering(run.ip)).hasSize(1).doesNotContain(run.ownerName());
         };
     simulate(3, history);
-    // The view overtakes an alert, and a report of the host probe.
+    // The view overtakes an alert.
     run(623_175_793, 3, _ -> {}, history);
     run(623_175_827, 3, _ -> {}, history);
   }
@@ -150,17 +149,8 @@ class OutageSimTest {
     simulate(
         2,
         run -> {
-          boolean probed = run.hostProbe && run.placed.size > 2;
-          // Jitter makes an observer test a kernel again, and meanwhile only the timeout applies.
-          for (int millis = 0; probed && !run.areKernelsTested(); millis++) {
-            assertThat(millis).isLessThan(10_000);
-            run.cluster.runMillis(1);
-          }
           run.cutPower(run.owner);
-          for (int millis = 0; millis < (probed ? 110 : 210); millis++) {
-            probed &= run.areReferencesTested();
-            run.cluster.runMillis(1);
-          }
+          run.cluster.runMillis(210);
           run.expectOneMemberLess();
         });
   }
@@ -265,12 +255,11 @@ class OutageSimTest {
     }
   }
 
-  /** A settled cluster, with or without a unique IP and the host probe. */
+  /** A settled cluster, with or without a unique IP. */
   private static final class Run {
     final PlacedCluster placed;
     final Cluster cluster;
     final SplittableRandom random;
-    final boolean hostProbe;
     final SortedMap<ServiceIp, String> owners;
     final ServiceIp ip;
     final int owner;
@@ -283,8 +272,8 @@ class OutageSimTest {
       random = placed.random;
       cluster.stallNanos = 3_000_000_000L;
       cluster.configuration.unique = random.nextBoolean();
-      hostProbe = random.nextBoolean();
-      cluster.kernels.hasSetting = _ -> hostProbe;
+      // Keeps the histories of the seeds that the tests name.
+      var _ = random.nextBoolean();
       placed.failback = random.nextBoolean() ? Duration.ZERO : Preference.NEVER;
       placed.startAll();
       cluster.runMillis(random.nextLong(50));
@@ -293,26 +282,6 @@ class OutageSimTest {
       owner = Integer.parseInt(placed.answering(ip).getFirst().substring(1)) - 1;
       standby = (owner + random.nextInt(1, placed.size)) % placed.size;
       view = Objects.requireNonNull(cluster.nodes.getFirst().view);
-    }
-
-    boolean areKernelsTested() {
-      return cluster.nodes.stream()
-          .map(node -> node.detector.hostProbeStatus().hosts().get(cluster.nodes.get(owner).id))
-          .allMatch(kernel -> kernel == null || kernel == HostProbeStatus.Kernel.ANSWERS);
-    }
-
-    /** A probe counts as missed only while another tested kernel replies. */
-    boolean areReferencesTested() {
-      var owned = cluster.nodes.get(owner).id;
-      return cluster.nodes.stream()
-          .filter(node -> node.index != owner)
-          .allMatch(
-              node ->
-                  node.detector.hostProbeStatus().hosts().entrySet().stream()
-                      .anyMatch(
-                          it ->
-                              !it.getKey().equals(owned)
-                                  && it.getValue() == HostProbeStatus.Kernel.ANSWERS));
     }
 
     String ownerName() {

@@ -29,7 +29,6 @@ final class SimDetectors {
         case Effect.Suspect(MemberId of, long heard, boolean silent, boolean first) -> {
           if (first) {
             cluster.say(node.name + " suspects " + of);
-            cluster.kernels.noteSuspicion(node);
             cluster.step(node, new Event.Suspected(of, heard, silent));
           }
           cluster.groups.suspect(node, of);
@@ -92,7 +91,7 @@ final class SimDetectors {
 
   /** A speaker opens its second socket a second after its start. */
   private boolean batches(SimNode node) {
-    return !node.hostProbe && cluster.nowNanos() - node.startedNanos > 1_000 * MS;
+    return cluster.nowNanos() - node.startedNanos > 1_000 * MS;
   }
 
   private void sendRoutine(SimNode from, MemberId to, Signal signal) {

@@ -11,13 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.IntPredicate;
 
 /** The nodes' kernels, which answer host probes whatever their speakers do. */
 final class SimKernels {
-  /** Which nodes start with {@code detection.hostProbe}. */
-  IntPredicate hasSetting = _ -> false;
-
   /** The nodes whose firewalls drop the probes. */
   final Set<Integer> filtering = new HashSet<>();
 
@@ -30,16 +26,12 @@ final class SimKernels {
   /** The replies that wait in each speaker's socket. */
   private final Map<MemberId, List<Long>> sockets = new HashMap<>();
 
-  /** When each member was last suspected for a silent kernel. */
-  private final Map<MemberId, Long> convictedNanos = new HashMap<>();
-
   SimKernels(Cluster cluster, long seed) {
     this.cluster = cluster;
     random = new SplittableRandom(seed + 57);
   }
 
   void probe(SimNode from, Effect.ProbeHost probe) {
-    from.detector.hostProbeLeft(probe.number(), cluster.nowNanos());
     SimNode to = cluster.node(probe.member());
     if (to != null && !filtering.contains(to.index)) {
       carry(from, to, () -> carry(to, from, () -> socket(from).add(probe.number())));
@@ -84,33 +76,10 @@ final class SimKernels {
   /** What the detector's thread does when its deadline has come. */
   List<Effect> tick(SimNode node) {
     long now = cluster.nowNanos();
-    if (!node.detector.awaitsHostReplies(now)) {
-      return node.detector.tick(now);
+    if (node.detector.awaitsHostReplies()) {
+      socket(node).forEach(number -> node.detector.hostReplied(number, now));
+      socket(node).clear();
     }
-    socket(node).forEach(number -> node.detector.hostReplied(number, now));
-    socket(node).clear();
-    List<Effect> effects = new ArrayList<>(node.detector.tick(now));
-    effects.addAll(node.detector.hostRepliesRead(true, now));
-    return effects;
-  }
-
-  /** {@code node} has just begun to suspect a member. */
-  void noteSuspicion(SimNode node) {
-    for (var verdict : node.detector.hostProbeStatus().verdicts()) {
-      if (verdict.nanos() == cluster.nowNanos()) {
-        convictedNanos.put(verdict.member(), verdict.nanos());
-      }
-    }
-  }
-
-  /** How many members were suspected for a silent kernel. */
-  int convicted() {
-    return convictedNanos.size();
-  }
-
-  /** Whether {@code node} was suspected for a silent kernel less than a lease ago. */
-  boolean mayOutliveItsMembership(SimNode node) {
-    Long nanos = convictedNanos.get(node.id);
-    return nanos != null && cluster.nowNanos() - nanos < cluster.timing.leaseNanos();
+    return node.detector.tick(now);
   }
 }

@@ -34,7 +34,6 @@ final class SimNode {
   final String name;
   final MemberId id;
   final Detector detector;
-  final boolean hostProbe;
   final List<SimDetectors.Waiting> batch = new ArrayList<>();
   final Speaker speaker;
   final long startedNanos;
@@ -94,12 +93,11 @@ final class SimNode {
   long speakerWakeNanos;
   long detectorWakeNanos;
 
-  SimNode(int index, MemberId id, Timing timing, boolean hostProbe, long seed, long nowNanos) {
+  SimNode(int index, MemberId id, Timing timing, long seed, long nowNanos) {
     this.index = index;
     this.id = id;
-    this.hostProbe = hostProbe;
     name = nameOf(index);
-    detector = new Detector(id, timing.detector(), hostProbe);
+    detector = new Detector(id, timing.detector());
     var patience = new Speaker.Patience(timing.settleNanos(), timing.leaseNanos());
     speaker =
         new Speaker(

@@ -62,7 +62,6 @@ class UniqueAttackSimTest {
     large.cluster.consecutiveViews = large.random.nextInt(4) > 0;
     large.cluster.delayMaxNanos = large.random.nextLong(500_000, 4_000_000);
     large.cluster.graceNanos = large.random.nextInt(3) == 0 ? 3_000_000_000L : 0;
-    large.cluster.kernels.hasSetting = _ -> seed % 2 == 0;
     large.play(UniqueAttackSimTest::attack);
   }
 

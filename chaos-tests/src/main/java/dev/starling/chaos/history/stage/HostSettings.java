@@ -68,7 +68,6 @@ public final class HostSettings {
             .withService(
                 Service.DNS.word(), dnsIps, "address: owner, failback: " + setup.dnsFailback())
             .with("spread", setup.has(Option.EVEN_SPREAD) ? "even" : "hash");
-    settings = setup.has(Option.HOST_PROBE) ? settings.withHostProbe() : settings;
     return setup.has(Option.NO_DAMPING) ? settings.with(DAMPING, OFF) : settings;
   }
 

@@ -49,10 +49,9 @@ final class CheckWarnings {
       }
     }
     warnings.addAll(uniqueInAPair(config));
-    boolean pair = config.kubernetes() == null && config.peers().size() < 2;
-    if (config.detection().hostProbe() && (pair || config.detection().observers() < 2)) {
+    if (config.detection().hostProbe()) {
       warnings.add(
-          "detection.hostProbe: it has no effect with fewer than three nodes or two observers");
+          "detection.hostProbe: it has no effect; for a fast failover, give detection: {interval: 3ms, timeout: 12ms} on every node");
     }
     Duration grace = config.detection().stallGrace();
     boolean chosen = grace.isPositive() && !grace.equals(SpeakerSettings.STALL_GRACE);

@@ -7,6 +7,7 @@ import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.drain.DrainProgress.Observation;
 import dev.starling.speaker.cli.drain.DrainResult.Lost;
 import dev.starling.speaker.cli.drain.DrainResult.Outcome;
+import dev.starling.speaker.cli.status.PrivateDetails;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.Forecast;
 import dev.starling.speaker.status.cluster.Simulation;
@@ -64,6 +65,9 @@ public final class DrainProcedure {
     var audit = new ConnectionAudit(client, request);
     var connections = new ConnectionWait(client, request, cluster, audit, this::pause);
     DrainResult result = result(change, cluster, connections, audit);
+    if (result.outcome() == Outcome.DEMOTION_FAILED) {
+      result = withCauses(result);
+    }
     if (result.outcome() == Outcome.DEMOTION_FAILED && undo != null && !request.force()) {
       undo.run();
       result =
@@ -219,5 +223,17 @@ public final class DrainProcedure {
       Thread.currentThread().interrupt();
       throw new Failure("interrupted while waiting for the move; the change stays in force");
     }
+  }
+
+  /** Adds the errors of {@code onRelease}, which the nodes' reports lack. */
+  private DrainResult withCauses(DrainResult failed) {
+    DrainResult result = failed;
+    for (var each : PrivateDetails.read(client).value().applications().commands()) {
+      String error = each.error().reveal();
+      if (each.command().equals("onRelease") && !error.isEmpty()) {
+        result = result.with(result.outcome(), "onRelease of " + each.service() + ": " + error);
+      }
+    }
+    return result;
   }
 }

@@ -59,8 +59,8 @@ public final class PromoteCommand implements Command {
     long silent = ips.stream().filter(Placement::problem).count();
     console.out().println("It owns " + DrainResult.count(owned, "IP") + ".");
     if (silent > 0) {
-      String rest = "No node announces %s; 'starling why IP' gives the reason.";
-      console.out().println(rest.formatted(DrainResult.count(silent, "IP")));
+      String some = DrainResult.count(silent, "IP");
+      console.out().println("No node announces " + some + "; 'starling why IP' gives the reason.");
     }
     return silent > 0 ? SpeakerOption.BAD_FINDING : ExitCode.OK;
   }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.cli.status;
 
 import dev.starling.speaker.cli.client.Parsed;
+import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.control.ControlClient;
 import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
@@ -15,6 +16,12 @@ import java.util.Map;
  */
 public final class PrivateDetails {
   private PrivateDetails() {}
+
+  /** Returns the status of the speaker on this host. */
+  public static Parsed<NodeStatus> read(SpeakerClient client) {
+    var status = client.parse(client.get("/status"), NodeStatus.class);
+    return addTo(status, client.address(), Path.of(ControlRequest.folder(System.getenv())));
+  }
 
   /**
    * Returns {@code status} as it is, unless the socket in {@code folder} belongs to its speaker.

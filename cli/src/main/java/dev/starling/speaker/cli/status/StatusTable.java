@@ -10,7 +10,6 @@ import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.io.PrintWriter;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -271,7 +270,6 @@ public final class StatusTable {
         line("upgrade", capability.name() + " is off until supported by " + nodes);
       }
     }
-    hostProbe(membership.hostProbe());
     if (membership.stallGraceMillis() != null) {
       long graceMillis = membership.stallGraceMillis();
       String obstacle = membership.stallGraceObstacle();
@@ -292,21 +290,6 @@ public final class StatusTable {
         "stall",
         "%s for %s ms, %s s ago: %s"
             .formatted(stall.node(), stall.millis(), stall.ageMillis() / 1_000, stall.outcome()));
-  }
-
-  private void hostProbe(GroupStatus.HostProbe probe) {
-    var hosts = probe.hosts();
-    long answering = Collections.frequency(hosts.values(), "answers");
-    String state =
-        switch (probe.state()) {
-          case "active" -> "active; " + answering + " of " + hosts.size() + " hosts answer";
-          case "waiting" -> "not in use until set on " + String.join(" ", probe.waitingFor());
-          case "too-few-peers" -> "not in use: it needs three members and two observers";
-          default -> "";
-        };
-    if (!state.isEmpty()) {
-      line("host probe", state);
-    }
   }
 
   private static String dropWords(String code) {

@@ -6,29 +6,26 @@ import dev.starling.speaker.Configs;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CheckWarningsTest {
-  @ParameterizedTest
-  @CsvSource({"2,4,1", "3,4,0", "3,1,1"})
-  void aHostProbeThatCannotWorkIsAWarning(int nodes, int observers, int warnings) {
-    String peers =
-        IntStream.rangeClosed(1, nodes)
-            .mapToObj(i -> "{name: n" + i + ", address: 192.0.2." + i + "}")
-            .collect(Collectors.joining(", "));
+  @Test
+  void aFileWithTheHostProbeOpensAndGetsItsReplacement() {
     String yaml =
         """
         node: n1
         keyFile: key
-        peers: [%s]
-        detection: {hostProbe: true, observers: %s}
+        peers: [{name: n1, address: 192.0.2.1}, {name: n2, address: 192.0.2.2}]
+        detection: {hostProbe: true}
         services: [{name: web, ips: [192.0.2.100]}]
-        """
-            .formatted(peers, observers);
+        """;
 
     assertThat(CheckWarnings.about(Path.of("starling.yaml"), Configs.extended(yaml)))
-        .hasSize(warnings);
+        .singleElement()
+        .asString()
+        .contains("detection.hostProbe", "interval: 3ms");
   }
 
   @ParameterizedTest

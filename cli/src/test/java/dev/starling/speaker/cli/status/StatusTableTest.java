@@ -29,24 +29,6 @@ class StatusTableTest {
         .contains("upgrade    two is off until supported by n2 n3\n");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "active, host probe active; 1 of 2 hosts answer",
-    "waiting, host probe not in use until set on n3",
-    "too-few-peers, host probe not in use: it needs three members and two observers",
-    "off, ''"
-  })
-  void theHostProbeIsShownWhereItIsSet(String state, String line) throws IOException {
-    String json =
-        """
-        {"membership":{"hostProbe":{"state":"%s","waitingFor":["n3"],
-        "hosts":{"n2":"answers","n3":"testing"}}}}
-        """
-            .formatted(state);
-    assertThat(table(json.getBytes(UTF_8)).lines().filter(each -> each.startsWith("host probe")))
-        .isEqualTo(line.lines().toList());
-  }
-
   @Test
   void aLoneSpeakerWithoutAServiceOrAGraceBlamesNothing() throws IOException {
     String json =

@@ -47,6 +47,10 @@ public final class RandomHistory {
       if (option == Option.WEB_BALANCED ? balanced : random.nextDouble() < share(option)) {
         options.add(option);
       }
+      if (option == Option.EVEN_SPREAD) {
+        // A draw less would change every history.
+        var _ = random.nextDouble();
+      }
     }
     if (hostCount == 2) {
       // A pair has no majority after a failure.
@@ -64,7 +68,7 @@ public final class RandomHistory {
 
   private static double share(Option option) {
     return switch (option) {
-      case HOST_PROBE, NO_DAMPING, WEB_ON_HEALTHY -> 0.3;
+      case NO_DAMPING, WEB_ON_HEALTHY -> 0.3;
       case EVEN_SPREAD, SHARED_CHECK, DB_UNIQUE, DB_EXCLUDES -> 0.5;
       case WEB_DRAINS, WEB_RESETS -> 0.7;
       case WEB_BALANCED -> throw new IllegalArgumentException("a draw would change every history");

@@ -23,7 +23,6 @@ public record Setup(
   /** A departure from the defaults. */
   public enum Option {
     EVEN_SPREAD,
-    HOST_PROBE,
     /** {@code failbackDamping} is off. */
     NO_DAMPING,
     /** Web and database also check one server that all hosts share. */

@@ -481,7 +481,10 @@ class AssignerIT {
         }
         await().until(() -> living.stream().filter(it -> !cluster.ips(it).isEmpty()).count() >= 4);
         for (int i = 0; i < 4; i++) {
-          cluster.server.delete(SERVICES + "/" + living.remove(random.nextInt(living.size())));
+          // A deleted Service's IP would wait for its return.
+          cluster.server.patch(
+              SERVICES + "/" + living.remove(random.nextInt(living.size())),
+              "{'spec':{'type':'ClusterIP','allocateLoadBalancerNodePorts':null}}");
         }
       }
       assertThat(doubles.ips()).isEmpty();

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.Interceptor;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +25,8 @@ class ClientKeysTest {
     "EC, openssl ecparam -name prime256v1 -genkey",
     "EdDSA, openssl genpkey -algorithm ed25519"
   })
-  void theClientHasAKeyOfEachUsualKind(String algorithm, String generate) throws Exception {
+  void theClientHasAKeyOfEachUsualKind(String algorithm, String generate)
+      throws IOException, InterruptedException, GeneralSecurityException {
     String script = generate + " >key && openssl req -x509 -key key -subj /CN=test -out crt";
     Process openssl = new ProcessBuilder("sh", "-c", script).directory(folder.toFile()).start();
     assertThat(openssl.waitFor(Duration.ofMinutes(1))).isTrue();

@@ -11,7 +11,6 @@ import java.util.function.LongConsumer;
 /** Opens the prober that tests whether a peer's host is up, by ICMP echo from the bind address. */
 public final class EchoProbers implements HostProber.Opener {
   private final InetAddress bind;
-  private volatile String failure = "";
 
   public EchoProbers(InetAddress bind) {
     this.bind = bind;
@@ -20,29 +19,22 @@ public final class EchoProbers implements HostProber.Opener {
   @Override
   public Optional<HostProber> open() {
     try {
-      HostProber prober = new Prober(new EchoSocket(bind, new SecureRandom().nextLong()));
-      failure = "";
-      return Optional.of(prober);
-    } catch (IOException e) {
-      failure = String.valueOf(e.getMessage());
+      return Optional.of(new Prober(new EchoSocket(bind, new SecureRandom().nextLong())));
+    } catch (IOException _) {
+      // ARP still shows a stall, and the status names a host that neither probe reaches.
       return Optional.empty();
     }
   }
 
-  /** Returns why the last attempt to open a prober failed, or an empty string. */
-  public String failure() {
-    return failure;
-  }
-
   private record Prober(EchoSocket socket) implements HostProber {
     @Override
-    public boolean send(InetAddress host, long number) {
-      return socket.send(host, number);
+    public void send(InetAddress host, long number) {
+      var _ = socket.send(host, number);
     }
 
     @Override
-    public boolean read(LongConsumer replied) {
-      return socket.read(replied);
+    public void read(LongConsumer replied) {
+      var _ = socket.read(replied);
     }
 
     @Override

@@ -73,6 +73,7 @@ public final class RealTime implements AutoCloseable {
   }
 
   /** Begins to give priority, on a thread of its own. */
+  @SuppressWarnings("StreamResourceLeak") // each sweep closes its listing
   public static RealTime begin() {
     RealTime realTime = new RealTime(THREADS, Files::newDirectoryStream, new SchedulerCall());
     if (realTime.sweep()) {

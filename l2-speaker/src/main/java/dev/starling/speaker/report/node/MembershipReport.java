@@ -1,6 +1,5 @@
 package dev.starling.speaker.report.node;
 
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.stall.StallStatus;
 import dev.starling.speaker.core.wire.Protocol;
@@ -26,11 +25,7 @@ public final class MembershipReport {
   private MembershipReport() {}
 
   public static GroupStatus of(
-      MembershipStatus status,
-      HostProbeStatus<String> hostProbe,
-      List<String> outdatedNodes,
-      StallStatus stalls,
-      long nowNanos) {
+      MembershipStatus status, List<String> outdatedNodes, StallStatus stalls, long nowNanos) {
     Map<String, Long> drops = new TreeMap<>();
     status.drops().forEach((reason, n) -> drops.put(reason.name().toLowerCase(Locale.ROOT), n));
     return new GroupStatus(
@@ -38,7 +33,6 @@ public final class MembershipReport {
         status.cluster(),
         status.counts(),
         drops,
-        hostProbe(hostProbe),
         status.keys(),
         status.peers().stream().map(MembershipReport::peer).toList(),
         status.problem(),
@@ -54,13 +48,6 @@ public final class MembershipReport {
     String newest = "protocol-" + Protocol.CURRENT.release();
     all.add(new GroupStatus.Capability(newest, outdatedNodes.isEmpty(), outdatedNodes));
     return all;
-  }
-
-  private static GroupStatus.HostProbe hostProbe(HostProbeStatus<String> status) {
-    Map<String, String> hosts = new TreeMap<>();
-    status.hosts().forEach((node, kernel) -> hosts.put(node, kernel.word()));
-    List<String> waitingFor = status.waitingFor().stream().sorted().toList();
-    return new GroupStatus.HostProbe(status.state().word(), waitingFor, hosts, status.counts());
   }
 
   private static GroupStatus.Peer peer(MembershipStatus.PeerState peer) {

@@ -24,8 +24,10 @@ public record HostGuard(String node, List<String> hosts, boolean metricsOnly) {
           + " http.hosts.\n";
 
   static final String METRICS_ONLY =
-      "This speaker serves other hosts only /metrics, /healthz and /readyz.\n"
-          + "Use 'kubectl starling page', or set http.metricsOnly: false.\n";
+      """
+      This speaker serves other hosts only /metrics, /healthz and /readyz.
+      Use 'kubectl starling page', or set http.metricsOnly: false.
+      """;
 
   private static final Pattern PORT = Pattern.compile("\\.?(:[0-9]*)?$");
   private static final Pattern LITERAL =

@@ -194,7 +194,6 @@ public final class Metrics {
               BalanceMetrics.TABLE,
               StallMetrics.TABLE,
               DampingMetrics.TABLE,
-              HostProbeMetrics.TABLE,
               BgpMetrics.TABLE,
               AssignMetrics.TABLE,
               DeadNodeMetrics.TABLE)

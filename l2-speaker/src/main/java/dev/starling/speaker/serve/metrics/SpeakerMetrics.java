@@ -109,7 +109,6 @@ public final class SpeakerMetrics {
     RestartMetrics.sample(status.restarts(), sample);
     DampingMetrics.sample(status, sample);
     ConnectionMetrics.sample(status.connections(), sample);
-    HostProbeMetrics.sample(status.membership().hostProbe(), sample);
     BgpMetrics.sample(status.bgp(), sample);
     AssignMetrics.sample(status.assignment(), sample);
     applications(sample, status.applications());

@@ -77,7 +77,7 @@ class HealthMonitorTest {
     monitor.configure(
         config(
             IntStream.rangeClosed(1, 200)
-                .mapToObj(i -> "{name: s%d, ips: 10.0.1.%d, checks: {tcp: %d}}".formatted(i, i, i))
+                .mapToObj(i -> "{name: s%s, ips: 10.0.1.%s, checks: {tcp: %s}}".formatted(i, i, i))
                 .toArray(String[]::new)));
     await()
         .until(

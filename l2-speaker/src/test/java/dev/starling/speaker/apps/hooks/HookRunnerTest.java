@@ -140,7 +140,7 @@ class HookRunnerTest {
     List<String> services = new ArrayList<>();
     for (int i = 1; i <= 200; i++) {
       owners.put(ServiceIp.of("10.0.1." + i), "n1");
-      services.add("{name: s%d, ips: 10.0.1.%d, %s, onStateChange: tell}".formatted(i, i, BOTH));
+      services.add("{name: s%s, ips: 10.0.1.%s, %s, onStateChange: tell}".formatted(i, i, BOTH));
     }
     finish.release(800);
     runner.configure(config(services.toArray(String[]::new)));

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SuppressWarnings("StreamResourceLeak") // each sweep closes its listing
 class RealTimeTest {
   @TempDir private Path threads;
 

@@ -4,7 +4,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.membership.DropReason;
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Problem;
 import dev.starling.membership.Stall;
@@ -76,13 +75,6 @@ public final class NodeSamples {
               new MembershipStatus.PeerState("n3", true, 9, true, "99887766", 12)),
           new MembershipStatus.Counts(1, 2, 3, 4, 5, 6, 7, 8),
           new TreeMap<>(Map.of(DropReason.BAD_TAG, 7L)));
-  private static final HostProbeStatus<String> HOST_PROBE =
-      new HostProbeStatus<>(
-          HostProbeStatus.State.ACTIVE,
-          List.of(),
-          Map.of("n2", HostProbeStatus.Kernel.ANSWERS, "n3", HostProbeStatus.Kernel.UNANSWERED),
-          List.of(),
-          new HostProbeStatus.Counts(40, 3, 2, 1));
   private static final List<String> OUTDATED = List.of("n3");
   private static final Diagnosis DIAGNOSIS =
       new Diagnosis(
@@ -153,7 +145,7 @@ public final class NodeSamples {
   /** Returns a speaker on a host, with checks, addresses, BGP, a restart and a stall. */
   public static NodeStatus host() {
     return common("realtime refused: why", List.of("starling.yaml:1:1: bad"))
-        .membership(MembershipReport.of(MEMBERSHIP, HOST_PROBE, OUTDATED, DIAGNOSIS.stalls(), 0))
+        .membership(MembershipReport.of(MEMBERSHIP, OUTDATED, DIAGNOSIS.stalls(), 0))
         .problems(PROBLEMS)
         .diagnosis(DIAGNOSIS)
         .addresses(ADDRESSES)
@@ -166,8 +158,7 @@ public final class NodeSamples {
   /** Returns a speaker on Kubernetes whose allocator leads. */
   public static NodeStatus pod() {
     return common("normal", List.of())
-        .membership(
-            MembershipReport.of(MEMBERSHIP, HostProbeStatus.off(), OUTDATED, StallStatus.NONE, 0))
+        .membership(MembershipReport.of(MEMBERSHIP, OUTDATED, StallStatus.NONE, 0))
         .kubernetes(KubernetesReport.of(KUBE, WRITES, UNPLANNED, ""))
         .assignment(assignment(AllocatorSamples.troubled()))
         .warnings(AssignmentReport.warnings(Configs.extended(SETTINGS), SUBNETS, List.of()))

@@ -71,7 +71,6 @@ class SpeakerMetricsTest {
         "lab",
         empty.counts(),
         Map.of("BAD_TAG", 2L),
-        empty.hostProbe(),
         keyIds.stream().map(id -> new MembershipStatus.Key(id, true, true, 1, List.of())).toList(),
         Stream.of("n2", "n3")
             .map(node -> new GroupStatus.Peer(node, true, true, keyIds.getFirst(), 9))
@@ -94,8 +93,7 @@ class SpeakerMetricsTest {
 
   @Test
   void aPlainStatusHasNoSeriesOfOptionalFeatures() {
-    assertThat(metrics.scrape())
-        .doesNotContainPattern("starling_(bgp|host_probe|allocator|dead_node)");
+    assertThat(metrics.scrape()).doesNotContainPattern("starling_(bgp|allocator|dead_node)");
   }
 
   @Test

@@ -18,9 +18,6 @@ public final class HostMonitor {
   /** A shorter silence may be a late capture thread. */
   private static final long SILENCE_MIN_NANOS = 4 * Delays.PROBE_GAP_NANOS;
 
-  /** Unanswered probes that mean a dead host with {@code detection.hostProbe}. */
-  public static final int MISSES_MIN = 4;
-
   private final String link;
   private final ServiceIp target;
   private final Set<MacAddress> macs;

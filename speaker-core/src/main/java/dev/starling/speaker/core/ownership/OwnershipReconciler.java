@@ -275,7 +275,7 @@ public final class OwnershipReconciler implements ElectionPart {
             table::serviceOf,
             table::isRefused,
             trigger == Claims.Trigger.CONFIGURATION);
-    failovers.retain(outcome.owned()::containsKey, this::isAnnouncedByPeer, nowNanos);
+    failovers.retain(outcome.owned().keySet()::contains, this::isAnnouncedByPeer, nowNanos);
     failovers.claimed(
         outcome.claims(),
         ip -> Objects.requireNonNull(outcome.owned().get(ip)).name(),

@@ -45,6 +45,10 @@ import org.jspecify.annotations.Nullable;
 public final class GraceProbes implements Part, FieldSource {
   private static final int PORTS_MAX = 8;
   private static final long VALID_MILLIS = 60_000;
+
+  /** A pass outlasts silence for this long: the rules may go seconds before the speaker does. */
+  private static final long FAILING_MILLIS = 15_000;
+
   private static final long PAUSE_MILLIS = 500;
 
   /** The pause while a host serves, so that a usual restart stays below {@code ufw limit}. */
@@ -141,7 +145,13 @@ public final class GraceProbes implements Part, FieldSource {
 
   private void remember(Event.PeerProbed round, long nowNanos) {
     var ports = passed.computeIfAbsent(round.peer(), _ -> new LinkedHashMap<>());
-    round.silent().forEach(ports::remove);
+    ports
+        .entrySet()
+        .removeIf(
+            it ->
+                round.silent().contains(it.getKey())
+                    && (!kubernetes
+                        || Instants.millisBetween(it.getValue(), nowNanos) > FAILING_MILLIS));
     round.answered().stream()
         .filter(it -> !kubernetes || shouldServe(members.nameOf(round.peer()), it))
         .forEach(it -> ports.putLast(it, nowNanos));

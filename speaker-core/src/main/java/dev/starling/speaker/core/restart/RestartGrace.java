@@ -74,7 +74,7 @@ public final class RestartGrace implements Part, FieldSource {
   private final MissedRestarts missed;
   final AbsentNodes absent;
 
-  private int missLimit;
+  private final int missLimit;
   private long peersRevision;
 
   /** After a pause, heartbeats from before a crash may still wait in the socket until then. */
@@ -126,13 +126,7 @@ public final class RestartGrace implements Part, FieldSource {
   public void record(Event event, long nowNanos, StepEffects out) {
     missed.handle(event, nowNanos);
     switch (event) {
-      case Event.RestartConfigured(long graceNanos, boolean hostProbe) -> {
-        own.configure(graceNanos);
-        missLimit =
-            hostProbe
-                ? HostMonitor.MISSES_MIN
-                : HostMonitor.missesWithin(step.leaseNanos(), Delays.PROBE_GAP_NANOS);
-      }
+      case Event.RestartConfigured(long graceNanos) -> own.configure(graceNanos);
       case Event.RestartRequested _ -> own.request(nowNanos);
       case Event.Restored(RestartState state) when !state.isExpired(nowNanos) -> {
         resumption.restore(state);

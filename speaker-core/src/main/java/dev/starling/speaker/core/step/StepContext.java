@@ -68,7 +68,7 @@ public final class StepContext {
         hasRegainedLease = held && !hasLease;
         hasLease = held;
       }
-      case Event.RestartConfigured(long graceNanos, _) -> restartGraceNanos = graceNanos;
+      case Event.RestartConfigured(long graceNanos) -> restartGraceNanos = graceNanos;
       case Event.StallConfigured(long graceNanos) -> stallGraceNanos = graceNanos;
       default -> {}
     }

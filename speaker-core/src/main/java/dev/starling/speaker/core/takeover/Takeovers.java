@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -70,7 +69,7 @@ public final class Takeovers implements ElectionPart, FieldSource {
   private final PeerField<Declaration> declarations =
       new PeerField<>(FieldCodec.PRIMARIES, Declaration::parse, null);
   private final OwnRoles own = new OwnRoles();
-  private final SortedMap<String, RivalTracker> trackers = new TreeMap<>();
+  private final Map<String, RivalTracker> trackers = new TreeMap<>();
 
   private Map<ServiceIp, Takeover> takeovers = Map.of();
   private List<ServicePlan> promoting = List.of();
@@ -222,7 +221,7 @@ public final class Takeovers implements ElectionPart, FieldSource {
       election = assignment.election();
       own.elected(
           takeovers.keySet().stream()
-              .filter(assignment.owned()::containsKey)
+              .filter(assignment.owned().keySet()::contains)
               .collect(Collectors.toSet()));
       changed = true;
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DeadHostCheckTest {
+  private static final int MISSES = 4;
   private static final ServiceIp HOST = ServiceIp.of("192.0.2.11");
   private static final ServiceIp GATEWAY = ServiceIp.of("192.0.2.1");
   private static final MacAddress MAC = new MacAddress(0x020000000001L);
@@ -22,7 +23,7 @@ class DeadHostCheckTest {
 
   @Test
   void aSilentHostIsDeadIfTheWitnessAnswers() {
-    assertThat(probesUntilDead(WITNESSED, true, 0)).isEqualTo(HostMonitor.MISSES_MIN);
+    assertThat(probesUntilDead(WITNESSED, true, 0)).isEqualTo(MISSES);
   }
 
   @Test
@@ -37,8 +38,7 @@ class DeadHostCheckTest {
 
   @Test
   void withoutAWitnessTheMissedProbesDecide() {
-    assertThat(probesUntilDead(new Witnesses(List.of(), false), false, 0))
-        .isEqualTo(HostMonitor.MISSES_MIN);
+    assertThat(probesUntilDead(new Witnesses(List.of(), false), false, 0)).isEqualTo(MISSES);
   }
 
   private static @Nullable Integer probesUntilDead(
@@ -48,7 +48,7 @@ class DeadHostCheckTest {
     for (int probes = 0; probes < 200; probes++) {
       long now = probes * Delays.PROBE_GAP_NANOS;
       var out = new StepEffects();
-      if (check.isHostDead("eth0", monitor, evidence, false, HostMonitor.MISSES_MIN, now, out)) {
+      if (check.isHostDead("eth0", monitor, evidence, false, MISSES, now, out)) {
         return probes;
       }
       if (witnessAnswers && out.all().contains(new Effect.ProbeLink("eth0", GATEWAY, null))) {

@@ -36,7 +36,9 @@ public record FailoverEvent(
     List<List<Failover>> events = new ArrayList<>();
     List<List<Failover>> open = new ArrayList<>();
     for (Failover record :
-        records.stream().sorted(Comparator.comparing(Failover::agoMillis).reversed()).toList()) {
+        records.stream()
+            .sorted(Comparator.comparingLong(Failover::agoMillis).reversed())
+            .toList()) {
       open.removeIf(event -> isOver(event, record));
       List<Failover> event =
           open.stream().filter(it -> isAlike(it.getFirst(), record)).findAny().orElse(null);

@@ -1,8 +1,6 @@
 package dev.starling.speaker.status.node;
 
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MembershipStatus;
-import dev.starling.speaker.status.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,7 +18,6 @@ public record GroupStatus(
     String cluster,
     MembershipStatus.Counts counts,
     Map<String, Long> drops,
-    HostProbe hostProbe,
     List<MembershipStatus.Key> keys,
     List<Peer> peers,
     String problem,
@@ -40,13 +37,6 @@ public record GroupStatus(
   }
 
   public record Capability(String name, boolean active, List<String> waitingFor) {}
-
-  /** The host probe, in the words of {@link HostProbeStatus}. */
-  public record HostProbe(
-      String state,
-      List<String> waitingFor,
-      Map<String, String> hosts,
-      @Json.Inline HostProbeStatus.Counts counts) {}
 
   public record Peer(
       String node, boolean expected, boolean member, String newestKeyId, long lastHeardMillis) {}

@@ -54,7 +54,7 @@ class FailoverEventTest {
     return FailoverEvent.of(records).stream()
         .map(
             it ->
-                "%s %s %d %s %s"
+                "%s %s %s %s %s"
                     .formatted(it.cause(), it.node(), it.ipCount(), it.to(), it.services()))
         .toList();
   }

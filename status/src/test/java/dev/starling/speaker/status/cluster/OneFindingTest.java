@@ -50,7 +50,7 @@ class OneFindingTest {
   void aDeadNodeIsOneFindingWithTheAskedSpeakersRemedy() {
     cluster = new LargeCluster(4, 5, 1);
     for (String node : List.of("n1", "n2", "n3", "n4")) {
-      reports(node, "peer_silent n5", "host_probe_unanswered n5");
+      reports(node, "peer_silent n5", "connections_peer_unable n5");
     }
     assertThat(findings()).containsExactly("node_down[n5]");
     assertThat(first().message()).isEqualTo("n5 is not in the cluster. peer_silent of n5.");
