@@ -45,6 +45,7 @@ class AnsibleRoleIT {
       """
           prefer: [n1, n2]
           onClaim: [/bin/true]
+          promotes: false
       """;
 
   private static final String TEMPLATE = "templates/starling.yaml.j2";

@@ -1,5 +1,6 @@
 package dev.starling.chaos.packages;
 
+import org.assertj.core.api.Condition;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -197,7 +198,8 @@ final class HelmInstallIT {
 
     String each = "sleep 16 | timeout 15 " + KUBECTL + "exec -i" + watch + " >watch-$i 2>&1";
     run("for i in $(seq 8); do " + each + " & done; wait");
-    assertThat(run("grep -l 'has room' watch-*").lines()).hasSize(4);
+    assertThat(run("head -q -n 1 watch-*").lines().toList())
+        .areExactly(4, new Condition<>(line -> line.contains("has room"), "refused"));
 
     // The four watches would leave no room, had they outlived their kubectl.
     await().atMost(LIMIT).untilAsserted(() -> run(KUBECTL + "exec " + pod + " -- starling status"));
