@@ -95,13 +95,17 @@ public final class Starling {
 
   /** Returns the commands and their options, from which the manual page is generated. */
   public CommandLine model() {
+    return model(commands);
+  }
+
+  private CommandLine model(List<Command> described) {
     String[] versionLines = {"starling " + version, "commit " + commit()};
     CommandSpec root = spec(plugin ? KubectlPlugin.NAME : "starling").version(versionLines);
     root.usageMessage().header("Layer-2 failover for service IPs.");
     if (plugin) {
       KubectlPlugin.describe(root);
     }
-    for (Command command : commands) {
+    for (Command command : described) {
       CommandSpec spec = spec(command.name()).version(versionLines);
       command.describe(spec);
       root.addSubcommand(command.name(), spec);
@@ -110,8 +114,15 @@ public final class Starling {
   }
 
   private int parseAndRun(Console console, String... arguments) {
+    // To describe all commands takes longer than to run a short one. Only help needs the others.
+    List<Command> named =
+        commands.stream()
+            .filter(it -> arguments.length > 0 && it.name().equals(arguments[0]))
+            .filter(
+                it -> !plugin && !(it instanceof HelpCommand || it instanceof CompletionCommand))
+            .toList();
     CommandLine line =
-        model()
+        model(named.isEmpty() ? commands : named)
             .setOut(console.out())
             .setErr(console.err())
             .setExecutionStrategy(parsed -> execute(parsed, console))

@@ -306,15 +306,16 @@ class DeadNodesIT {
     assertThat(lab.kubectl().run("get", "pods", "-n", "spared", ready)).isEqualTo("True True True");
   }
 
-  /** Connects until kube-proxy picks the Pod of {@code node}. */
+  /** Connects until kube-proxy picks the Pod of {@code node}, whose mark may not be lifted yet. */
   private static Socket connect(Namespace from, String ip, String node) throws IOException {
-    for (int attempt = 0; attempt < 100; attempt++) {
+    for (int attempt = 0; attempt < 300; attempt++) {
       Socket socket = from.call(() -> new Socket(InetAddress.ofLiteral(ip), Echo.GREETING_PORT));
       socket.setSoTimeout((int) LIMIT.toMillis());
       if (TcpServer.exchange(socket).getFirst().equals(node)) {
         return socket;
       }
       socket.close();
+      Patience.pause(100);
     }
     throw new AssertionError("no connection reaches " + node);
   }

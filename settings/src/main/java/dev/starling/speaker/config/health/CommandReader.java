@@ -51,7 +51,7 @@ public final class CommandReader {
     String file = value.text("a path");
     if (file != null && !file.startsWith("/")) {
       // The value may be the secret URL itself, so the fault does not quote it.
-      value.fault("is no absolute path", "write the URL into a file, and give that file's path");
+      value.fault("is no absolute path", "write the URL into a file, and give its path from /");
       return null;
     }
     return file;

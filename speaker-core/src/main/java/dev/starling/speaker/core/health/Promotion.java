@@ -21,6 +21,12 @@ final class Promotion {
 
   private final Map<ServiceIp, Transitions.Change> failed = new HashMap<>();
 
+  /**
+   * The IPs whose release has failed at a start. The application may have booted as a primary, but
+   * its data may be old, so the host asks for nothing but another attempt.
+   */
+  private final Map<ServiceIp, Transitions.Change> failedAtStart = new HashMap<>();
+
   /** The IPs that were claimed again after a failed release. */
   private final Set<ServiceIp> resumed = new HashSet<>();
 
@@ -30,11 +36,12 @@ final class Promotion {
     if (run.change().owned()) {
       promoted.addAll(run.ips());
       known.addAll(run.ips());
+      run.ips().forEach(failedAtStart::remove);
       run.ips().stream().filter(ip -> failed.remove(ip) != null).forEach(resumed::add);
     }
   }
 
-  /** Takes the end of a release. That of a standby at its start fails without consequences. */
+  /** Takes the end of a release. */
   void released(Transitions.Run run, boolean succeeded, long nowNanos) {
     known.addAll(run.ips());
     for (ServiceIp ip : run.ips()) {
@@ -42,8 +49,9 @@ final class Promotion {
       if (succeeded) {
         promoted.remove(ip);
         failed.remove(ip);
-      } else if (promoted.contains(ip)) {
-        failed.put(ip, run.change());
+        failedAtStart.remove(ip);
+      } else {
+        (promoted.contains(ip) ? failed : failedAtStart).put(ip, run.change());
         retryNanos = nowNanos + RETRY_NANOS;
       }
     }
@@ -60,8 +68,11 @@ final class Promotion {
       resumed.clear();
     } else if (Instants.hasCome(retryNanos, nowNanos)) {
       retryNanos = Instants.NEVER;
-      failed.forEach(
-          (ip, change) -> transitions.putBack(new Transitions.Run(change, List.of(ip), List.of())));
+      for (var releases : List.of(failed, failedAtStart)) {
+        releases.forEach(
+            (ip, change) ->
+                transitions.putBack(new Transitions.Run(change, List.of(ip), List.of())));
+      }
     }
   }
 
@@ -71,6 +82,7 @@ final class Promotion {
     promoted.retainAll(kept);
     known.retainAll(kept);
     failed.keySet().retainAll(kept);
+    failedAtStart.keySet().retainAll(kept);
   }
 
   /** Adds the role of each IP, unless the host is its standby. */
