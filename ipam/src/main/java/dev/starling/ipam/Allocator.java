@@ -1,7 +1,7 @@
 package dev.starling.ipam;
 
-import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
@@ -10,7 +10,6 @@ import dev.starling.ipam.rules.Responsibility;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ public final class Allocator {
   private @Nullable Pools pools;
   private String refusedPool = "";
   private @Nullable Namespaces namespaces;
-  private @Nullable Set<ServiceIp> reserved;
+  private @Nullable NodeNetwork network;
   private boolean reconfigured;
   private @Nullable Term term;
   private String suspension = "the Services are not listed yet";
@@ -65,7 +64,7 @@ public final class Allocator {
       case Input.PoolRefused(String pool) -> refusedPool = replaced(refusedPool, pool);
       case Input.NamespacesChanged(var labels) ->
           namespaces = replaced(namespaces, new Namespaces(Map.copyOf(labels)));
-      case Input.ReservedChanged(var next) -> reserved = replaced(reserved, Set.copyOf(next));
+      case Input.NetworkChanged(var next) -> network = replaced(network, next);
       case Input.OthersChanged(var others) ->
           responsibility = replaced(responsibility, responsibility.withOthers(others));
       case Input.ExternalIpsAllowed(boolean allowed) ->
@@ -113,9 +112,9 @@ public final class Allocator {
   }
 
   private void configure() {
-    if (reconfigured && term != null && pools != null && namespaces != null && reserved != null) {
+    if (reconfigured && term != null && pools != null && namespaces != null && network != null) {
       reconfigured = false;
-      term.configure(role, responsibility, pools, refusedPool, namespaces, reserved);
+      term.configure(role, responsibility, pools, refusedPool, namespaces, network);
     }
   }
 
@@ -151,7 +150,7 @@ public final class Allocator {
     if (namespaces == null) {
       return "the namespaces are not listed yet";
     }
-    return reserved == null ? "the nodes are not listed yet" : "";
+    return network == null ? "the nodes are not listed yet" : "";
   }
 
   /** Returns the state as of the last poll. */

@@ -1,7 +1,7 @@
 package dev.starling.ipam;
 
-import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
@@ -9,12 +9,11 @@ import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.Responsibility;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 
 /**
  * What the allocator is told. It acts once it has a role, the Services, the pools, the namespaces
- * and the reserved addresses.
+ * and the nodes' network.
  */
 public sealed interface Input {
   record RoleChanged(Role role) implements Input {}
@@ -47,8 +46,7 @@ public sealed interface Input {
   /** The labels of all namespaces, by name. */
   record NamespacesChanged(Map<String, SortedMap<String, String>> labels) implements Input {}
 
-  /** The addresses of all nodes, and the gateways and subnet addresses that this speaker knows. */
-  record ReservedChanged(Set<ServiceIp> addresses) implements Input {}
+  record NetworkChanged(NodeNetwork network) implements Input {}
 
   /** Whether kube-vip and Cilium still run, as {@link Responsibility#others}. */
   record OthersChanged(Map<Origin, String> others) implements Input {}

@@ -223,8 +223,12 @@ final class Reconciler {
     } else if (withdrawal != null && grace.isPositive()) {
       due = history.waitingSince(now) + grace.toNanos();
       String text =
-          "The Service loses %s after %s s unless this changes: %s"
-              .formatted(service.ips(), grace.toSeconds(), withdrawal.why());
+          "The Service loses %s after %s s unless this changes: %s. %s"
+              .formatted(
+                  service.ips(),
+                  grace.toSeconds(),
+                  withdrawal.why(),
+                  service.key().releaseAdvice());
       report(service, new Decision.Refuse(Cause.KEPT, "IPKept", text));
     }
     if (due - now > 0) {

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
@@ -66,13 +67,13 @@ final class Term {
       Pools pools,
       String refusedPool,
       Namespaces namespaces,
-      Set<ServiceIp> reserved) {
+      NodeNetwork network) {
     boolean leads = role == Role.LEADER;
     boolean newPools =
         !pools.equals(rules.table().pools()) || !refusedPool.equals(rules.table().refused());
     PoolTable table = newPools ? new PoolTable(pools, refusedPool) : rules.table();
     rules = new Rules(responsibility, table, namespaces, book);
-    book.reserve(reserved);
+    book.setNetwork(network);
     if (newPools) {
       reconciler.restartWaits();
     }

@@ -7,17 +7,20 @@ import static dev.starling.ipam.TestPools.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Usage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -148,6 +151,21 @@ class AllocatorTest {
     run(1);
     assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
     assertThat(reasons()).containsExactly("IPKept", "ClearAssignment", "IPAllocated");
+  }
+
+  @Test
+  void aTypoInThePoolsSubnetRenumbersNothing() {
+    var nodes = new NodeNetwork(Set.of(), Set.of(new Subnet(ServiceIp.of("10.0.0.0"), 24)));
+    speaker.allocator.accept(new Input.NetworkChanged(nodes), now);
+    Draft web = create(service("web").holding("lan", "10.0.0.3"));
+    server.pools(pool("lan", "10.1.0.1-10.1.0.9"));
+    run(600_000);
+    assertThat(web.ips).isEqualTo(ips("10.0.0.3"));
+    assertThat(server.notices.getLast().message()).contains("outside the nodes' subnets", "patch");
+
+    server.pools(pool("lan", "10.0.0.20-10.0.0.29"));
+    run(5_000);
+    assertThat(web.ips).isEqualTo(ips("10.0.0.20"));
   }
 
   @ParameterizedTest

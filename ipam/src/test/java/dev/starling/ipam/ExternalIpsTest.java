@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Service;
@@ -121,7 +122,9 @@ class ExternalIpsTest {
         new Pool("closed", "", pool("closed", "10.0.2.1").ranges(), true, false, scope, "");
     server.pools(pool("lan", "10.0.0.1-10.0.0.9"), closed);
     speaker.allocator.accept(
-        new Input.ReservedChanged(Set.copyOf(ips("10.0.0.9", "10.9.9.9"))), now);
+        new Input.NetworkChanged(
+            new NodeNetwork(Set.copyOf(ips("10.0.0.9", "10.9.9.9")), Set.of())),
+        now);
     Draft old = create(service("a-old"));
     Draft holder = create(service("holder").requesting("10.0.0.8"));
     create(service("z-plain").ofAnotherType().external("10.0.0.7"));

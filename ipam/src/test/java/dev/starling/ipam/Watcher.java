@@ -2,13 +2,13 @@ package dev.starling.ipam;
 
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -31,7 +31,7 @@ final class Watcher {
     allocator = new Allocator(List.of("", "second"), server.hasSegment, remembering);
     allocator.accept(new Input.RoleChanged(role), now);
     allocator.accept(new Input.NamespacesChanged(Map.of("default", new TreeMap<>())), now);
-    allocator.accept(new Input.ReservedChanged(Set.of()), now);
+    allocator.accept(new Input.NetworkChanged(NodeNetwork.UNKNOWN), now);
     poolsSeen = server.poolLog.size() - 1;
     watchPools(1, now);
     list(server.list(), now);

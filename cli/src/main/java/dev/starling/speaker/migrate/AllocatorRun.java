@@ -9,6 +9,7 @@ import dev.starling.ipam.Role;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
@@ -52,7 +53,7 @@ final class AllocatorRun {
             new Input.RoleChanged(Role.LEADER),
             new Input.PoolsChanged(pools),
             new Input.NamespacesChanged(namespaces),
-            new Input.ReservedChanged(nodeAddresses),
+            new Input.NetworkChanged(new NodeNetwork(nodeAddresses, Set.of())),
             new Input.OthersChanged(Responsibility.alone(classes).others()),
             new Input.ServicesListed(Trees.kept(services.values(), reader)))
         .forEach(input -> allocator.accept(input, 0));

@@ -3,6 +3,7 @@ package dev.starling.ipam.rules;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.IpRange;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
@@ -35,7 +36,7 @@ public final class AddressBook {
   private final Set<ServiceIp> blocked = new HashSet<>();
   private final SortedMap<ServiceIp, String> inUse = new TreeMap<>();
   private final Consumer<ServiceIp> vacated;
-  private Set<ServiceIp> reserved = Set.of();
+  private NodeNetwork network = NodeNetwork.UNKNOWN;
 
   /** In each range, an address below which none is free. It keeps a burst of Services linear. */
   private final Map<IpRange, ServiceIp> searchFrom = new HashMap<>();
@@ -151,9 +152,13 @@ public final class AddressBook {
         (range, from) -> range.contains(ip) && ip.compareTo(from) < 0 ? ip : from);
   }
 
-  public void reserve(Set<ServiceIp> addresses) {
-    reserved = addresses;
+  public void setNetwork(NodeNetwork next) {
+    network = next;
     restartSearches();
+  }
+
+  NodeNetwork network() {
+    return network;
   }
 
   /** Call it when the pools change. */
@@ -215,14 +220,14 @@ public final class AddressBook {
   }
 
   List<ServiceIp> reservedIn(Pool pool, Family family) {
-    return reserved.stream()
+    return network.reserved().stream()
         .filter(ip -> Family.of(ip) == family && pool.contains(ip))
         .sorted()
         .toList();
   }
 
   boolean isReserved(ServiceIp ip) {
-    return reserved.contains(ip);
+    return network.reserved().contains(ip);
   }
 
   /** Returns the Services that hold or plan {@code ip}, by name. */
@@ -283,7 +288,7 @@ public final class AddressBook {
 
   private boolean isWithheld(Pool pool, ServiceIp ip) {
     return pool.avoids(ip)
-        || reserved.contains(ip)
+        || network.reserved().contains(ip)
         || blocked.contains(ip)
         || inUse.containsKey(ip)
         || byExternalIp.containsKey(ip)

@@ -266,6 +266,16 @@ public record Rules(
               .formatted(service.ips(), withdrawal.why(), doubt));
     }
     return switch (choice) {
+      // A typo in a pool's subnet looks like this, and would take every Service down.
+      case Decision.Write write
+          when withdrawal.byPools()
+              && book.network().isOnLink(service.ips())
+              && !book.network().isOnLink(write.ips()) ->
+          kept(
+              ("The Service keeps %s although %s: its next IP %s would be outside the nodes'"
+                      + " subnets. Correct the pool. %s")
+                  .formatted(
+                      service.ips(), withdrawal.why(), write.ips(), service.key().releaseAdvice()));
       case Decision.Write write -> new Decision.Write(write.ips(), write.pool(), withdrawal);
       case Decision.Wait wait -> wait;
       case Decision.Refuse refusal -> withoutReplacement(service, withdrawal, refusal);

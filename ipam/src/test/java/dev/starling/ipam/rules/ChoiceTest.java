@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.ipam.Draft;
 import dev.starling.ipam.TestPools.Has;
 import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Pool;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ class ChoiceTest extends RulesCase {
 
   @Test
   void aPoolOfANodesAddressSaysSoAndWorksWithAnotherAddress() {
-    book.reserve(Set.copyOf(ips("10.0.0.1", "10.0.9.1")));
+    book.setNetwork(new NodeNetwork(Set.copyOf(ips("10.0.0.1", "10.0.9.1")), Set.of()));
     pools(pool("lan", "10.0.0.1"));
     assertThat(decide(web))
         .endsWith("that no machine has: 10.0.0.1 is the address of a node, a gateway or a subnet");
@@ -118,7 +119,7 @@ class ChoiceTest extends RulesCase {
 
   @Test
   void addressesOfNodesAndOfOtherClassesAreNeverGivenOut() {
-    book.reserve(Set.copyOf(ips("10.0.0.1")));
+    book.setNetwork(new NodeNetwork(Set.copyOf(ips("10.0.0.1")), Set.of()));
     exists(
         service("a").sharing("k", 81).holding("", "10.0.0.2").with(s -> s.loadBalancerClass = "x"));
     assertThat(decide(web.sharing("k", 80))).isEqualTo("lan [10.0.0.3]");

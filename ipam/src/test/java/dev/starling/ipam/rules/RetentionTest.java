@@ -15,6 +15,7 @@ import dev.starling.ipam.Draft;
 import dev.starling.ipam.TestPools.Has;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.ForeignMark;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Pool;
 import java.util.List;
 import java.util.Map;
@@ -157,7 +158,7 @@ class RetentionTest extends RulesCase {
     assertThat(decide(service("a").with(s -> s.foreignMark = ForeignMark.ofMetadata("a label"))))
         .endsWith("has a label");
     assertThat(decide(service("a").holding("", "10.0.0.1"))).isEqualTo("lan [10.0.0.1]");
-    book.reserve(Set.copyOf(ips("10.0.0.1", "10.0.0.2")));
+    book.setNetwork(new NodeNetwork(Set.copyOf(ips("10.0.0.1", "10.0.0.2")), Set.of()));
     assertThat(decide(service("a").holding("", "10.0.0.1"))).startsWith("foreign");
     assertThat(decide(web)).isEqualTo("leave");
   }

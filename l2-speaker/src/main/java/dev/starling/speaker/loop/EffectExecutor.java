@@ -1,5 +1,6 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.arpndp.responder.Announcements;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Effect;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes the core's effects in order, on the loop's thread. */
 public final class EffectExecutor {
+  private static final long REPETITIONS_NANOS = 100_000_000;
+
   private final LinkOutput ports;
   private final Consumer<Effect.ConfigureLinks> configureLinks;
   private final Membership membership;
@@ -145,10 +148,16 @@ public final class EffectExecutor {
 
   private void announce(Effect.Announce announce) {
     boolean sent = ports.announce(announce.link(), announce.items());
-    if (sent && !announced) {
+    if (sent && !announced && isNews(announce)) {
       announced = true;
       announcedNanos = clock.getAsLong();
     }
+  }
+
+  /** The core times a claim's first frame. A step for each batch of repetitions would be waste. */
+  private boolean isNews(Effect.Announce announce) {
+    return announce.items().stream().anyMatch(it -> it.part() == Announcements.Part.FIRST)
+        || clock.getAsLong() - announcedNanos >= REPETITIONS_NANOS;
   }
 
   /** Who owns what after a step. The same owners are news again when they become {@code known}. */

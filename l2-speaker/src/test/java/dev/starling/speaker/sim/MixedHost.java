@@ -14,6 +14,7 @@ import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.health.CheckResult;
 import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.ElectionState;
 import dev.starling.speaker.core.health.OwnerCheck;
 import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.PrivateText;
@@ -101,7 +102,7 @@ final class MixedHost {
   private final List<CommandScheduler.Start<Hooks>> started = new ArrayList<>();
   private boolean restarting;
   private CommandScheduler<Hooks> commands;
-  private CommandScheduler.Election election = CommandScheduler.Election.NONE;
+  private ElectionState election = ElectionState.NONE;
   private @Nullable Roles roles;
   private boolean tested;
   private boolean hasRunCommand;
@@ -185,7 +186,7 @@ final class MixedHost {
     restarting = false;
     keepsRoute = false;
     ownerCheck = newOwnerCheck();
-    election = CommandScheduler.Election.NONE;
+    election = ElectionState.NONE;
     commands = newScheduler();
     configureCommands();
     cluster.start(index);

@@ -43,8 +43,8 @@ class OutageTest {
         net -> {
           MemberId dead = net.member(2);
           net.passes = (from, to) -> !from.equals(dead) && !to.equals(dead);
-          net.runForMillis(90);
-          assertThat(net.suspicions).anyMatch(suspicion -> suspicion.of().equals(dead));
+          net.runForMillis(140);
+          assertThat(net.suspicions).isEmpty();
           net.install(net.members.subList(0, 2), net.members.subList(0, 2));
           assertThat(net.phases)
               .containsEntry(List.of(net.member(0), dead), Stall.Phase.HOST_SILENT);

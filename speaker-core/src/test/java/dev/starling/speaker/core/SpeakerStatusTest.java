@@ -93,6 +93,7 @@ class SpeakerStatusTest {
     hand.runMillis(30);
     assertThat(silences(hand)).isEqualTo(Map.of("lock", "NO_MAJORITY", "web", "null"));
     hand.step(new Event.ViewInstalled(view(2, "a")));
+    hand.runMillis(1000);
     assertThat(silences(hand)).isEqualTo(Map.of("lock", "NO_MAJORITY", "web", "ISOLATED"));
   }
 

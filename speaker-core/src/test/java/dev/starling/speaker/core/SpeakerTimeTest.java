@@ -105,7 +105,7 @@ class SpeakerTimeTest {
     Hand hand = begin(start, plan(setOf("a"), service(false, ips)), false);
     hand.step(new Event.ViewInstalled(view(1, "a")));
     assertThat(hand.answered()).hasSize(2000);
-    assertThat(hand.runMillis(10_000)).isBetween(1000, 20_000);
+    assertThat(hand.runMillis(10_000)).as("steps").isBetween(200, 1_000);
   }
 
   @ParameterizedTest

@@ -27,9 +27,9 @@ class SpeakerWireTest {
   void survivorOfTwoAsksDuringItsLastCallAndIsNoLaterThanThat() {
     Hand hand = alone();
     assertThat(hand.effects(Effect.Hail.class)).hasSize(1);
-    assertThat(hand.effects(Effect.Ask.class)).containsExactly(ask(OURS, THEIRS));
+    assertThat(hand.effects(Effect.Ask.class)).containsExactly(ask(THEIRS));
     hand.runMillis(29);
-    assertThat(hand.answered()).isEmpty();
+    assertThat(hand.answered()).containsExactly(OURS);
     hand.runMillis(1);
     assertThat(hand.answered()).containsExactlyInAnyOrder(OURS, THEIRS);
   }
@@ -64,10 +64,10 @@ class SpeakerWireTest {
   @Test
   void hostThatOnlySendsFromOurIpIsNoReasonToRelease() {
     Hand hand = alone();
-    hand.step(new Event.ForeignClaim(OURS, ETH0, LOWER, false));
+    hand.step(new Event.ForeignClaim(THEIRS, ETH0, LOWER, false));
     hand.runMillis(30);
-    hand.step(new Event.ForeignClaim(OURS, ETH0, LOWER, false));
-    assertThat(hand.answered()).contains(OURS);
+    hand.step(new Event.ForeignClaim(THEIRS, ETH0, LOWER, false));
+    assertThat(hand.answered()).contains(THEIRS);
     assertThat(hand.notes(Note.ConflictHeard.class)).hasSize(1);
   }
 
@@ -75,11 +75,11 @@ class SpeakerWireTest {
   void lowerMacTakesOverAndHigherOneIsToldOff() {
     Hand hand = alone();
     hand.runMillis(30);
-    hand.step(new Event.ForeignClaim(OURS, ETH0, HIGHER, true));
+    hand.step(new Event.ForeignClaim(THEIRS, ETH0, HIGHER, true));
     assertThat(hand.effects(Effect.Announce.class)).hasSize(1);
-    assertThat(hand.answered()).contains(OURS);
-    hand.step(new Event.ForeignClaim(OURS, ETH0, LOWER, true));
-    assertThat(hand.answered()).containsExactly(THEIRS);
+    assertThat(hand.answered()).contains(THEIRS);
+    hand.step(new Event.ForeignClaim(THEIRS, ETH0, LOWER, true));
+    assertThat(hand.answered()).containsExactly(OURS);
     assertThat(hand.last.getFirst()).isEqualTo(new Effect.Publish(hand.answers));
     assertThat(hand.notes(Note.ConflictHeard.class)).isEmpty();
   }
@@ -88,12 +88,12 @@ class SpeakerWireTest {
   void whoeverStillAnswersAfterItWasToldOffIsLeftAlone() {
     Hand hand = alone();
     hand.runMillis(30);
-    hand.step(new Event.ForeignClaim(OURS, ETH0, HIGHER, true));
+    hand.step(new Event.ForeignClaim(THEIRS, ETH0, HIGHER, true));
     hand.step(new Event.WitnessHeard());
     hand.runMillis(100);
-    assertThat(hand.effects(Effect.Ask.class)).containsExactly(ask(OURS));
-    hand.step(new Event.ForeignClaim(OURS, ETH0, HIGHER, true));
-    assertThat(hand.answered()).containsExactly(THEIRS);
+    assertThat(hand.effects(Effect.Ask.class)).containsExactly(ask(THEIRS));
+    hand.step(new Event.ForeignClaim(THEIRS, ETH0, HIGHER, true));
+    assertThat(hand.answered()).containsExactly(OURS);
   }
 
   @Test
@@ -157,7 +157,7 @@ class SpeakerWireTest {
   private static Hand alone() {
     Hand hand = Hand.settled(PAIR, "a", "b");
     hand.step(new Event.ViewInstalled(view(2, "a")));
-    assertThat(hand.answered()).isEmpty();
+    assertThat(hand.answered()).containsExactly(OURS);
     hand.step(new Event.WitnessHeard());
     return hand;
   }

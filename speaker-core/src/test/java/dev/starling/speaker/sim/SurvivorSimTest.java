@@ -36,11 +36,11 @@ class SurvivorSimTest {
   }
 
   @Test
-  void aThousandIpsMoveWithinASecondInFewSteps() {
+  void aThousandIpsMoveAtOnceInFewSteps() {
     Cluster pair = start(1, 2_000);
     pair.faults.cut(0);
     pair.kill(0);
-    pair.runMillis(1_000);
+    pair.runMillis(300);
     assertThat(pair.nodes.get(1).published()).hasSize(2_004);
     pair.runMillis(5_000);
     assertThat(tables).as("answer tables, each from an election").isLessThan(10);

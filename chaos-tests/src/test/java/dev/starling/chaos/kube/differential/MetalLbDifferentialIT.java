@@ -8,6 +8,7 @@ import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.lab.MetalLb;
 import dev.starling.ipam.Role;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.KubeSettings;
@@ -20,7 +21,6 @@ import dev.starling.speaker.kube.model.Snapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -144,7 +144,8 @@ class MetalLbDifferentialIT {
     var started = new CompletableFuture<Assigner>();
     Consumer<Snapshot> feed = snapshot -> started.join().setCluster(ClusterFacts.of(snapshot));
     var source = open(new KubeSource(api, settings, feed, errors::add));
-    var assigner = open(new Assigner(api, options, source::kindsOfSnapshot, Set::of, null));
+    var assigner =
+        open(new Assigner(api, options, source::kindsOfSnapshot, () -> NodeNetwork.UNKNOWN, null));
     source.onStatusChange(assigner::kindsChanged);
     started.complete(assigner);
     // Runs before the two are closed, and shows why an allocator that has failed a step waits.

@@ -8,6 +8,7 @@ import dev.starling.ipam.Input;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KindStatus;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
@@ -46,7 +47,7 @@ public final class Assigner implements AutoCloseable {
   private final ApiConnection api;
   private final AssignOptions options;
   private final Supplier<List<KindStatus>> kinds;
-  private final Supplier<Set<ServiceIp>> gateways;
+  private final Supplier<NodeNetwork> network;
   private final Function<Request, Reply> sender;
   private final boolean probing;
   private final AssignLog log = new AssignLog();
@@ -69,16 +70,16 @@ public final class Assigner implements AutoCloseable {
    * @param api stays open when this is closed
    * @param kinds returns the state of the watches behind {@link #setCluster}. It is read at {@link
    *     #kindsChanged}, and at least every 10 s
-   * @param gateways reads this node's gateways, and the addresses that its subnets reserve
+   * @param network reads this node's subnets and gateways
    * @param segment null to assign without a probe
    */
   public Assigner(
       ApiConnection api,
       AssignOptions options,
       Supplier<List<KindStatus>> kinds,
-      Supplier<Set<ServiceIp>> gateways,
+      Supplier<NodeNetwork> network,
       @Nullable Segment segment) {
-    this(api, options, kinds, gateways, segment, UnaryOperator.identity());
+    this(api, options, kinds, network, segment, UnaryOperator.identity());
   }
 
   /** Lets a test delay or alter the requests. */
@@ -86,13 +87,13 @@ public final class Assigner implements AutoCloseable {
       ApiConnection api,
       AssignOptions options,
       Supplier<List<KindStatus>> kinds,
-      Supplier<Set<ServiceIp>> gateways,
+      Supplier<NodeNetwork> network,
       @Nullable Segment segment,
       UnaryOperator<Function<Request, Reply>> decorator) {
     this.api = api;
     this.options = options;
     this.kinds = kinds;
-    this.gateways = gateways;
+    this.network = network;
     probing = segment != null;
     Segment asked = segment != null ? segment : _ -> Map.of();
     sender =
@@ -197,7 +198,7 @@ public final class Assigner implements AutoCloseable {
     private Role held = Role.NONE;
     private @Nullable Watches watches;
     private @Nullable ClusterFacts reservedFor;
-    private @Nullable Set<ServiceIp> reserved;
+    private @Nullable NodeNetwork reported;
     private long reservedNanos;
 
     /** Feeds the allocator, starts its calls, and returns how long to wait. */
@@ -268,10 +269,12 @@ public final class Assigner implements AutoCloseable {
       reservedFor = facts;
       reservedNanos = now;
       Set<ServiceIp> all = new HashSet<>(facts.nodeAddresses());
-      all.addAll(gateways.get());
-      if (!all.equals(reserved)) {
-        reserved = all;
-        inputs.add(new Input.ReservedChanged(all));
+      NodeNetwork own = network.get();
+      all.addAll(own.reserved());
+      var next = new NodeNetwork(all, own.subnets());
+      if (!next.equals(reported)) {
+        reported = next;
+        inputs.add(new Input.NetworkChanged(next));
       }
     }
 

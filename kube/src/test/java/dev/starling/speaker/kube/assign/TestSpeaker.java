@@ -7,6 +7,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.KubeSettings;
@@ -57,7 +58,7 @@ final class TestSpeaker implements AutoCloseable {
             new AssignOptions(
                 "n1", AssignCluster.HOME, AssignCluster.HOME, List.of(""), true, times),
             source::kindsOfSnapshot,
-            () -> Set.of(ServiceIp.of(GATEWAY)),
+            () -> new NodeNetwork(Set.of(ServiceIp.of(GATEWAY)), Set.of()),
             null,
             decorator);
     source.onStatusChange(assigner::kindsChanged);

@@ -9,10 +9,13 @@ import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.ElectionState;
 import dev.starling.speaker.core.health.HostState;
 import dev.starling.speaker.core.health.Mandate;
 import dev.starling.speaker.core.health.Roles;
+import dev.starling.speaker.core.health.ServiceCommands;
 import dev.starling.speaker.core.health.StateChange;
+import dev.starling.speaker.core.health.StateReport;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Transitions;
 import dev.starling.speaker.core.time.Instants;
@@ -67,10 +70,9 @@ public final class HookRunner {
   private final PendingThreads unstarted = new PendingThreads();
 
   /** The running {@code onStateChange} commands that have not been killed. */
-  private final Map<Thread, CommandScheduler.Report<Hooks>> reporting = new HashMap<>();
+  private final Map<Thread, StateReport<Hooks>> reporting = new HashMap<>();
 
-  private final AtomicReference<CommandScheduler.Election> election =
-      new AtomicReference<>(CommandScheduler.Election.NONE);
+  private final AtomicReference<ElectionState> election = new AtomicReference<>(ElectionState.NONE);
   private volatile @Nullable Thread thread;
   private volatile LongSupplier stallGraceNanos = () -> 0;
   private volatile Runnable beforeClaim = () -> {};
@@ -114,12 +116,12 @@ public final class HookRunner {
   }
 
   /** Returns the services of a file as the scheduler takes them. */
-  public static List<CommandScheduler.Service<Hooks>> services(SpeakerSettings config) {
-    List<CommandScheduler.Service<Hooks>> services = new ArrayList<>();
+  public static List<ServiceCommands<Hooks>> services(SpeakerSettings config) {
+    List<ServiceCommands<Hooks>> services = new ArrayList<>();
     for (ServiceSettings each : config.services()) {
       Hooks hooks = each.hooks();
       services.add(
-          new CommandScheduler.Service<>(
+          new ServiceCommands<>(
               each.name(),
               each.ips(),
               each.together(),
@@ -167,10 +169,10 @@ public final class HookRunner {
   /** Applies new settings. */
   public synchronized void configure(SpeakerSettings config) {
     long now = System.nanoTime();
-    List<CommandScheduler.Service<Hooks>> services = services(config);
+    List<ServiceCommands<Hooks>> services = services(config);
     scheduler.configure(services, config.settle(), config.restartGrace(), now);
     promotes |= services.stream().anyMatch(each -> each.takeover().promotes());
-    for (CommandScheduler.Service<Hooks> each : services) {
+    for (ServiceCommands<Hooks> each : services) {
       list(HookStatus.unused(each.name(), Invocation.ON_CLAIM, now), each.hasOnClaim());
       list(HookStatus.unused(each.name(), Invocation.ON_RELEASE, now), each.hasOnRelease());
       Hooks hooks = each.commands();
@@ -302,7 +304,7 @@ public final class HookRunner {
   private synchronized boolean update() {
     // In this order: a permit returns only after the election of its view.
     boolean held = permitHeld.getAsBoolean();
-    CommandScheduler.Election latest = Objects.requireNonNull(election.get());
+    ElectionState latest = Objects.requireNonNull(election.get());
     scheduler
         .update(latest, held, stallGraceNanos.getAsLong(), System.nanoTime())
         .forEach(this::start);
@@ -375,7 +377,7 @@ public final class HookRunner {
         });
   }
 
-  private void report(CommandScheduler.Report<Hooks> report) {
+  private void report(StateReport<Hooks> report) {
     String name = report.service().name();
     Hooks hooks = report.service().commands();
     StateChange change = report.change();

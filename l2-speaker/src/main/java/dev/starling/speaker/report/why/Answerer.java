@@ -110,7 +110,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     NodeAnswer.Finding finding = null;
     for (Finding it : findings()) {
       if (it.service().equals(name)) {
-        finding = new NodeAnswer.Finding(it.cause(), cut(it.message()));
+        finding = new NodeAnswer.Finding(it.cause(), it.message());
       }
     }
     AssignmentStatus assignment = node.assignment();

@@ -1,8 +1,10 @@
 package dev.starling.speaker.source.kubernetes;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.link.AddressProbe;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class AssignFeed implements AutoCloseable {
   private final String node;
   private final long nodeHash;
-  private final Supplier<Set<ServiceIp>> reserved;
+  private final Supplier<NodeNetwork> network;
   private List<PoolSpec> pools = List.of();
   private @Nullable ClusterFacts facts;
   private @Nullable AcceptedPools accepted;
@@ -49,8 +51,8 @@ final class AssignFeed implements AutoCloseable {
   private boolean leader;
   private @Nullable Assigner assigner;
 
-  AssignFeed(SpeakerSettings config, Supplier<Set<ServiceIp>> reserved) {
-    this.reserved = reserved;
+  AssignFeed(SpeakerSettings config, Supplier<NodeNetwork> network) {
+    this.network = network;
     node = config.node();
     nodeHash = MemberId.hash(node);
     externalIps = allowsExternalIps(config);
@@ -61,12 +63,14 @@ final class AssignFeed implements AutoCloseable {
     return kubernetes != null && kubernetes.externalIps();
   }
 
-  /** Returns the gateways, and the network and broadcast addresses of this host's subnets. */
-  static Set<ServiceIp> hostReserved() {
-    return Stream.concat(
-            Gateways.read().values().stream().flatMap(List::stream).map(ServiceIp::new),
-            HostSubnets.all().stream().flatMap(subnet -> subnet.unassignable().stream()))
-        .collect(Collectors.toSet());
+  static NodeNetwork hostNetwork() {
+    Set<Subnet> subnets = Set.copyOf(HostSubnets.all());
+    return new NodeNetwork(
+        Stream.concat(
+                Gateways.read().values().stream().flatMap(List::stream).map(ServiceIp::new),
+                subnets.stream().flatMap(subnet -> subnet.unassignable().stream()))
+            .collect(Collectors.toSet()),
+        subnets);
   }
 
   /** Starts the allocator's thread. */
@@ -80,7 +84,7 @@ final class AssignFeed implements AutoCloseable {
             config.events(),
             KubeTimes.DEFAULTS);
     var started =
-        new Assigner(api, options, source::kindsOfSnapshot, reserved, AddressProbe::hostsUsing);
+        new Assigner(api, options, source::kindsOfSnapshot, network, AddressProbe::hostsUsing);
     source.onStatusChange(started::kindsChanged);
     synchronized (this) {
       assigner = started;

@@ -72,7 +72,7 @@ public final class KubernetesPlanSource implements PlanSource {
       SpeakerSettings config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
     first = config;
     this.fatalErrors = fatalErrors;
-    assign = config.assigns() ? new AssignFeed(config, AssignFeed::hostReserved) : null;
+    assign = config.assigns() ? new AssignFeed(config, AssignFeed::hostNetwork) : null;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
     var addressWatch =

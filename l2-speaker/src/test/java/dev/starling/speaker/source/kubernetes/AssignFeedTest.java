@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.ipam.Role;
+import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
@@ -18,7 +19,6 @@ import dev.starling.speaker.plan.ClusterRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -42,7 +42,7 @@ class AssignFeedTest {
               serviceSelectors: [{matchLabels: {tier: web}}]
       """;
 
-  private final AssignFeed feed = new AssignFeed(config(), Set::of);
+  private final AssignFeed feed = new AssignFeed(config(), () -> NodeNetwork.UNKNOWN);
 
   private static SpeakerSettings config() {
     ConfigFile.Reading reading =

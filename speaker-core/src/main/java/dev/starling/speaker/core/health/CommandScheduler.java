@@ -41,81 +41,13 @@ public final class CommandScheduler<T> {
   /** After the settle time, the first claim may still wait for probes and for other speakers. */
   private static final Duration FIRST_CLAIM = Duration.ofSeconds(4);
 
-  /**
-   * One service of the settings, with or without commands.
-   *
-   * @param watched whether a check needs its {@link Tenure}
-   */
-  public record Service<T>(
-      String name,
-      List<ServiceIp> ips,
-      boolean together,
-      boolean survivesRestart,
-      boolean hasOnClaim,
-      boolean hasOnRelease,
-      boolean hasOnStateChange,
-      boolean watched,
-      Takeover takeover,
-      T commands) {
-    boolean hasCommands() {
-      return hasOnClaim || hasOnRelease;
-    }
-  }
-
-  /**
-   * The state of the speaker.
-   *
-   * @param owners null before the first election
-   * @param settled whether the owners are final
-   * @param unsettled how often the owners were not, which reveals an eviction between two updates
-   * @param standby whether the speaker still starts, in a group that keeps no IP for it
-   * @param draining the IPs whose release waits for their connections
-   * @param takenOver the IPs that a peer is known to have claimed
-   */
-  public record Election(
-      @Nullable Owners owners,
-      boolean settled,
-      long unsettled,
-      boolean standby,
-      Set<ServiceIp> draining,
-      Set<ServiceIp> takenOver,
-      Mandate mandate) {
-    public static final Election NONE =
-        new Election(null, false, 0, false, Set.of(), Set.of(), Mandate.NONE);
-
-    /** Returns the state after a step of the core. */
-    public Election next(
-        Owners latest,
-        boolean nowSettled,
-        boolean nowStandby,
-        Set<ServiceIp> drains,
-        Set<ServiceIp> taken,
-        Mandate nowMandate) {
-      return new Election(
-          latest,
-          nowSettled,
-          nowSettled ? unsettled : unsettled + 1,
-          nowStandby,
-          drains,
-          taken,
-          nowMandate);
-    }
-  }
-
   /** A command to start now. The caller reports its end. */
-  public record Start<T>(Service<T> service, Transitions.Run run, HostState state) {}
-
-  /**
-   * An {@code onStateChange} to start now. The caller reports its end.
-   *
-   * @param repeated whether the command has failed for this change before
-   */
-  public record Report<T>(Service<T> service, StateChange change, boolean repeated) {}
+  public record Start<T>(ServiceCommands<T> service, Transitions.Run run, HostState state) {}
 
   private final class Entry {
     final ServiceTracker tracker = new ServiceTracker(node);
     final Promotion promotion = new Promotion();
-    Service<T> service;
+    ServiceCommands<T> service;
     boolean removed;
     long term;
 
@@ -125,7 +57,7 @@ public final class CommandScheduler<T> {
     /** Null without {@code onStateChange}. */
     @Nullable StateChanges states;
 
-    Entry(Service<T> service) {
+    Entry(ServiceCommands<T> service) {
       this.service = service;
     }
   }
@@ -135,7 +67,7 @@ public final class CommandScheduler<T> {
   private final Predicate<String> dead;
   private final Predicate<String> tested;
   private final Function<String, HostState> reported;
-  private final Map<StateChanges, Report<T>> reporting = new HashMap<>();
+  private final Map<StateChanges, StateReport<T>> reporting = new HashMap<>();
   private final SortedMap<String, Entry> entries = new TreeMap<>();
   private final Map<Entry, Start<T>> running = new HashMap<>();
 
@@ -147,7 +79,7 @@ public final class CommandScheduler<T> {
   /** The services that had a release to run at the last update. */
   private List<Entry> releasing = List.of();
 
-  private Election observed = Election.NONE;
+  private ElectionState observed = ElectionState.NONE;
   private boolean leased;
   private final Lapses lapses = new Lapses();
   private boolean awaitsPermit;
@@ -187,27 +119,27 @@ public final class CommandScheduler<T> {
 
   /** Applies new settings. A service that was removed still runs its old {@code onRelease}. */
   public void configure(
-      List<Service<T>> services, Duration settle, Duration restartGrace, long nowNanos) {
+      List<ServiceCommands<T>> services, Duration settle, Duration restartGrace, long nowNanos) {
     observedNanos = nowNanos;
     forgetBacklog();
     decidedNanos = nowNanos + settle.plus(FIRST_CLAIM).toNanos();
     Set<String> gone = new TreeSet<>(entries.keySet());
-    services.forEach(service -> gone.remove(service.name));
+    services.forEach(service -> gone.remove(service.name()));
     gone.forEach(name -> renameOrRemove(name, services));
-    for (Service<T> service : services) {
-      Entry old = entries.get(service.name);
+    for (ServiceCommands<T> service : services) {
+      Entry old = entries.get(service.name());
       if (service.hasCommands()) {
         // A service's first command runs for the current state.
-        entries.computeIfPresent(service.name, (_, it) -> it.service.hasCommands() ? it : null);
+        entries.computeIfPresent(service.name(), (_, it) -> it.service.hasCommands() ? it : null);
       }
-      if (service.hasCommands() || service.watched || service.hasOnStateChange) {
-        Entry entry = entries.computeIfAbsent(service.name, _ -> new Entry(service));
+      if (service.hasCommands() || service.watched() || service.hasOnStateChange()) {
+        Entry entry = entries.computeIfAbsent(service.name(), _ -> new Entry(service));
         entry.service = service;
         entry.removed = false;
-        entry.states = service.hasOnStateChange ? statesOf(service.name, old) : null;
-        entry.tracker.configure(service.ips, service.together, decidedNanos);
+        entry.states = service.hasOnStateChange() ? statesOf(service.name(), old) : null;
+        entry.tracker.configure(service.ips(), service.together(), decidedNanos);
       } else {
-        entries.remove(service.name);
+        entries.remove(service.name());
       }
     }
     if (!begun && !entries.isEmpty()) {
@@ -222,12 +154,12 @@ public final class CommandScheduler<T> {
   }
 
   /** The name is only a label: a service that keeps its IPs keeps its state, and runs nothing. */
-  private void renameOrRemove(String name, List<Service<T>> services) {
+  private void renameOrRemove(String name, List<ServiceCommands<T>> services) {
     Entry entry = Objects.requireNonNull(entries.get(name));
-    for (Service<T> service : services) {
-      if (!entries.containsKey(service.name) && entry.tracker.has(service.ips)) {
+    for (ServiceCommands<T> service : services) {
+      if (!entries.containsKey(service.name()) && entry.tracker.has(service.ips())) {
         entries.remove(name);
-        entries.put(service.name, entry);
+        entries.put(service.name(), entry);
         return;
       }
     }
@@ -247,7 +179,7 @@ public final class CommandScheduler<T> {
       return Tenure.NONE;
     }
     Transitions transitions = entry.tracker.transitions();
-    if (entry.service.ips.stream().map(transitions::owns).noneMatch(Boolean.TRUE::equals)) {
+    if (entry.service.ips().stream().map(transitions::owns).noneMatch(Boolean.TRUE::equals)) {
       return Tenure.NONE;
     }
     boolean calm =
@@ -333,30 +265,30 @@ public final class CommandScheduler<T> {
   }
 
   /** Records the end of an {@code onStateChange}. */
-  public void ended(Report<T> report) {
+  public void ended(StateReport<T> report) {
     reporting.values().remove(report);
   }
 
-  /** Like {@link #ended(Report)}, for a command that has failed and may be repeated. */
-  public void failed(Report<T> report, long nowNanos) {
+  /** Like {@link #ended(StateReport)}, for a command that has failed and may be repeated. */
+  public void failed(StateReport<T> report, long nowNanos) {
     reporting.forEach(
         (states, each) -> {
           if (each.equals(report)) {
-            states.failed(report.change, nowNanos);
+            states.failed(report.change(), nowNanos);
           }
         });
     ended(report);
   }
 
   /** Returns the {@code onStateChange} commands to start. Call it after each {@link #update}. */
-  public List<Report<T>> reports(long nowNanos) {
-    List<Report<T>> reports = new ArrayList<>();
+  public List<StateReport<T>> reports(long nowNanos) {
+    List<StateReport<T>> reports = new ArrayList<>();
     waitingReports.clear();
     entries.values().forEach(entry -> report(entry, nowNanos, reports));
     return reports;
   }
 
-  private void report(Entry entry, long nowNanos, List<Report<T>> reports) {
+  private void report(Entry entry, long nowNanos, List<StateReport<T>> reports) {
     StateChanges states = entry.states;
     if (states == null
         || isKept(entry)
@@ -376,7 +308,7 @@ public final class CommandScheduler<T> {
     boolean repeated = change == null && !stopping;
     change = repeated ? states.pollRetry(nowNanos) : change;
     if (change != null) {
-      reports.add(new Report<>(entry.service, change, repeated));
+      reports.add(new StateReport<>(entry.service, change, repeated));
       reporting.put(states, reports.getLast());
     }
   }
@@ -386,7 +318,7 @@ public final class CommandScheduler<T> {
    * and {@link #nextReports} should replace the next one, which would visit every service.
    */
   @SuppressWarnings("ReferenceEquality") // equality would compare the owner of each IP
-  public boolean hasBacklog(Election election, boolean permitHeld, long nowNanos) {
+  public boolean hasBacklog(ElectionState election, boolean permitHeld, long nowNanos) {
     return waitingCommands.size() + waitingReports.size() > BACKLOG_MIN
         && election == observed
         && permitHeld
@@ -404,8 +336,8 @@ public final class CommandScheduler<T> {
   }
 
   /** Returns the waiting {@code onStateChange} commands for which a slot is free. */
-  public List<Report<T>> nextReports(long nowNanos) {
-    List<Report<T>> reports = new ArrayList<>();
+  public List<StateReport<T>> nextReports(long nowNanos) {
+    List<StateReport<T>> reports = new ArrayList<>();
     while (reporting.size() < RUNNING_MAX && !waitingReports.isEmpty()) {
       report(waitingReports.remove(), nowNanos, reports);
     }
@@ -421,9 +353,9 @@ public final class CommandScheduler<T> {
    * Returns whether a running {@code onStateChange} must be killed. A script for a standby could
    * undo the work of {@code onClaim}, and a slow one would use up the grace of a restart.
    */
-  public boolean isOutdated(Report<T> report) {
-    boolean mayDemote = !report.change.handled() && report.change.to() != HostState.OWNER;
-    return (restarting && report.service.survivesRestart)
+  public boolean isOutdated(StateReport<T> report) {
+    boolean mayDemote = !report.change().handled() && report.change().to() != HostState.OWNER;
+    return (restarting && report.service().survivesRestart())
         || (mayDemote
             && running.entrySet().stream()
                 .filter(it -> it.getValue().run.change().owned())
@@ -431,36 +363,36 @@ public final class CommandScheduler<T> {
   }
 
   private void observeState(Entry entry, StateChanges states, long nowNanos) {
-    Service<T> service = entry.service;
+    ServiceCommands<T> service = entry.service;
     Transitions transitions = entry.tracker.transitions();
-    List<Boolean> owns = service.ips.stream().map(transitions::owns).toList();
+    List<Boolean> owns = service.ips().stream().map(transitions::owns).toList();
     if (entry.removed) {
       states.end(ServiceTracker.NOT_CONFIGURED, states.followsCommand());
       return;
     }
     if (stopped) {
       // The next speaker inherits a drain, and its onRelease.
-      states.end(STOP, service.hasOnRelease && !owns.stream().allMatch(Boolean.FALSE::equals));
+      states.end(STOP, service.hasOnRelease() && !owns.stream().allMatch(Boolean.FALSE::equals));
       return;
     }
     List<ServiceIp> owned = transitions.owned();
     StateChanges.Drain drain = null;
-    Owners owners = observed.owners;
+    Owners owners = observed.owners();
     boolean draining =
-        observed.settled && service.ips.stream().anyMatch(observed.draining::contains);
+        observed.settled() && service.ips().stream().anyMatch(observed.draining()::contains);
     if (owners != null && (draining || (!owned.isEmpty() && states.hasGivenUp()))) {
       // The tracker keeps an IP through its drain and a little longer, but the host is no owner.
       owned = owned.stream().filter(ip -> node.equals(owners.byIp().get(ip))).toList();
       // The peer's file may lack some of the IPs.
       String peer =
-          service.ips.stream()
+          service.ips().stream()
               .map(ip -> owners.byIp().get(ip))
               .filter(Objects::nonNull)
               .findFirst()
               .orElse("");
-      drain = owned.isEmpty() ? new StateChanges.Drain(peer, service.hasOnRelease) : null;
+      drain = owned.isEmpty() ? new StateChanges.Drain(peer, service.hasOnRelease()) : null;
     }
-    boolean fit = healthy.test(service.name) && !lacksLink(service);
+    boolean fit = healthy.test(service.name()) && !lacksLink(service);
     HostState state = HostState.of(!owned.isEmpty(), fit);
     if ((!owned.isEmpty() || drain != null || !owns.contains(null)) && isKnown(entry, state)) {
       states.linkIs(!lacksLink(service));
@@ -471,18 +403,18 @@ public final class CommandScheduler<T> {
     }
   }
 
-  private boolean lacksLink(Service<T> service) {
-    Owners owners = observed.owners;
-    return owners != null && owners.unreachable().containsAll(service.ips);
+  private boolean lacksLink(ServiceCommands<T> service) {
+    Owners owners = observed.owners();
+    return owners != null && owners.unreachable().containsAll(service.ips());
   }
 
   /** A stop passes through other states, and a standby without results may yet be faulty. */
   private boolean isKnown(Entry entry, HostState state) {
-    return !stopping && !stopped && (state == HostState.OWNER || tested.test(entry.service.name));
+    return !stopping && !stopped && (state == HostState.OWNER || tested.test(entry.service.name()));
   }
 
   private boolean isKept(Entry entry) {
-    return restarting && entry.service.survivesRestart;
+    return restarting && entry.service.survivesRestart();
   }
 
   /**
@@ -491,29 +423,29 @@ public final class CommandScheduler<T> {
    * @param stallGraceNanos how long the peers wait for this speaker
    */
   public List<Start<T>> update(
-      Election election, boolean permitHeld, long stallGraceNanos, long nowNanos) {
-    if (election.settled && quietUntilNanos != Instants.NEVER) {
+      ElectionState election, boolean permitHeld, long stallGraceNanos, long nowNanos) {
+    if (election.settled() && quietUntilNanos != Instants.NEVER) {
       // A slow first check may have used up the wait for the first claim.
-      decidedNanos = nowNanos + (election.standby ? 0 : FIRST_CLAIM.toNanos());
+      decidedNanos = nowNanos + (election.standby() ? 0 : FIRST_CLAIM.toNanos());
       entries.values().forEach(entry -> entry.tracker.decideAt(decidedNanos));
     }
-    if (stopped || election.settled || Instants.hasCome(quietUntilNanos, nowNanos)) {
+    if (stopped || election.settled() || Instants.hasCome(quietUntilNanos, nowNanos)) {
       quietUntilNanos = Instants.NEVER;
     }
     if (quietUntilNanos != Instants.NEVER) {
       // The previous speaker's claims may still stand, and this one must not release them unasked.
       lapses.reset(nowNanos);
-      Owners owners = election.owners;
-      if (owners == null || election.takenOver.isEmpty()) {
+      Owners owners = election.owners();
+      if (owners == null || election.takenOver().isEmpty()) {
         return List.of();
       }
       for (Entry entry : entries.values()) {
-        entry.tracker.releaseTakenOver(owners.byIp(), election.takenOver, election.draining);
+        entry.tracker.releaseTakenOver(owners.byIp(), election.takenOver(), election.draining());
       }
       return dispatch(permitHeld);
     }
     // A speaker has no permit to lose before its first election.
-    boolean held = election.owners == null || permitHeld;
+    boolean held = election.owners() == null || permitHeld;
     lapses.update(election, held, stallGraceNanos, nowNanos);
     boolean news = !election.equals(observed) || decidedNanos - observedNanos > 0;
     observed = election;
@@ -528,13 +460,14 @@ public final class CommandScheduler<T> {
   }
 
   private void follow(Entry entry, boolean held, boolean news, long nowNanos) {
-    Takeover takeover = entry.service.takeover;
+    Takeover takeover = entry.service.takeover();
     if (takeover.promotes()
         && !stopped
         && !running.containsKey(entry)
         && entry.tracker.transitions().isIdle()) {
-      entry.promotion.retain(entry.service.ips);
-      entry.promotion.review(entry.tracker.transitions(), dead.test(entry.service.name), nowNanos);
+      entry.promotion.retain(entry.service.ips());
+      entry.promotion.review(
+          entry.tracker.transitions(), dead.test(entry.service.name()), nowNanos);
     }
     boolean lapsed = lapses.lostLease(takeover);
     awaitsPermit |= !held && !lapsed;
@@ -561,20 +494,20 @@ public final class CommandScheduler<T> {
   }
 
   private void observe(Entry entry, @Nullable String silence, long nowNanos) {
-    Owners owners = observed.owners;
+    Owners owners = observed.owners();
     var situation =
         owners == null
             ? new ServiceTracker.Situation(Map.of(), Set.of(), false, silence, Set.of(), Set.of())
             : new ServiceTracker.Situation(
                 owners.byIp(),
                 owners.nodes(),
-                observed.settled,
+                observed.settled(),
                 silence,
-                silence == null || (stopped && leavesDrains) ? observed.draining : Set.of(),
-                observed.takenOver);
-    boolean fit = healthy.test(entry.service.name);
-    Takeover takeover = entry.service.takeover;
-    boolean stays = takeover.waits() && !stopping && (fit || !observed.settled);
+                silence == null || (stopped && leavesDrains) ? observed.draining() : Set.of(),
+                observed.takenOver());
+    boolean fit = healthy.test(entry.service.name());
+    Takeover takeover = entry.service.takeover();
+    boolean stays = takeover.waits() && !stopping && (fit || !observed.settled());
     // The successor waits for onRelease, so a link that soon returns need not cost the primary.
     boolean linkless = stays && takeover.isOrdered() && lacksLink(entry.service);
     entry.tracker.waitFor(
@@ -586,12 +519,12 @@ public final class CommandScheduler<T> {
   public Roles roles() {
     Map<ServiceIp, Roles.Role> roles = new HashMap<>();
     for (Entry entry : entries.values()) {
-      if (entry.service.takeover.promotes()) {
-        List<ServiceIp> ips = entry.removed ? List.of() : entry.service.ips;
+      if (entry.service.takeover().promotes()) {
+        List<ServiceIp> ips = entry.removed ? List.of() : entry.service.ips();
         entry.promotion.addTo(roles, ips, entry.tracker.transitions());
       }
     }
-    return new Roles(observed.mandate.claims(), roles);
+    return new Roles(observed.mandate().claims(), roles);
   }
 
   private List<Start<T>> dispatch(boolean permitHeld) {
@@ -630,12 +563,13 @@ public final class CommandScheduler<T> {
       entry.term = ++terms;
       entry.promotion.began(run);
       run = stopping ? run.releasedFor(STOP) : run;
-      boolean exists = run.change().owned() ? entry.service.hasOnClaim : entry.service.hasOnRelease;
+      boolean exists =
+          run.change().owned() ? entry.service.hasOnClaim() : entry.service.hasOnRelease();
       if (entry.states != null) {
         entry.states.ownershipChanged(run.change(), exists);
       }
       if (exists) {
-        HostState state = HostState.after(run, healthy.test(entry.service.name));
+        HostState state = HostState.after(run, healthy.test(entry.service.name()));
         entry.withdrawn = false;
         starts.add(new Start<>(entry.service, run, state));
         running.put(entry, starts.getLast());
@@ -647,7 +581,7 @@ public final class CommandScheduler<T> {
 
   /** A claim that has waited for the lease must not run if its IP was lost meanwhile. */
   private boolean isInDoubt(Entry entry, ServiceIp ip) {
-    Owners owners = observed.owners;
+    Owners owners = observed.owners();
     return entry.tracker.hasDoubts() && owners != null && !node.equals(owners.byIp().get(ip));
   }
 

@@ -22,8 +22,7 @@ final class Lapses {
   }
 
   /** Measures the gaps up to now. That also catches a pause of the whole process. */
-  void update(
-      CommandScheduler.Election election, boolean leased, long stallGraceNanos, long nowNanos) {
+  void update(ElectionState election, boolean leased, long stallGraceNanos, long nowNanos) {
     mandate = election.mandate();
     boolean evicted = election.unsettled() != unsettledWithLease;
     // The lease is read up to a tick before a pause, and up to a tick after its return.

@@ -4,6 +4,7 @@ import static dev.starling.speaker.core.time.Instants.NEVER;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.l2.ProbeState.Phase;
 import dev.starling.speaker.core.ownership.ClaimRequest;
 import dev.starling.speaker.core.time.Delays;
 import dev.starling.speaker.core.time.Instants;
@@ -84,51 +85,9 @@ public final class DuplicateAddressProbe {
    */
   static final long SECOND_ROUND_NANOS = 500_000_000L;
 
-  private enum Phase {
-    PROBING,
-    ELSEWHERE,
-    CLEAR
-  }
-
-  private static final class Check implements Comparable<Check> {
-    final ServiceIp ip;
-    Phase phase = Phase.PROBING;
-    boolean claimed;
-    long election;
-    int probes;
-    int lateRounds;
-    int silentRounds;
-    long silentSinceNanos;
-    @Nullable String answeredBy;
-    boolean needsSecondRound;
-    boolean awaited;
-    long firstNanos;
-    long gaps;
-    long dueNanos;
-    long waitNanos = WAIT_MIN_NANOS;
-    long claimedNanos;
-    long ignoreClaimsUntilNanos = NEVER;
-    long tieWonNanos = NEVER;
-
-    Check(ServiceIp ip) {
-      this.ip = ip;
-    }
-
-    boolean isClear() {
-      return phase == Phase.CLEAR;
-    }
-
-    @Override
-    public int compareTo(Check other) {
-      return dueNanos == other.dueNanos
-          ? ip.compareTo(other.ip)
-          : Long.signum(dueNanos - other.dueNanos);
-    }
-  }
-
-  private final SortedMap<ServiceIp, Check> checks = new TreeMap<>();
+  private final SortedMap<ServiceIp, ProbeState> checks = new TreeMap<>();
   private final ClaimReportThrottle reportThrottle = new ClaimReportThrottle();
-  private final NavigableSet<Check> scheduled = new TreeSet<>();
+  private final NavigableSet<ProbeState> scheduled = new TreeSet<>();
   private final ProbeQueue waiting = new ProbeQueue();
   private List<ServiceIp> repeated = new ArrayList<>();
   private final List<ServiceIp> silent = new ArrayList<>();
@@ -144,6 +103,9 @@ public final class DuplicateAddressProbe {
   private long changes;
   private int answeredElsewhere;
   private int newlyWanted;
+
+  /** How many more unanswered IPs free all others, or 0 if each needs its own round. */
+  private int sampleLeft;
 
   /**
    * Creates an idle probe.
@@ -177,7 +139,7 @@ public final class DuplicateAddressProbe {
 
   /** Returns why the probes forbid a claim of the IP, or null if they do not. */
   @Nullable Silence silenceOf(ServiceIp ip) {
-    Check check = checks.get(ip);
+    ProbeState check = checks.get(ip);
     if (check == null || check.isClear()) {
       return null;
     }
@@ -186,13 +148,13 @@ public final class DuplicateAddressProbe {
 
   /** Whether the IP was probed, and no host answers for it. */
   boolean isUnanswered(ServiceIp ip) {
-    Check check = checks.get(ip);
+    ProbeState check = checks.get(ip);
     return check != null && check.isClear();
   }
 
   /** Returns the MAC address of the host whose answers keep this speaker from an IP, or null. */
   @Nullable String answeredElsewhereBy(ServiceIp ip) {
-    Check check = checks.get(ip);
+    ProbeState check = checks.get(ip);
     return check != null && check.phase == Phase.ELSEWHERE ? check.answeredBy : null;
   }
 
@@ -201,7 +163,7 @@ public final class DuplicateAddressProbe {
    * it ends.
    */
   boolean awaits(ServiceIp ip) {
-    Check check = checks.get(ip);
+    ProbeState check = checks.get(ip);
     if (check == null || check.phase != Phase.PROBING) {
       return false;
     }
@@ -217,12 +179,13 @@ public final class DuplicateAddressProbe {
     repeated.clear();
     largeOwners.clear();
     answeredElsewhere = 0;
+    sampleLeft = 0;
     cleared = false;
   }
 
   /** Resets the back-offs: a host that answered may have left, or may be a member now. */
   public void viewInstalled(long nowNanos) {
-    for (Check check : checks.values()) {
+    for (ProbeState check : checks.values()) {
       check.waitNanos = WAIT_MIN_NANOS;
       if (check.phase == Phase.ELSEWHERE && check.probes == 0) {
         at(check, nowNanos);
@@ -242,8 +205,8 @@ public final class DuplicateAddressProbe {
    * @return false if the IPs are too many for one burst, so that an overlap would last
    */
   boolean verify(long nowNanos) {
-    List<Check> claimed = checks.values().stream().filter(each -> each.claimed).toList();
-    for (Check check : claimed) {
+    List<ProbeState> claimed = checks.values().stream().filter(each -> each.claimed).toList();
+    for (ProbeState check : claimed) {
       check.probes = 0;
       check.waitNanos = WAIT_MIN_NANOS / 4;
       at(check, nowNanos);
@@ -276,11 +239,19 @@ public final class DuplicateAddressProbe {
     }
   }
 
+  /**
+   * Lets one unanswered burst stand for all IPs, because the missing speakers seem to be dead. Any
+   * answer ends that. Otherwise each thousand IPs would wait a second longer.
+   */
+  void trustSample() {
+    sampleLeft = ProbeQueue.BURST;
+  }
+
   /** Ends an election, and forgets the IPs that it did not request. */
   public void end() {
-    List<Check> unrequested =
+    List<ProbeState> unrequested =
         checks.values().stream().filter(each -> each.election != election).toList();
-    for (Check check : unrequested) {
+    for (ProbeState check : unrequested) {
       answeredElsewhere -= check.phase == Phase.ELSEWHERE ? 1 : 0;
       scheduled.remove(check);
       waiting.remove(check.ip);
@@ -297,9 +268,9 @@ public final class DuplicateAddressProbe {
   public boolean admits(
       ServiceIp ip, ClaimRequest.Previous previous, boolean claimable, long nowNanos) {
     boolean continues = previous != ClaimRequest.Previous.UNKNOWN && claimable;
-    Check check = checks.get(ip);
+    ProbeState check = checks.get(ip);
     if (check == null) {
-      check = new Check(ip);
+      check = new ProbeState(ip);
       checks.put(ip, check);
       if (continues) {
         check.phase = Phase.CLEAR;
@@ -331,7 +302,7 @@ public final class DuplicateAddressProbe {
    * the view gets a second round of probes when it falls silent.
    */
   void answeredBy(ServiceIp ip, String mac, boolean member, boolean lastOwner, long nowNanos) {
-    Check check = checks.get(ip);
+    ProbeState check = checks.get(ip);
     if (check != null) {
       check.answeredBy = mac;
       // Any other host must answer twice: it may be a speaker that yielded at once.
@@ -351,7 +322,8 @@ public final class DuplicateAddressProbe {
    */
   public boolean heard(ServiceIp ip, boolean lower, long nowNanos) {
     reportThrottle.reported(ip, nowNanos);
-    Check check = checks.get(ip);
+    sampleLeft = 0;
+    ProbeState check = checks.get(ip);
     if (check == null) {
       return true;
     }
@@ -381,7 +353,7 @@ public final class DuplicateAddressProbe {
 
   /** Delays the next probe for a yielded IP, so that a peer that yielded too claims it first. */
   void standBack(ServiceIp ip) {
-    Check check = Objects.requireNonNull(checks.get(ip));
+    ProbeState check = Objects.requireNonNull(checks.get(ip));
     // The due time has the jitter that separates two speakers that both stand back.
     at(check, check.dueNanos + SECOND_ROUND_NANOS);
   }
@@ -406,7 +378,7 @@ public final class DuplicateAddressProbe {
       clearOrphans(nowNanos);
     }
     while (!scheduled.isEmpty() && Instants.hasCome(scheduled.first().dueNanos, nowNanos)) {
-      Check check = scheduled.removeFirst();
+      ProbeState check = scheduled.removeFirst();
       if (check.probes == 0) {
         enqueue(check);
       } else if (nowNanos - check.firstNanos >= PROBES * gapNanos) {
@@ -434,7 +406,8 @@ public final class DuplicateAddressProbe {
     List<ServiceIp> probes = repeated;
     repeated = new ArrayList<>();
     for (ServiceIp ip = waiting.first(); ip != null; ip = waiting.first()) {
-      Check check = Objects.requireNonNull(checks.get(ip), "what is forgotten is not asked for");
+      ProbeState check =
+          Objects.requireNonNull(checks.get(ip), "what is forgotten is not asked for");
       long quietUntilNanos = reportThrottle.endsNanos(ip, nowNanos);
       if (quietUntilNanos - nowNanos > 0) {
         // Postpone the probe, because the capture's rate limit would suppress its reply.
@@ -460,7 +433,7 @@ public final class DuplicateAddressProbe {
     return cleared ? Instants.earlier(next, batchEndNanos) : next;
   }
 
-  private void repeat(Check check, long nowNanos) {
+  private void repeat(ProbeState check, long nowNanos) {
     // Under the rate limit, first probes go before repetitions of the same or a lower priority.
     if (waiting.isFreeFor(reason(check)) && waiting.tryAcquire(nowNanos)) {
       repeated.add(check.ip);
@@ -469,7 +442,7 @@ public final class DuplicateAddressProbe {
     at(check, check.firstNanos + Math.min(check.probes, PROBES) * gapNanos);
   }
 
-  private void unanswered(Check check, long nowNanos) {
+  private void unanswered(ProbeState check, long nowNanos) {
     boolean tooLate = nowNanos - check.firstNanos > PROBES * gapNanos + LATE_NANOS;
     check.probes = 0;
     if ((tooLate || check.gaps != clock.gaps()) && check.lateRounds < LATE_ROUNDS_MAX) {
@@ -498,7 +471,13 @@ public final class DuplicateAddressProbe {
       at(check, nowNanos + SECOND_ROUND_NANOS);
       return;
     }
+    boolean endsSample = check.phase == Phase.PROBING && sampleLeft > 0 && --sampleLeft == 0;
     clear(check, nowNanos);
+    if (endsSample) {
+      checks.values().stream()
+          .filter(it -> it.phase == Phase.PROBING)
+          .forEach(it -> free(it, nowNanos));
+    }
   }
 
   /*
@@ -506,17 +485,21 @@ public final class DuplicateAddressProbe {
    * second for each thousand IPs.
    */
   private void clearOrphans(long nowNanos) {
-    for (Check check : checks.values()) {
+    for (ProbeState check : checks.values()) {
       check.needsSecondRound = false;
       if (check.silentRounds > 0 && !largeOwners.mayOwn(check.answeredBy)) {
-        waiting.remove(check.ip);
-        check.probes = 0;
-        clear(check, nowNanos);
+        free(check, nowNanos);
       }
     }
   }
 
-  private void clear(Check check, long nowNanos) {
+  private void free(ProbeState check, long nowNanos) {
+    waiting.remove(check.ip);
+    check.probes = 0;
+    clear(check, nowNanos);
+  }
+
+  private void clear(ProbeState check, long nowNanos) {
     boolean again = check.isClear();
     check.waitNanos = again ? Math.min(2 * check.waitNanos, CLAIMED_MAX_NANOS) : WAIT_MIN_NANOS;
     cleared |= !again;
@@ -524,7 +507,7 @@ public final class DuplicateAddressProbe {
     at(check, nowNanos + check.waitNanos);
   }
 
-  private void markAnsweredElsewhere(Check check, long nowNanos) {
+  private void markAnsweredElsewhere(ProbeState check, long nowNanos) {
     boolean again = check.phase == Phase.ELSEWHERE && !onCards.contains(check.ip);
     check.waitNanos = again ? Math.min(2 * check.waitNanos, ELSEWHERE_MAX_NANOS) : WAIT_MIN_NANOS;
     // Add jitter after yielding an IP. Two speakers that yielded to each other, as on two links,
@@ -539,23 +522,23 @@ public final class DuplicateAddressProbe {
     at(check, nowNanos + check.waitNanos + jitterNanos);
   }
 
-  private void restart(Check check) {
+  private void restart(ProbeState check) {
     check.claimed = false;
     enter(check, Phase.PROBING);
     startProbing(check);
   }
 
-  private void startProbing(Check check) {
+  private void startProbing(ProbeState check) {
     scheduled.remove(check);
     check.probes = 0;
     enqueue(check);
   }
 
-  private void enqueue(Check check) {
+  private void enqueue(ProbeState check) {
     waiting.add(check.ip, reason(check));
   }
 
-  private ProbeQueue.Reason reason(Check check) {
+  private ProbeQueue.Reason reason(ProbeState check) {
     // While no host answers, retries get a lower priority, so that other IPs get their first round.
     if (check.silentRounds > 0 && !largeOwners.anyHeardAfter(clock.when(check.firstNanos))) {
       return ProbeQueue.Reason.ELSEWHERE;
@@ -567,7 +550,7 @@ public final class DuplicateAddressProbe {
     };
   }
 
-  private void enter(Check check, Phase next) {
+  private void enter(ProbeState check, Phase next) {
     answeredElsewhere +=
         (next == Phase.ELSEWHERE ? 1 : 0) - (check.phase == Phase.ELSEWHERE ? 1 : 0);
     check.phase = next;
@@ -576,7 +559,7 @@ public final class DuplicateAddressProbe {
     check.silentRounds = 0;
   }
 
-  private void at(Check check, long nanos) {
+  private void at(ProbeState check, long nanos) {
     scheduled.remove(check);
     check.dueNanos = nanos;
     scheduled.add(check);

@@ -138,6 +138,9 @@ public final class SegmentCheck implements SegmentProbe {
       verifies = probe.verify(listeningNanos);
     }
     newGroup = false;
+    if (inputs.keepsOwnIps() && !input.keepsOwnIps()) {
+      probe.trustSample();
+    }
     probe.evaluate(quorum.isAlone(), listeningNanos);
     missingNodesAreQuorum = quorum.missingNodesAreQuorum();
     // Probes count only with a lease. Without one this speaker is silent, so a peer may have probed

@@ -24,6 +24,9 @@ final class DeferredReports {
   /** The longest rest of a speaker without IPs, after a step that took half as long. */
   private static final long REST_NANOS_MAX = 1_000_000_000;
 
+  /** How long a peer's announcements of its own IPs gather. */
+  private static final long ANNOUNCEMENTS_NANOS = 20_000_000;
+
   /** Bounds the time of a step. */
   private static final int REPORTS_MAX = 256;
 
@@ -51,6 +54,15 @@ final class DeferredReports {
       deadlineNanos = nowNanos + Math.max(waitNanos, restNanos);
     }
     return reports.add(new Report(event, arrivedNanos));
+  }
+
+  /** The same for an announcement that agrees with the election. Thousands follow a failover. */
+  boolean addAnnouncement(Event.ForeignClaim claim, long arrivedNanos, long nowNanos) {
+    if (reports.size() >= REPORTS_MAX || Instants.hasCome(deadlineNanos, nowNanos)) {
+      return false;
+    }
+    deadlineNanos = Instants.earlier(deadlineNanos, nowNanos + ANNOUNCEMENTS_NANOS);
+    return reports.add(new Report(claim, arrivedNanos));
   }
 
   private static boolean isReport(Event event) {

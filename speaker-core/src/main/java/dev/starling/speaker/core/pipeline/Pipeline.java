@@ -23,6 +23,8 @@ import java.util.SortedMap;
  * and afterwards it adds the requests to the kernel.
  */
 public final class Pipeline {
+  private static final int MANY_IPS = 250;
+
   private final DeferredReports deferred = new DeferredReports();
   private final Parts parts;
   private final StepContext step;
@@ -50,9 +52,23 @@ public final class Pipeline {
 
   /** Keeps a report for a later step, and returns true, if {@link DeferredReports} says so. */
   public boolean defer(Event event, long arrivedNanos, long nowNanos) {
+    if (event instanceof Event.ForeignClaim claim && isOneOfMany(claim)) {
+      return deferred.addAnnouncement(claim, arrivedNanos, nowNanos);
+    }
     return isRunning()
         && local.members().isLarge()
         && deferred.add(event, !parts.ownership.owned().isEmpty(), arrivedNanos, nowNanos);
+  }
+
+  /** Whether the elected owner of one of many IPs announces it. */
+  private boolean isOneOfMany(Event.ForeignClaim claim) {
+    String owner = parts.table.owners().get(claim.ip());
+    return isRunning()
+        && parts.table.owners().size() > MANY_IPS
+        && !local.drain().isDraining()
+        && owner != null
+        && !owner.equals(step.node())
+        && owner.equals(local.members().nodeWithMac(claim.mac()));
   }
 
   /** Takes an event, and returns the effects in the order in which they must be executed. */

@@ -74,11 +74,11 @@ class CommandSchedulerTest {
         new CommandScheduler<String>("a", _ -> true, _ -> false, _ -> true, _ -> HostState.STOPPED);
     List<ServiceIp> ips = List.of(IP, ServiceIp.of("192.0.2.101"));
     var web =
-        new CommandScheduler.Service<>(
+        new ServiceCommands<>(
             "web", ips, false, true, true, true, false, false, Takeover.AT_ONCE, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ofSeconds(30), 0);
     var starting =
-        new CommandScheduler.Election(
+        new ElectionState(
             election("b", Set.of()).owners(), false, 1, false, Set.of(), Set.of(IP), Mandate.NONE);
 
     var starts = scheduler.update(starting, true, 0, 0);
@@ -89,18 +89,17 @@ class CommandSchedulerTest {
     assertThat(scheduler.update(starting, true, 0, Duration.ofSeconds(10).toNanos())).isEmpty();
   }
 
-  private static CommandScheduler.Election vacant(Set<ServiceIp> takenOver) {
+  private static ElectionState vacant(Set<ServiceIp> takenOver) {
     SortedSet<String> nodes = Cast.setOf("a");
     var owners = new Owners(new TreeMap<>(), new TreeSet<>(), Cast.plan(nodes), nodes, false);
-    return CommandScheduler.Election.NONE.next(
-        owners, true, false, Set.of(), takenOver, Mandate.NONE);
+    return ElectionState.NONE.next(owners, true, false, Set.of(), takenOver, Mandate.NONE);
   }
 
   private static CommandScheduler<String> started() {
     var scheduler =
         new CommandScheduler<String>("a", _ -> true, _ -> false, _ -> true, _ -> HostState.STOPPED);
     var web =
-        new CommandScheduler.Service<>(
+        new ServiceCommands<>(
             "web", List.of(IP), false, true, true, true, false, false, Takeover.AT_ONCE, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ZERO, 0);
     return scheduler;
@@ -113,13 +112,12 @@ class CommandSchedulerTest {
     return scheduler;
   }
 
-  private static CommandScheduler.Election election(String owner, Set<ServiceIp> draining) {
+  private static ElectionState election(String owner, Set<ServiceIp> draining) {
     SortedSet<String> nodes = Cast.setOf("a", "b");
     var owners =
         new Owners(
             new TreeMap<>(Map.of(IP, owner)), new TreeSet<>(), Cast.plan(nodes), nodes, false);
-    return CommandScheduler.Election.NONE.next(
-        owners, true, false, draining, Set.of(), Mandate.NONE);
+    return ElectionState.NONE.next(owners, true, false, draining, Set.of(), Mandate.NONE);
   }
 
   private static List<String> commands(

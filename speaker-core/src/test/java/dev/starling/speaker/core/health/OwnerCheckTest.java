@@ -28,7 +28,7 @@ class OwnerCheckTest {
   private final OwnerCheck check =
       new OwnerCheck(Thresholds.DEFAULT, Duration.ofSeconds(5), Duration.ofSeconds(10));
   private final List<CommandScheduler.Start<String>> running = new ArrayList<>();
-  private CommandScheduler.Election election = CommandScheduler.Election.NONE;
+  private ElectionState election = ElectionState.NONE;
   private boolean permit = true;
   private long now;
 
@@ -139,7 +139,7 @@ class OwnerCheckTest {
 
   private void configure(boolean onClaim) {
     var web =
-        new CommandScheduler.Service<>(
+        new ServiceCommands<>(
             "web", List.of(IP), false, false, onClaim, false, false, true, Takeover.AT_ONCE, "");
     scheduler.configure(List.of(web), Duration.ZERO, Duration.ZERO, now);
   }

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Cast;
 import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.health.CommandScheduler.Election;
-import dev.starling.speaker.core.health.CommandScheduler.Report;
-import dev.starling.speaker.core.health.CommandScheduler.Service;
 import dev.starling.speaker.core.health.CommandScheduler.Start;
 import dev.starling.speaker.core.placement.Takeover;
 import java.time.Duration;
@@ -27,7 +24,7 @@ class StateChangesTest {
   private static final ServiceIp IP = ServiceIp.of("192.0.2.100");
 
   private final List<String> runs = new ArrayList<>();
-  private final List<Report<String>> slowReports = new ArrayList<>();
+  private final List<StateReport<String>> slowReports = new ArrayList<>();
   private final List<Start<String>> slowCommands = new ArrayList<>();
   private HostState stored = HostState.STOPPED;
   private boolean healthy = true;
@@ -319,7 +316,7 @@ class StateChangesTest {
 
   private void configure(String name, boolean commands) {
     var service =
-        new Service<>(
+        new ServiceCommands<>(
             name, List.of(IP), false, true, commands, commands, true, false, Takeover.AT_ONCE, "");
     scheduler.configure(List.of(service), Duration.ZERO, Duration.ZERO, nowNanos);
   }
@@ -336,7 +333,8 @@ class StateChangesTest {
             nodes,
             false,
             unreachable);
-    Election election = Election.NONE.next(owners, true, false, draining, Set.of(), Mandate.NONE);
+    ElectionState election =
+        ElectionState.NONE.next(owners, true, false, draining, Set.of(), Mandate.NONE);
     for (long end = nowNanos + seconds * 1_000_000_000L; nowNanos < end; ) {
       nowNanos += CommandScheduler.TICK_NANOS;
       scheduler.update(election, true, 0, nowNanos).forEach(this::run);
@@ -354,7 +352,7 @@ class StateChangesTest {
     }
   }
 
-  private void report(Report<String> report) {
+  private void report(StateReport<String> report) {
     StateChange change = report.change();
     assertThat(report.repeated() ? change.to() : change.from()).isEqualTo(stored);
     stored = change.to();

@@ -12,7 +12,10 @@ import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The question to the segment, before and after a claim. */
 class DuplicateAddressProbeTest {
@@ -58,6 +61,25 @@ class DuplicateAddressProbeTest {
       asked.clear();
     }
     assertThat(seek(IP)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnansweredSampleStandsForAllIps(boolean answered) {
+    List<ServiceIp> ips =
+        IntStream.range(0, 2_000)
+            .mapToObj(i -> ServiceIp.of("10.1." + i / 250 + "." + i % 250))
+            .toList();
+    wire.trustSample();
+    wire.begin();
+    ips.forEach(ip -> wire.admits(ip, Previous.UNKNOWN, true, nowNanos));
+    wire.end();
+    runMillis(5);
+    if (answered) {
+      hear(LOWER);
+    }
+    runMillis(100);
+    assertThat(wire.silenceOf(ips.getLast())).isEqualTo(answered ? Silence.ASKING : null);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.PeerMessage;
@@ -35,6 +36,16 @@ class DeferredReportsTest {
         .extracting(DeferredReports.Report::arrivedNanos)
         .containsExactly(0L, 89 * MS);
     assertThat(reports.take()).isEmpty();
+  }
+
+  @Test
+  void announcementsShareAStepAlsoIfTheSpeakerKeepsUp() {
+    var claim =
+        new Event.ForeignClaim(ServiceIp.of("192.0.2.80"), "eth0", "02:00:00:00:00:02", true);
+    assertThat(reports.addAnnouncement(claim, 0, 0)).isTrue();
+    assertThat(reports.addAnnouncement(claim, 19 * MS, 19 * MS)).isTrue();
+    assertThat(reports.addAnnouncement(claim, 20 * MS, 20 * MS)).isFalse();
+    assertThat(reports.take()).hasSize(2);
   }
 
   @Test
