@@ -24,11 +24,11 @@
     <module>frr</module>
     <module>ipam</module>
     <module>speaker-core</module>
-    <module>kube</module>
     <module>settings</module>
+    <module>kube</module>
     <module>status</module>
     <module>cli</module>
-    <module>histories</module>
+    <module>chaos-tests/histories</module>
     <module>l2-speaker</module>
     <module>chaos-tests</module>
   </modules>

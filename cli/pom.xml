@@ -19,7 +19,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>settings</artifactId>
+      <artifactId>kube</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -19,6 +19,16 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>settings</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>settings</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>election</artifactId>
     </dependency>
     <dependency>

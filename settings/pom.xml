@@ -18,7 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>kube</artifactId>
+      <artifactId>ipam</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>speaker-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.snakeyaml</groupId>

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.history.judge.Round;
-import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.stage.LabFaults;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.histories.script.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -7,8 +7,8 @@ import static dev.starling.ipam.model.Origin.CILIUM;
 import static dev.starling.ipam.model.Origin.KUBE_VIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
+import dev.starling.histories.seeds.Seeds;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Leftovers;

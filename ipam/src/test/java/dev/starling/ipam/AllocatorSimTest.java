@@ -2,8 +2,8 @@ package dev.starling.ipam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
+import dev.starling.histories.seeds.Seeds;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.Finding;

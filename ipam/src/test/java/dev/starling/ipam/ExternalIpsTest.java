@@ -5,8 +5,8 @@ import static dev.starling.ipam.Draft.service;
 import static dev.starling.ipam.TestPools.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
+import dev.starling.histories.seeds.Seeds;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Notice;

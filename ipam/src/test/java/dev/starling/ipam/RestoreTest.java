@@ -6,8 +6,8 @@ import static dev.starling.ipam.TestPools.pool;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.seeds.Seeds;
 import dev.starling.election.ServiceIp;
+import dev.starling.histories.seeds.Seeds;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Annotations;

@@ -1,10 +1,10 @@
 package dev.starling.speaker;
 
+import dev.starling.cli.Console;
+import dev.starling.cli.SharedContainer;
+import dev.starling.cli.Starling;
 import dev.starling.membership.KeyFile;
 import dev.starling.speaker.app.SpeakerRun;
-import dev.starling.speaker.cli.Console;
-import dev.starling.speaker.cli.SharedContainer;
-import dev.starling.speaker.cli.Starling;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

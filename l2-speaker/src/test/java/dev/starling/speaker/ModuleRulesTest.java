@@ -6,11 +6,13 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClass.Predicates;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -18,8 +20,11 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import dev.starling.speaker.config.Fault;
+import dev.starling.settings.config.Fault;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 
 /** Which package may use what. */
@@ -35,14 +40,27 @@ final class ModuleRulesTest {
   }
 
   private static final String ELECTION = "dev.starling.election..";
-  private static final String ARP_NDP = "dev.starling.arpndp..";
   private static final String FRR = "dev.starling.frr..";
   private static final String IPAM = "dev.starling.ipam..";
-  private static final String MEMBERSHIP = "dev.starling.membership..";
 
-  private static final String[] TOOLS = {
-    "dev.starling.speaker.cli..", "dev.starling.speaker.doctor..", "dev.starling.speaker.migrate"
-  };
+  private static final Map<String, String> MODULES =
+      Map.of("arpndp", "arp-ndp", "core", "speaker-core", "speaker", "l2-speaker");
+
+  /** From the lowest. */
+  private static final List<String> AREAS =
+      Stream.of(
+              "step",
+              "cluster",
+              "ownership",
+              "health",
+              "announce",
+              "absence",
+              "connections",
+              "pipeline")
+          .map(area -> "dev.starling.core." + area + "..")
+          .toList();
+
+  private static final String TOOLS = "dev.starling.cli..";
   private static final String[] PURE = {
     ELECTION,
     IPAM,
@@ -55,74 +73,62 @@ final class ModuleRulesTest {
     "dev.starling.membership.detect",
     "dev.starling.membership.diagnose",
     "dev.starling.membership.seal",
-    "dev.starling.speaker.config..",
-    "dev.starling.speaker.core..",
-    "dev.starling.speaker.doctor",
-    "dev.starling.speaker.json",
-    "dev.starling.speaker.keepalived..",
-    "dev.starling.speaker.migrate",
-    "dev.starling.speaker.plan",
-    "dev.starling.speaker.status..",
-    "dev.starling.speaker.kube.accept.rules",
-    "dev.starling.speaker.kube.assign.json",
-    "dev.starling.speaker.kube.deadnode.json",
-    "dev.starling.speaker.kube.deadnode.rules",
-    "dev.starling.speaker.kube.frrk8s.rules",
-    "dev.starling.speaker.kube.inputs..",
-    "dev.starling.speaker.kube.model..",
-    "dev.starling.speaker.kube.plan..",
-    "dev.starling.speaker.kube.writes.."
+    "dev.starling.settings.config..",
+    "dev.starling.core..",
+    "dev.starling.cli.doctor.rules",
+    "dev.starling.settings.keepalived..",
+    "dev.starling.kube.migrate",
+    "dev.starling.settings.plan",
+    "dev.starling.status.cluster",
+    "dev.starling.status.json",
+    "dev.starling.status.node",
+    "dev.starling.status.why",
+    "dev.starling.kube.accept.rules",
+    "dev.starling.kube.assign.json",
+    "dev.starling.kube.deadnode.json",
+    "dev.starling.kube.deadnode.rules",
+    "dev.starling.kube.frrk8s.rules",
+    "dev.starling.kube.inputs..",
+    "dev.starling.kube.model..",
+    "dev.starling.kube.plan..",
+    "dev.starling.kube.writes.."
   };
 
   /** The root package is no slice: all packages of the core use its events and effects. */
   @ArchTest
   static final ArchRule THE_PACKAGES_OF_THE_CORE_FORM_NO_CYCLE =
-      slices().matching("dev.starling.speaker.core.(**)").should().beFreeOfCycles();
+      slices().matching("dev.starling.core.(**)").should().beFreeOfCycles();
 
   @ArchTest
-  static final ArchRule ELECTION_KNOWS_ONLY_ITSELF =
+  static void anAreaOfTheCoreUsesOnlyThoseBelowIt(JavaClasses classes) {
+    for (int i = 0; i < AREAS.size() - 1; i++) {
       noClasses()
           .that()
-          .resideInAPackage(ELECTION)
+          .resideInAPackage(AREAS.get(i))
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(ARP_NDP, MEMBERSHIP, "dev.starling.speaker..");
+          .resideInAnyPackage(AREAS.subList(i + 1, AREAS.size()).toArray(String[]::new))
+          .check(classes);
+    }
+    classes()
+        .that()
+        .resideInAPackage("dev.starling.core.*..")
+        .and()
+        .resideOutsideOfPackage("dev.starling.core.json")
+        .should()
+        .resideInAnyPackage(AREAS.toArray(String[]::new))
+        .check(classes);
+  }
 
+  /** Each module has one package with its name. The poms then keep the modules apart. */
   @ArchTest
-  static final ArchRule ARP_AND_NDP_KNOW_ONLY_THEMSELVES =
-      noClasses()
-          .that()
-          .resideInAPackage(ARP_NDP)
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(ELECTION, MEMBERSHIP, "dev.starling.speaker..");
-
-  @ArchTest
-  static final ArchRule NETFILTER_KNOWS_NEITHER_THE_GROUP_NOR_THE_SPEAKER =
-      noClasses()
-          .that()
-          .resideInAPackage("dev.starling.netfilter..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(MEMBERSHIP, "dev.starling.speaker..");
-
-  @ArchTest
-  static final ArchRule MEMBERSHIP_KNOWS_ONLY_ITSELF =
-      noClasses()
-          .that()
-          .resideInAPackage(MEMBERSHIP)
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(ELECTION, ARP_NDP, "dev.starling.speaker..");
-
-  @ArchTest
-  static final ArchRule FRR_KNOWS_ONLY_ITSELF_AND_THE_ELECTION =
-      noClasses()
-          .that()
-          .resideInAPackage(FRR)
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(ARP_NDP, MEMBERSHIP, "dev.starling.speaker..");
+  static void thePackagesOfAModuleAreNamedAfterIt(JavaClasses classes) {
+    for (JavaClass type : classes) {
+      String name = type.getPackageName().split("\\.", -1)[2];
+      String module = MODULES.getOrDefault(name, name);
+      assertThat(type.getSource().orElseThrow().getUri().toString()).contains("/" + module);
+    }
+  }
 
   @ArchTest
   static final ArchRule THE_COMMANDS_FOR_FRR_USE_ONLY_THE_LANGUAGE_AND_THE_MODEL =
@@ -136,7 +142,7 @@ final class ModuleRulesTest {
   static final ArchRule THE_CORE_AND_KUBERNETES_KNOW_ONLY_THE_MODEL_AND_STATE_OF_FRR =
       noClasses()
           .that()
-          .resideInAnyPackage("dev.starling.speaker.core..", "dev.starling.speaker.kube..")
+          .resideInAnyPackage("dev.starling.core..", "dev.starling.kube..")
           .should()
           .dependOnClassesThat(
               Predicates.resideInAPackage(FRR)
@@ -197,20 +203,20 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_CONFIGURATION_USES_ONLY_THE_LANGUAGE_AND_YAML =
       pure(
-          "dev.starling.speaker.config..",
-          "dev.starling.speaker.config..",
+          "dev.starling.settings.config..",
+          "dev.starling.settings.config..",
           "dev.starling.frr.model",
-          "dev.starling.speaker.core.bgp.plan",
-          "dev.starling.speaker.core.address",
-          "dev.starling.speaker.core.balance",
-          "dev.starling.speaker.core.health",
-          "dev.starling.speaker.core.placement",
-          "dev.starling.speaker.core.provider",
-          "dev.starling.speaker.core.restart",
-          "dev.starling.speaker.core.stale",
-          "dev.starling.speaker.core.stall",
-          "dev.starling.speaker.core.time",
-          "dev.starling.speaker.kube.model..",
+          "dev.starling.core.step.bgpplan",
+          "dev.starling.core.announce.address",
+          "dev.starling.core.connections.buckets",
+          "dev.starling.core.health",
+          "dev.starling.core.ownership.placement",
+          "dev.starling.core.announce.provider",
+          "dev.starling.core.absence.restart",
+          "dev.starling.core.ownership.stale",
+          "dev.starling.core.absence.stall",
+          "dev.starling.core.step.time",
+          "dev.starling.ipam.syntax",
           "dev.starling.election",
           "java.net",
           "java.nio",
@@ -222,8 +228,9 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_CORE_USES_ONLY_THE_LANGUAGE_AND_PURE_PACKAGES =
       pure(
-          "dev.starling.speaker.core..",
-          "dev.starling.speaker.core..",
+          Predicates.resideInAPackage("dev.starling.core..")
+              .and(Predicates.resideOutsideOfPackage("dev.starling.core.json")),
+          "dev.starling.core..",
           "dev.starling.frr.model",
           "dev.starling.election",
           "dev.starling.arpndp.wire",
@@ -237,8 +244,9 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_MODEL_OF_KUBERNETES_USES_ONLY_THE_LANGUAGE_AND_THE_ELECTION =
       pure(
-          "dev.starling.speaker.kube.model..",
-          "dev.starling.speaker.kube.model..",
+          "dev.starling.kube.model..",
+          "dev.starling.ipam.syntax",
+          "dev.starling.kube.model..",
           "dev.starling.election",
           "dev.starling.frr.model",
           "java.net",
@@ -247,33 +255,34 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_PLANNER_FOR_KUBERNETES_USES_ONLY_THE_LANGUAGE_AND_PURE_PACKAGES =
       pure(
-          "dev.starling.speaker.kube.plan..",
-          "dev.starling.speaker.kube.plan..",
+          "dev.starling.kube.plan..",
+          "dev.starling.ipam.syntax",
+          "dev.starling.kube.plan..",
           "java.math",
           "java.net",
           "java.util.regex",
-          "dev.starling.speaker.kube.model..",
-          "dev.starling.speaker.kube.writes..",
-          "dev.starling.speaker.core..",
+          "dev.starling.settings.config..",
+          "dev.starling.settings.plan",
+          "dev.starling.kube.assign.json",
+          "dev.starling.kube.model..",
+          "dev.starling.kube.writes..",
+          "dev.starling.core..",
           "dev.starling.frr.model",
           "dev.starling.election");
 
   @ArchTest
   static final ArchRule UNTYPED_JSON_USES_ONLY_THE_LANGUAGE_AND_JACKSON =
-      pure(
-          "dev.starling.speaker.json",
-          "dev.starling.speaker.json",
-          "tools.jackson.core..",
-          "java.io");
+      pure("dev.starling.core.json", "dev.starling.core.json", "tools.jackson.core..", "java.io");
 
   @ArchTest
   static final ArchRule THE_INPUTS_OF_KUBERNETES_USE_ONLY_THE_LANGUAGE_THE_MODEL_AND_JSON =
       pure(
-          "dev.starling.speaker.kube.inputs..",
-          "dev.starling.speaker.kube.inputs..",
-          "dev.starling.speaker.kube.model..",
+          "dev.starling.kube.inputs..",
+          "dev.starling.ipam.syntax",
+          "dev.starling.kube.inputs..",
+          "dev.starling.kube.model..",
           "dev.starling.election",
-          "dev.starling.speaker.json",
+          "dev.starling.core.json",
           "tools.jackson.core..",
           "java.io",
           "java.nio",
@@ -283,10 +292,11 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_WRITES_TO_KUBERNETES_USE_ONLY_THE_LANGUAGE_AND_THE_MODEL =
       pure(
-          "dev.starling.speaker.kube.writes..",
-          "dev.starling.speaker.kube.writes..",
-          "dev.starling.speaker.kube.model..",
-          "dev.starling.speaker.core.time",
+          "dev.starling.kube.writes..",
+          "dev.starling.ipam.syntax",
+          "dev.starling.kube.writes..",
+          "dev.starling.kube.model..",
+          "dev.starling.core.step.time",
           "dev.starling.arpndp.responder",
           "java.nio.charset",
           "java.security");
@@ -352,7 +362,7 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_KUBE_SEES_FABRIC8 =
       noClasses()
           .that()
-          .resideOutsideOfPackages("dev.starling.speaker.kube", "dev.starling.speaker.kube.client")
+          .resideOutsideOfPackages("dev.starling.kube", "dev.starling.kube.client")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.fabric8..", "tools.jackson.databind..");
@@ -408,7 +418,7 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_THE_COMMAND_LINE_SEES_PICOCLI =
       noClasses()
           .that()
-          .resideOutsideOfPackage("dev.starling.speaker.cli..")
+          .resideOutsideOfPackage("dev.starling.cli..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("picocli..");
@@ -425,10 +435,10 @@ final class ModuleRulesTest {
   static final ArchRule OWNERSHIP_DOES_NOT_KNOW_HOW_AN_IP_IS_ANNOUNCED =
       noClasses()
           .that()
-          .resideInAPackage("dev.starling.speaker.core.ownership")
+          .resideInAPackage("dev.starling.core.ownership")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("dev.starling.speaker.core.l2", ARP_NDP);
+          .resideInAnyPackage("dev.starling.arpndp..");
 
   @ArchTest
   static final ArchRule ONLY_THE_ENTRY_POINT_USES_THE_WIRING =
@@ -446,12 +456,12 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_THE_ENTRY_POINTS_USE_THE_COMMAND_LINE =
       noClasses()
           .that()
-          .resideOutsideOfPackages(TOOLS)
+          .resideOutsideOfPackage(TOOLS)
           .and()
           .haveNameNotMatching(".*\\.(Main|SpeakerRun)")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(TOOLS);
+          .resideInAPackage(TOOLS);
 
   @ArchTest
   static final ArchRule PLAN_SOURCES_DO_NOT_REACH_THE_LINK_THREAD =
@@ -479,9 +489,12 @@ final class ModuleRulesTest {
   private ModuleRulesTest() {}
 
   private static ArchRule pure(String of, String... allowed) {
+    return pure(Predicates.resideInAPackage(of), allowed);
+  }
+
+  private static ArchRule pure(DescribedPredicate<JavaClass> of, String... allowed) {
     return classes()
-        .that()
-        .resideInAPackage(of)
+        .that(of)
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(language(allowed));
@@ -505,7 +518,7 @@ final class ModuleRulesTest {
   private static final class PackageFamilies implements SliceAssignment {
     private static final Pattern PART =
         Pattern.compile(
-            "(?<=speaker\\.cli|speaker\\.config|speaker\\.core|membership\\.jgroups)\\..*");
+            "(?<=starling\\.cli|settings\\.config|starling\\.core|membership\\.jgroups)\\..*");
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {

@@ -1,13 +1,13 @@
 package dev.starling.speaker;
 
+import dev.starling.core.FlightRecord;
+import dev.starling.core.FlightRecord.Cause;
+import dev.starling.core.Note;
+import dev.starling.core.Silence;
+import dev.starling.core.SpeakerState;
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.absence.restart.Grace;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.FlightRecord.Cause;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.report.node.BalanceSamples;
 import java.util.List;
 import java.util.Map;

@@ -74,7 +74,7 @@ public interface Membership extends AutoCloseable {
   MembershipStatus status();
 
   /** Returns what is wrong between this speaker and its peers. One volatile read. */
-  default List<Problem> problems() {
+  default List<PeerProblem> problems() {
     return List.of();
   }
 

@@ -44,7 +44,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--product",
       paramLabel = "NAME",
       description =
-          "A file of bench/products, without its ending. Repeatable (default: those that need"
+          "A file of chaos-tests/bench/products, without its ending. Repeatable (default: those that need"
               + " only their nodes).")
   private List<String> names = new ArrayList<>();
 

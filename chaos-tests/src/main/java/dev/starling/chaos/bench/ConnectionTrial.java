@@ -12,7 +12,7 @@ enum ConnectionTrial {
   SILENCE("silence", "owner's port passes nothing for 0.5 s: TCP connections reset"),
   POWER_CUT("powerCut", "power cut: waiting clients that notice within 3 s");
 
-  /** The line that bench/starling.sh adds to a speaker's settings. */
+  /** The line that chaos-tests/bench/starling.sh adds to a speaker's settings. */
   static final String SETTING = "connections: {drain: 5m, reset: true}";
 
   private static final int CONNECTIONS = 50;

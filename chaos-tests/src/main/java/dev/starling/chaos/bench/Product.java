@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Something that moves a service IP between nodes, as its shell file has it.
  *
  * @param name the name of the file without its ending
- * @param script the file; {@code bench/README.md} tells what it answers to
+ * @param script the file; {@code chaos-tests/bench/README.md} tells what it answers to
  */
 public record Product(String name, Path script) {
   private static final String ENDING = ".sh";
@@ -45,9 +45,9 @@ public record Product(String name, Path script) {
         .toList();
   }
 
-  /** Every product in {@code bench/products}: Starling first, then by name. */
+  /** Every product in {@code chaos-tests/bench/products}: Starling first, then by name. */
   public static List<Product> all(Path home) {
-    Path folder = home.resolve("bench/products");
+    Path folder = home.resolve("chaos-tests/bench/products");
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .filter(file -> file.getFileName().toString().endsWith(ENDING))

@@ -1,13 +1,13 @@
 package dev.starling.chaos.history;
 
 import dev.starling.chaos.history.judge.Finding;
-import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.PairScript;
-import dev.starling.chaos.history.script.RandomHistory;
-import dev.starling.chaos.history.script.ScriptException;
-import dev.starling.chaos.history.script.ScriptFile;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.show.TextFile;
+import dev.starling.histories.script.History;
+import dev.starling.histories.script.PairScript;
+import dev.starling.histories.script.RandomHistory;
+import dev.starling.histories.script.ScriptException;
+import dev.starling.histories.script.ScriptFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

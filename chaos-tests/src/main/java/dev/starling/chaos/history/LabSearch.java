@@ -1,12 +1,12 @@
 package dev.starling.chaos.history;
 
-import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.RandomHistory;
-import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.netns.LabException;
-import dev.starling.chaos.search.Search;
-import dev.starling.chaos.search.Subject;
-import dev.starling.chaos.search.Violation;
+import dev.starling.histories.script.History;
+import dev.starling.histories.script.RandomHistory;
+import dev.starling.histories.script.Script;
+import dev.starling.histories.search.Search;
+import dev.starling.histories.search.Subject;
+import dev.starling.histories.search.Violation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

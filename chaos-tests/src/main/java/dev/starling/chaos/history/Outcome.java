@@ -1,8 +1,8 @@
 package dev.starling.chaos.history;
 
 import dev.starling.chaos.history.judge.Finding;
-import dev.starling.chaos.history.script.Expected;
-import dev.starling.chaos.history.script.History;
+import dev.starling.histories.script.Expected;
+import dev.starling.histories.script.History;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

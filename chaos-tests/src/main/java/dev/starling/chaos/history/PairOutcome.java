@@ -3,8 +3,8 @@ package dev.starling.chaos.history;
 import dev.starling.chaos.history.judge.Loss;
 import dev.starling.chaos.history.judge.PairJudge;
 import dev.starling.chaos.history.judge.PairJudge.Ruling;
-import dev.starling.chaos.history.script.PairScript;
-import dev.starling.chaos.history.script.Words;
+import dev.starling.histories.script.PairScript;
+import dev.starling.histories.script.Words;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ record PairOutcome(PairScript script, PairJudge judge, Instant zero, Optional<St
     judge.played().forEach(each -> events.add(Map.entry(each.from(), each.step().text())));
     addLosses(events, judge.off(), loss -> "off: " + loss.text());
     addLosses(events, judge.on(), loss -> "on, " + Words.of(judge.rule(loss)) + ": " + loss.text());
-    return "To keep it, store this script in histories/pairs:\n%sSeconds since %s:\n%s"
+    return "To keep it, store this script in chaos-tests/histories/pairs:\n%sSeconds since %s:\n%s"
         .formatted(
             script.text().indent(2),
             zero,

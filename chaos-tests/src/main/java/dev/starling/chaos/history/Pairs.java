@@ -2,14 +2,14 @@ package dev.starling.chaos.history;
 
 import dev.starling.chaos.history.judge.PairJudge;
 import dev.starling.chaos.history.judge.PairJudge.Played;
-import dev.starling.chaos.history.script.PairScript;
-import dev.starling.chaos.history.script.PairStep;
 import dev.starling.chaos.history.stage.PairStage;
 import dev.starling.chaos.history.stage.Stopwatch;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Remains;
+import dev.starling.histories.script.PairScript;
+import dev.starling.histories.script.PairStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

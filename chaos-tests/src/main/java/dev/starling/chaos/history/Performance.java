@@ -4,12 +4,12 @@ import dev.starling.chaos.history.judge.ExcuseTable;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.judge.Judge;
 import dev.starling.chaos.history.judge.Observations;
-import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.history.stage.Cluster;
 import dev.starling.chaos.history.stage.Stage;
 import dev.starling.chaos.history.stage.Stopwatch;
 import dev.starling.chaos.netns.LabException;
+import dev.starling.histories.script.History;
+import dev.starling.histories.script.Script;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ final class Performance {
   /** A round of a soak has no script, because it runs in another lab and has further faults. */
   private String script() {
     return cluster instanceof Stage
-        ? "To keep it, store this script in histories/scripts:\n"
+        ? "To keep it, store this script in chaos-tests/histories/scripts:\n"
             + Script.of(history).text().indent(2)
         : "";
   }

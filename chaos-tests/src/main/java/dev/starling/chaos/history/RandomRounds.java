@@ -1,10 +1,10 @@
 package dev.starling.chaos.history;
 
-import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Setup;
-import dev.starling.chaos.history.script.Step;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.histories.script.History;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Setup;
+import dev.starling.histories.script.Step;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

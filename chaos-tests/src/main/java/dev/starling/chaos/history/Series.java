@@ -1,13 +1,13 @@
 package dev.starling.chaos.history;
 
 import dev.starling.chaos.history.judge.ExcuseTable;
-import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.Setup.Option;
 import dev.starling.chaos.history.stage.HostSettings;
 import dev.starling.chaos.history.stage.Stage;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Remains;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.histories.script.History;
+import dev.starling.histories.script.Setup.Option;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.Speaker;
-import dev.starling.speaker.core.reset.Replication;
+import dev.starling.core.connections.reset.Replication;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

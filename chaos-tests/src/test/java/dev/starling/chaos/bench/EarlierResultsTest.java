@@ -70,7 +70,9 @@ class EarlierResultsTest {
             "fails back: TCP connections reset † | 0 of 100 | not measured |",
             "0.5 s: TCP connections reset † | 3 of 50 | not measured |",
             ConnectionTrial.SETTING);
-    assertThat(Path.of("../bench/starling.sh")).content().contains(ConnectionTrial.SETTING);
+    assertThat(Path.of("../chaos-tests/bench/starling.sh"))
+        .content()
+        .contains(ConnectionTrial.SETTING);
   }
 
   @Test

@@ -2,7 +2,7 @@ package dev.starling.chaos.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.config.Settings;
+import dev.starling.settings.config.Settings;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

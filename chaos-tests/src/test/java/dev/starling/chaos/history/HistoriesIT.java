@@ -3,8 +3,8 @@ package dev.starling.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.ScriptFile;
+import dev.starling.histories.script.History;
+import dev.starling.histories.script.ScriptFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -3,9 +3,9 @@ package dev.starling.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.history.judge.Finding;
-import dev.starling.chaos.history.script.Expected;
-import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.PairScript;
+import dev.starling.histories.script.Expected;
+import dev.starling.histories.script.History;
+import dev.starling.histories.script.PairScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.starling.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.history.script.PairScript;
-import dev.starling.chaos.history.script.ScriptFile;
+import dev.starling.histories.script.PairScript;
+import dev.starling.histories.script.ScriptFile;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

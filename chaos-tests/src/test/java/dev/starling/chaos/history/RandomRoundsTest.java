@@ -3,10 +3,10 @@ package dev.starling.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.history.judge.Episode;
-import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Step;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.histories.script.History;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Step;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -6,20 +6,20 @@ import static org.awaitility.Awaitility.await;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.core.Event;
+import dev.starling.core.announce.address.AddressMode;
+import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.core.connections.requests.Hop;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.ownership.HashOrders;
+import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Footprint;
 import dev.starling.speaker.connections.kernel.KernelWorker;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.address.AddressMode;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
-import dev.starling.speaker.core.kernel.ConnectionRule;
-import dev.starling.speaker.core.kernel.Hop;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.kernel.KernelRequest;
-import dev.starling.speaker.core.link.LinkPolicy;
-import dev.starling.speaker.core.ownership.HashOrders;
-import dev.starling.speaker.core.placement.PlacementRules;
-import dev.starling.speaker.core.probe.ProbePlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +69,7 @@ final class KernelHost {
     var rule = new ConnectionRule("web", LIMIT, true, true);
     var plan =
         new Event.PlanChanged(
-            new dev.starling.speaker.core.Plan(new TreeSet<>(Set.of(node)), List.of()),
+            new dev.starling.core.Plan(new TreeSet<>(Set.of(node)), List.of()),
             new LinkPolicy(
                 node,
                 address(false).address(),

@@ -7,11 +7,11 @@ import static dev.starling.chaos.links.KernelHost.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.netns.Command;
+import dev.starling.core.announce.address.AddressMode;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.speaker.core.address.AddressMode;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.kernel.KernelRequest;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.FlightRecord;
+import dev.starling.core.SpeakerState;
 import dev.starling.ipam.model.Finding;
+import dev.starling.kube.model.WithheldReason;
 import dev.starling.membership.DropReason;
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.serve.metrics.Metric;
 import dev.starling.speaker.serve.metrics.Metrics;
 import java.io.IOException;

@@ -2,14 +2,14 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.kube.model.FaultReason;
-import dev.starling.speaker.kube.model.NodeExclusion;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.model.Rules;
-import dev.starling.speaker.kube.model.WithheldReason;
-import dev.starling.speaker.kube.writes.ServiceEvent;
-import dev.starling.speaker.kube.writes.WriteKind;
-import dev.starling.speaker.kube.writes.WriteNote;
+import dev.starling.ipam.syntax.FaultReason;
+import dev.starling.kube.model.NodeExclusion;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.WithheldReason;
+import dev.starling.kube.writes.ServiceEvent;
+import dev.starling.kube.writes.WriteKind;
+import dev.starling.kube.writes.WriteNote;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

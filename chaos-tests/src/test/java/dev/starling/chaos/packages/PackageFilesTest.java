@@ -2,10 +2,10 @@ package dev.starling.chaos.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.Setting;
-import dev.starling.speaker.config.Settings;
-import dev.starling.speaker.config.Surroundings;
+import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.Setting;
+import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

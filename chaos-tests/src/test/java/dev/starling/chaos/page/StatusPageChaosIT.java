@@ -16,10 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the status page in Chromium. The assertions are in {@code status-page/test}. */
+/** Runs the status page in Chromium. The assertions are in {@code l2-speaker/status-page/test}. */
 @Tag("status")
 class StatusPageChaosIT {
-  private static final String RUN = Needs.home().resolve("status-page/run").toString();
+  private static final String RUN = Needs.home().resolve("l2-speaker/status-page/run").toString();
   private static final String MARKUP = "'<img src=x onerror=alert(1)>'";
   private static final String MARKUP_IP = Plan.ipv4Of(100);
 

@@ -2,7 +2,6 @@ package dev.starling.frr.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.seeds.Seeded;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.model.BfdProfile;
@@ -14,6 +13,7 @@ import dev.starling.frr.model.RemoteAs;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.model.Timers;
+import dev.starling.histories.seeds.Seeded;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

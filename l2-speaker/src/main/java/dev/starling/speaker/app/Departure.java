@@ -3,11 +3,11 @@ package dev.starling.speaker.app;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.starling.arpndp.link.Netlink;
+import dev.starling.core.step.time.Delays;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Footprint;
-import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.connections.kernel.KernelWorker;
-import dev.starling.speaker.core.time.Delays;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Set;

@@ -1,8 +1,9 @@
 package dev.starling.speaker.app;
 
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.membership.Membership;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.host.ProgramAudit;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.host.ProgramAudit;
 import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.report.assignment.AssignmentProblems;
 import dev.starling.speaker.report.assignment.UnadvertisedServices;
@@ -34,7 +35,9 @@ final class ProblemWiring {
   static ProblemSource ofPeers(InetAddress bind, Membership membership, Loop loop) {
     return new ProblemSource(
         new GraceFilter(
-            new BindLinkProblems(bind, membership::problems), () -> loop.diagnosis().graces()),
+            new BindLinkProblems(
+                bind, () -> membership.problems().stream().map(ProblemCode::of).toList()),
+            () -> loop.diagnosis().graces()),
         () -> membership.problems().isEmpty());
   }
 

@@ -1,8 +1,8 @@
 package dev.starling.speaker.app;
 
-import dev.starling.speaker.cli.LogFormat;
-import dev.starling.speaker.cli.SpeakerOptions;
-import dev.starling.speaker.cli.SpeakerProcess;
+import dev.starling.cli.LogFormat;
+import dev.starling.cli.SpeakerOptions;
+import dev.starling.cli.SpeakerProcess;
 import dev.starling.speaker.jvm.WarmUps;
 import dev.starling.speaker.serve.log.Logging;
 

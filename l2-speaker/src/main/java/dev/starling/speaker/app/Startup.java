@@ -1,10 +1,10 @@
 package dev.starling.speaker.app;
 
 import dev.starling.arpndp.link.Interfaces;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.host.DefaultAddresses;
+import dev.starling.settings.host.SettingsFiles;
 import dev.starling.speaker.apps.hooks.OwedReleases;
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.host.DefaultAddresses;
-import dev.starling.speaker.host.SettingsFiles;
 import dev.starling.speaker.serve.control.Control;
 import dev.starling.speaker.serve.log.Logging;
 import dev.starling.speaker.source.file.FileSource;

@@ -1,14 +1,14 @@
 package dev.starling.speaker.loop;
 
 import dev.starling.arpndp.responder.Announcements;
+import dev.starling.core.Effect;
+import dev.starling.core.Owners;
+import dev.starling.core.PeerMessage;
+import dev.starling.core.absence.restart.RestartState;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.health.serviceprobe.ProbeRound;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
-import dev.starling.speaker.core.Effect;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.PeerMessage;
-import dev.starling.speaker.core.kernel.KernelRequest;
-import dev.starling.speaker.core.probe.ProbeRound;
-import dev.starling.speaker.core.restart.RestartState;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.core.Event;
 import dev.starling.membership.Stall;
-import dev.starling.speaker.core.Event;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;

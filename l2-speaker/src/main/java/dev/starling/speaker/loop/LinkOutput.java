@@ -1,8 +1,8 @@
 package dev.starling.speaker.loop;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
+import dev.starling.core.Effect;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.Effect;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,15 +1,15 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.core.Event;
+import dev.starling.core.Speaker;
+import dev.starling.core.SpeakerState;
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.health.Mandate;
+import dev.starling.core.pipeline.explain.Diagnosis;
+import dev.starling.core.pipeline.explain.ElectionSnapshot;
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Speaker;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.explain.Diagnosis;
-import dev.starling.speaker.core.explain.ElectionSnapshot;
-import dev.starling.speaker.core.health.Mandate;
-import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

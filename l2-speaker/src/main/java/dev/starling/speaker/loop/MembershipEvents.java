@@ -1,11 +1,11 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.core.Event;
+import dev.starling.core.PeerMessage;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Stall;
 import dev.starling.membership.View;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.PeerMessage;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.loop;
 
-import dev.starling.speaker.core.Note;
+import dev.starling.core.Note;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;

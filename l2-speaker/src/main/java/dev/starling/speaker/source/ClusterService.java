@@ -1,10 +1,10 @@
 package dev.starling.speaker.source;
 
-import dev.starling.speaker.kube.model.NodeExclusion;
-import dev.starling.speaker.kube.model.Snapshot;
-import dev.starling.speaker.kube.model.Verdict;
-import dev.starling.speaker.kube.plan.Planned;
-import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.kube.model.NodeExclusion;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.Verdict;
+import dev.starling.kube.plan.Planned;
+import dev.starling.kube.plan.Unplanned;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,16 +1,16 @@
 package dev.starling.speaker.source;
 
+import dev.starling.core.health.PrivateText;
+import dev.starling.kube.writes.KeyRotation;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.KeyText;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.kube.writes.KeyRotation;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.loop.GuardedExecutor;
 import dev.starling.speaker.source.file.FileSource;
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.status.node.NodeStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.source;
 
+import dev.starling.core.Event;
+import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.membership.Peer;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.bgp.plan.Peering;
-import dev.starling.speaker.plan.FilePlan;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.plan.FilePlan;
 import java.util.List;
 
 /** Takes the peers and the services from the settings file. */

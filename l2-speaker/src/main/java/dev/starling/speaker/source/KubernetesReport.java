@@ -1,11 +1,11 @@
 package dev.starling.speaker.source;
 
-import dev.starling.speaker.core.explain.MappedList;
-import dev.starling.speaker.kube.KindStatus;
-import dev.starling.speaker.kube.KubeStatus;
-import dev.starling.speaker.kube.plan.Unplanned;
-import dev.starling.speaker.kube.writes.WriterStatus;
-import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.core.pipeline.explain.MappedList;
+import dev.starling.kube.KindStatus;
+import dev.starling.kube.KubeStatus;
+import dev.starling.kube.plan.Unplanned;
+import dev.starling.kube.writes.WriterStatus;
+import dev.starling.status.node.KubernetesStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -1,18 +1,18 @@
 package dev.starling.speaker.source;
 
+import dev.starling.core.Event;
+import dev.starling.core.Note;
+import dev.starling.core.Owners;
+import dev.starling.core.announce.l2.ReservedAddresses;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.membership.Peer;
-import dev.starling.membership.Problem;
 import dev.starling.membership.View;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.source.deadnode.DeadNodes;
 import dev.starling.speaker.source.deadnode.DeadPods;
-import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.status.node.KubernetesStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;

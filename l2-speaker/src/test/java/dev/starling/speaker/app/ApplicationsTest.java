@@ -3,10 +3,10 @@ package dev.starling.speaker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.starling.speaker.Configs;
+import dev.starling.settings.Configs;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.ReportedStates;
-import dev.starling.speaker.config.SpeakerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

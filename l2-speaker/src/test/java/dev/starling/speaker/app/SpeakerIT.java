@@ -3,8 +3,8 @@ package dev.starling.speaker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.settings.config.Surroundings;
 import dev.starling.speaker.apps.hooks.OwedReleases;
-import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.source.file.FileSource;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package dev.starling.speaker.compat;
 
 import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.node.NodeSamples;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

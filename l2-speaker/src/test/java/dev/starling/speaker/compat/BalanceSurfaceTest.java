@@ -1,10 +1,10 @@
 package dev.starling.speaker.compat;
 
 import dev.starling.speaker.report.node.BalanceSamples;
-import dev.starling.speaker.status.cluster.LargeCluster;
-import dev.starling.speaker.status.json.Json;
-import dev.starling.speaker.status.node.BalancedIp;
-import dev.starling.speaker.status.node.Division;
+import dev.starling.status.cluster.LargeCluster;
+import dev.starling.status.json.Json;
+import dev.starling.status.node.BalancedIp;
+import dev.starling.status.node.Division;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.starling.speaker.compat;
 
+import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState;
@@ -7,10 +8,9 @@ import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.BgpEvents;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
-import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.serve.log.JsonValues;
 import dev.starling.speaker.serve.log.NoteLine;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.starling.speaker.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.cli.Console;
-import dev.starling.speaker.cli.Starling;
-import dev.starling.speaker.cli.client.SpeakerClient;
-import dev.starling.speaker.cli.drain.DrainProcedure;
-import dev.starling.speaker.cli.drain.DrainRequest;
+import dev.starling.cli.Console;
+import dev.starling.cli.Starling;
+import dev.starling.cli.client.SpeakerClient;
+import dev.starling.cli.drain.DrainProcedure;
+import dev.starling.cli.drain.DrainRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,10 +2,10 @@ package dev.starling.speaker.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.cli.Console;
+import dev.starling.cli.SpeakerOptions;
+import dev.starling.cli.Starling;
 import dev.starling.membership.KeyFile;
-import dev.starling.speaker.cli.Console;
-import dev.starling.speaker.cli.SpeakerOptions;
-import dev.starling.speaker.cli.Starling;
 import dev.starling.speaker.report.why.WhySamples;
 import java.io.IOException;
 import java.io.PrintWriter;

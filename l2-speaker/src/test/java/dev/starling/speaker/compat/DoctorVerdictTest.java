@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever the doctor can find that breaks clients has a cause in the verdict. */
 class DoctorVerdictTest {
   private static final String TABLE = "doctor-verdict.txt";
-  private static final String TOPIC = "dev/starling/speaker/doctor/Topic";
+  private static final String TOPIC = "dev/starling/cli/doctor/rules/Topic";
   private static final String TOOLS = "dev/starling/speaker/(cli|doctor)/.*";
 
   /** A place in the doctor's code, and its causes or the reason why it has none. */

@@ -1,14 +1,14 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.health.PrivateText;
+import dev.starling.core.FlightRecord;
+import dev.starling.core.Note;
+import dev.starling.core.Silence;
+import dev.starling.core.SpeakerState;
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.health.PrivateText;
 import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.status.node.NodeStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

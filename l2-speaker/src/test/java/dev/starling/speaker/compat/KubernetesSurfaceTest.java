@@ -1,15 +1,15 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.writer.ApiReply;
-import dev.starling.speaker.kube.writer.ApiRequest;
-import dev.starling.speaker.kube.writer.WriteExchange;
-import dev.starling.speaker.kube.writer.WriterPlace;
-import dev.starling.speaker.kube.writes.OwnerPod;
-import dev.starling.speaker.kube.writes.Protocol;
-import dev.starling.speaker.kube.writes.ServiceEvent;
-import dev.starling.speaker.kube.writes.StatusContent;
-import dev.starling.speaker.kube.writes.Write;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.writer.ApiReply;
+import dev.starling.kube.writer.ApiRequest;
+import dev.starling.kube.writer.WriteExchange;
+import dev.starling.kube.writer.WriterPlace;
+import dev.starling.kube.writes.OwnerPod;
+import dev.starling.kube.writes.Protocol;
+import dev.starling.kube.writes.ServiceEvent;
+import dev.starling.kube.writes.StatusContent;
+import dev.starling.kube.writes.Write;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.writes.WriteKind;
-import dev.starling.speaker.kube.writes.WriteNote;
+import dev.starling.core.Note;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.writes.WriteKind;
+import dev.starling.kube.writes.WriteNote;
 import dev.starling.speaker.serve.log.JsonValues;
 import dev.starling.speaker.serve.log.NoteLine;
 import dev.starling.speaker.serve.log.NoteLog;

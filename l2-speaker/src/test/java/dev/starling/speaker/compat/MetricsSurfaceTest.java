@@ -1,19 +1,19 @@
 package dev.starling.speaker.compat;
 
+import dev.starling.core.Event;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.ViewId;
-import dev.starling.speaker.core.Event;
 import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.serve.metrics.EdgeCounters;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
-import dev.starling.speaker.status.json.Json;
-import dev.starling.speaker.status.node.GroupStatus;
-import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.status.json.Json;
+import dev.starling.status.node.GroupStatus;
+import dev.starling.status.node.KubernetesStatus;
 import java.io.IOException;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.status.cluster.LargeCluster;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.cluster.LargeCluster;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

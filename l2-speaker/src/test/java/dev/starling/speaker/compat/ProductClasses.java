@@ -1,6 +1,6 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.membership.ProblemCode;
+import dev.starling.core.step.problems.ProblemCode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.classfile.Attributes;

@@ -2,10 +2,10 @@ package dev.starling.speaker.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.Setting;
-import dev.starling.speaker.config.Settings;
-import dev.starling.speaker.config.Surroundings;
+import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.Setting;
+import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.Surroundings;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

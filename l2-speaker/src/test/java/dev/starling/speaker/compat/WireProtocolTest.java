@@ -3,13 +3,13 @@ package dev.starling.speaker.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Description;
+import dev.starling.core.PeerMessage;
+import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
-import dev.starling.speaker.core.Description;
-import dev.starling.speaker.core.PeerMessage;
-import dev.starling.speaker.core.wire.FieldCodec;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -2,9 +2,9 @@ package dev.starling.speaker.jvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.core.FlightRecord;
+import dev.starling.core.SpeakerState;
+import dev.starling.core.SpeakerStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,19 +2,19 @@ package dev.starling.speaker.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Event;
+import dev.starling.core.Plan;
+import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.ownership.HashOrders;
+import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
-import dev.starling.speaker.Configs;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Plan;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
-import dev.starling.speaker.core.ownership.HashOrders;
-import dev.starling.speaker.core.placement.PlacementRules;
-import dev.starling.speaker.core.placement.Preference;
-import dev.starling.speaker.core.probe.ProbePlan;
+import dev.starling.settings.Configs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

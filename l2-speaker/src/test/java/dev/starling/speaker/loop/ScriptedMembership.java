@@ -1,12 +1,12 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.core.PeerMessage;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Peer;
 import dev.starling.membership.View;
-import dev.starling.speaker.core.PeerMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

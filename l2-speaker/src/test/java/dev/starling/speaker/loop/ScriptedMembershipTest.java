@@ -3,11 +3,11 @@ package dev.starling.speaker.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.core.Event;
+import dev.starling.core.PeerMessage;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.PeerMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

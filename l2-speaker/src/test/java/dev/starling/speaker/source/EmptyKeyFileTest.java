@@ -9,7 +9,7 @@ import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.KeyText;
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.config.Surroundings;
+import dev.starling.settings.config.Surroundings;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.ScriptedMembership;

@@ -2,12 +2,12 @@ package dev.starling.speaker.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Event;
+import dev.starling.core.ServicePlan;
 import dev.starling.election.Eligibility;
 import dev.starling.membership.Peer;
-import dev.starling.speaker.Configs;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.plan.FilePlan;
+import dev.starling.settings.Configs;
+import dev.starling.settings.plan.FilePlan;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.starling.membership.diagnose;
 
 import dev.starling.membership.Peer;
-import dev.starling.membership.Problem;
+import dev.starling.membership.PeerProblem;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +79,7 @@ public final class Diagnoser {
    * @param notices the peers that get {@link #notice}
    */
   public record Round(
-      List<Problem> problems,
+      List<PeerProblem> problems,
       Map<InetSocketAddress, Inquiry> inquiries,
       List<InetSocketAddress> notices) {}
 
@@ -104,7 +104,7 @@ public final class Diagnoser {
    */
   public Round round(List<PeerFacts> peers, List<Peer> members, long nowNanos) {
     PeerCase.Context context = context(peers, nowNanos);
-    List<Problem> found = new ArrayList<>(duplicates(members));
+    List<PeerProblem> found = new ArrayList<>(duplicates(members));
     Map<InetSocketAddress, PeerCase> troubled = new LinkedHashMap<>();
     Set<InetSocketAddress> tracked = new HashSet<>();
     for (PeerFacts facts : peers) {
@@ -174,7 +174,7 @@ public final class Diagnoser {
     return new PeerCase.Context(self, notice, messages, byName, nowNanos - windowNanos);
   }
 
-  private List<Problem> duplicates(List<Peer> members) {
+  private List<PeerProblem> duplicates(List<Peer> members) {
     Map<String, List<Peer>> byName = new LinkedHashMap<>();
     members.forEach(each -> byName.computeIfAbsent(each.node(), _ -> new ArrayList<>()).add(each));
     // A name is a duplicate only at two addresses: a restarted speaker may briefly appear twice.
@@ -184,15 +184,15 @@ public final class Diagnoser {
         .toList();
   }
 
-  private List<Problem> lasting(List<Problem> found, long windowNanos, long nowNanos) {
+  private List<PeerProblem> lasting(List<PeerProblem> found, long windowNanos, long nowNanos) {
     Map<List<String>, Long> next = new HashMap<>();
-    List<Problem> lasting = new ArrayList<>();
-    for (Problem problem : found) {
-      List<String> key = List.of(problem.cause(), problem.peer());
+    List<PeerProblem> lasting = new ArrayList<>();
+    for (PeerProblem problem : found) {
+      List<String> key = List.of(problem.cause().name(), problem.peer());
       long sinceNanos = causeSinceNanos.getOrDefault(key, nowNanos);
       next.put(key, sinceNanos);
       long delayNanos =
-          switch (problem.code()) {
+          switch (problem.cause()) {
             case PEER_NOT_JOINED -> NOT_JOINED_DELAY_NANOS;
             case UNEXPECTED_SENDER -> FOREIGN_HOST_DELAY_NANOS;
             default -> REPORT_DELAY_NANOS;
@@ -208,7 +208,7 @@ public final class Diagnoser {
   }
 
   private Round inquire(
-      List<Problem> problems, Map<InetSocketAddress, PeerCase> troubled, long nowNanos) {
+      List<PeerProblem> problems, Map<InetSocketAddress, PeerCase> troubled, long nowNanos) {
     Map<InetSocketAddress, Long> next = new HashMap<>();
     List<Map.Entry<InetSocketAddress, PeerCase>> due = new ArrayList<>();
     for (Map.Entry<InetSocketAddress, PeerCase> peer : troubled.entrySet()) {

@@ -1,8 +1,8 @@
 package dev.starling.membership.diagnose;
 
 import dev.starling.membership.Peer;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
+import dev.starling.membership.PeerProblem;
+import dev.starling.membership.PeerProblem.Cause;
 import dev.starling.membership.seal.Opener;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -26,37 +26,37 @@ final class Messages {
     this.cluster = cluster;
   }
 
-  Problem otherKey(Peer peer) {
-    return ProblemCode.KEY_MISMATCH.about(
+  PeerProblem otherKey(Peer peer) {
+    return Cause.KEY_MISMATCH.about(
         peer.node(),
         named(peer) + " uses a key that this speaker does not have." + HINT,
         SAME_KEY + "; `starling status` shows the key ids of each.");
   }
 
-  Problem otherKeyOrCluster(Peer peer) {
-    return ProblemCode.KEY_MISMATCH.about(
+  PeerProblem otherKeyOrCluster(Peer peer) {
+    return Cause.KEY_MISMATCH.about(
         peer.node(),
         named(peer) + " uses another key or another cluster name." + HINT,
         SAME_KEY + ", and " + SAME_CLUSTER + ".");
   }
 
-  Problem otherCluster(Peer peer) {
-    return ProblemCode.CLUSTER_MISMATCH.about(
+  PeerProblem otherCluster(Peer peer) {
+    return Cause.CLUSTER_MISMATCH.about(
         peer.node(),
         "%s uses another cluster name than \"%s\".%s".formatted(named(peer), cluster, HINT),
         "Set the same `cluster` on both hosts, and restart the speaker that you changed.");
   }
 
-  Problem clockRefused(Peer peer, int aheadSeconds) {
+  PeerProblem clockRefused(Peer peer, int aheadSeconds) {
     return clock(peer, aheadSeconds, "its datagrams are refused." + HINT);
   }
 
-  Problem clockDrifted(Peer peer, int aheadSeconds) {
+  PeerProblem clockDrifted(Peer peer, int aheadSeconds) {
     return clock(peer, aheadSeconds, "the two speakers will not find each other after a restart.");
   }
 
-  private static Problem clock(Peer peer, int aheadSeconds, String consequence) {
-    return ProblemCode.CLOCK_OFFSET.about(
+  private static PeerProblem clock(Peer peer, int aheadSeconds, String consequence) {
+    return Cause.CLOCK_OFFSET.about(
         peer.node(),
         "The clock of %s is %s %s this host's; the limit is %s s, so %s"
             .formatted(
@@ -68,31 +68,31 @@ final class Messages {
         SET_CLOCKS);
   }
 
-  Problem badTag(Peer peer) {
-    return ProblemCode.DATAGRAMS_ALTERED.about(
+  PeerProblem badTag(Peer peer) {
+    return Cause.DATAGRAMS_ALTERED.about(
         peer.node(),
         "Datagrams from " + named(peer) + " have the right key id but fail authentication." + HINT,
         "Remove any address translation (NAT) between the two hosts.");
   }
 
-  Problem otherProtocol(Peer peer) {
-    return ProblemCode.OTHER_PROTOCOL.about(
+  PeerProblem otherProtocol(Peer peer) {
+    return Cause.OTHER_PROTOCOL.about(
         peer.node(),
         named(peer) + " sends datagrams of another protocol, or another version of it." + HINT,
         "Check which program has UDP port %s there (`ss -ulpn`); MetalLB's speaker uses 7946 too."
             .formatted(peer.address().getPort()));
   }
 
-  Problem outboundBlocked(Peer peer) {
-    return ProblemCode.UDP_BLOCKED_OUTBOUND.about(
+  PeerProblem outboundBlocked(Peer peer) {
+    return Cause.UDP_BLOCKED_OUTBOUND.about(
         peer.node(),
         "UDP from this host to %s is blocked: %s is heard here, and reports that it hears nothing."
             .formatted(named(peer), peer.node()),
         allow(self, peer, "of " + peer.node()));
   }
 
-  Problem inboundBlocked(Peer peer) {
-    return ProblemCode.UDP_BLOCKED_INBOUND.about(
+  PeerProblem inboundBlocked(Peer peer) {
+    return Cause.UDP_BLOCKED_INBOUND.about(
         peer.node(),
         "UDP from %s to this host is blocked: %s hears this speaker, but nothing arrives on port %s."
             .formatted(named(peer), peer.node(), self.address().getPort()),
@@ -104,8 +104,8 @@ final class Messages {
         .formatted(ip(from), ip(to), to.address().getPort(), whose);
   }
 
-  Problem silent(Peer peer) {
-    return ProblemCode.PEER_SILENT.about(
+  PeerProblem silent(Peer peer) {
+    return Cause.PEER_SILENT.about(
         peer.node(),
         "Nothing arrives from %s: its host or speaker is off or starved of CPU time, or UDP is"
                 .formatted(named(peer))
@@ -115,24 +115,24 @@ final class Messages {
             + " that its `peers` has this host; its own status may say more.");
   }
 
-  Problem notJoined(Peer peer) {
-    return ProblemCode.PEER_NOT_JOINED.about(
+  PeerProblem notJoined(Peer peer) {
+    return Cause.PEER_NOT_JOINED.about(
         peer.node(),
         named(peer) + " is heard, but is not in this speaker's group.",
         "Read `starling status` on %s and on the first member of this group."
             .formatted(peer.node()));
   }
 
-  Problem peerNameDiffers(Peer peer, String given) {
+  PeerProblem peerNameDiffers(Peer peer, String given) {
     return peerName(peer, "calls itself \"" + given + "\"");
   }
 
-  Problem peerNameUnknown(Peer peer) {
+  PeerProblem peerNameUnknown(Peer peer) {
     return peerName(peer, "uses another name");
   }
 
-  private static Problem peerName(Peer peer, String claim) {
-    return ProblemCode.NODE_NAME_MISMATCH.about(
+  private static PeerProblem peerName(Peer peer, String claim) {
+    return Cause.NODE_NAME_MISMATCH.about(
         peer.node(),
         "The speaker at %s %s, but this host lists it as \"%s\" and refuses it."
             .formatted(ip(peer), claim, peer.node()),
@@ -140,8 +140,8 @@ final class Messages {
             .formatted(peer.node()));
   }
 
-  Problem ownNameDiffers(Peer peer, String listed) {
-    return ProblemCode.NODE_NAME_MISMATCH.about(
+  PeerProblem ownNameDiffers(Peer peer, String listed) {
+    return Cause.NODE_NAME_MISMATCH.about(
         peer.node(),
         "This speaker calls itself \"%s\", but %s lists it as \"%s\" and refuses it."
             .formatted(self.node(), named(peer), listed),
@@ -149,33 +149,33 @@ final class Messages {
             .formatted(listed, peer.node()));
   }
 
-  Problem peerNameTaken(Peer peer, Peer owner) {
+  PeerProblem peerNameTaken(Peer peer, Peer owner) {
     if (owner.equals(self)) {
-      return ProblemCode.DUPLICATE_NODE_NAME.about(
+      return Cause.DUPLICATE_NODE_NAME.about(
           peer.node(),
           "The name \"%s\" is used twice: by this host, and by the speaker at %s."
               .formatted(self.node(), ip(peer)),
           "Give each host its own `node` and restart it; this host lists %s as \"%s\"."
               .formatted(ip(peer), peer.node()));
     }
-    return ProblemCode.DUPLICATE_NODE_NAME.about(
+    return Cause.DUPLICATE_NODE_NAME.about(
         peer.node(),
         "The name \"%s\" is used twice: it belongs to %s, and the speaker at %s uses it too."
             .formatted(owner.node(), ip(owner), ip(peer)),
         "Set `node: %s` on %s and restart its speaker.".formatted(peer.node(), ip(peer)));
   }
 
-  Problem ownNameTaken(Peer peer, String listed) {
-    return ProblemCode.DUPLICATE_NODE_NAME.about(
+  PeerProblem ownNameTaken(Peer peer, String listed) {
+    return Cause.DUPLICATE_NODE_NAME.about(
         peer.node(),
         "The name \"%s\" is used twice: %s knows another host by it, and lists this one as \"%s\"."
             .formatted(self.node(), named(peer), listed),
         "Set `node: %s` here and restart the speaker.".formatted(listed));
   }
 
-  Problem nameTwiceInView(List<Peer> members) {
+  PeerProblem nameTwiceInView(List<Peer> members) {
     String name = members.getFirst().node();
-    return ProblemCode.DUPLICATE_NODE_NAME.about(
+    return Cause.DUPLICATE_NODE_NAME.about(
         name,
         "The name \"%s\" is used twice: by the members at %s. Only the last to join owns IPs."
             .formatted(
@@ -183,9 +183,9 @@ final class Messages {
         "Give each host its own `node`, and restart the speaker that you changed.");
   }
 
-  Problem foreignHost(InetAddress source) {
+  PeerProblem foreignHost(InetAddress source) {
     String address = source.getHostAddress();
-    return ProblemCode.UNEXPECTED_SENDER.about(
+    return Cause.UNEXPECTED_SENDER.about(
         address,
         "A speaker at " + address + " sends to this host, but is not among its peers." + HINT,
         "Add it to `peers` here under a name of its own, or remove this host from its `peers`.");

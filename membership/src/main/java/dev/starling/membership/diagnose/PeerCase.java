@@ -2,7 +2,7 @@ package dev.starling.membership.diagnose;
 
 import dev.starling.membership.DropReason;
 import dev.starling.membership.Peer;
-import dev.starling.membership.Problem;
+import dev.starling.membership.PeerProblem;
 import dev.starling.membership.seal.Opener;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +40,7 @@ final class PeerCase {
     sinceNanos = context.sinceNanos();
   }
 
-  Optional<Problem> problem() {
+  Optional<PeerProblem> problem() {
     return nameProblem()
         .or(this::refusalProblem)
         .or(this::pathProblem)
@@ -65,7 +65,7 @@ final class PeerCase {
         false, isSilent(), nameTaken, self.address().getPort(), self.node(), peer.node());
   }
 
-  private Optional<Problem> nameProblem() {
+  private Optional<PeerProblem> nameProblem() {
     Messages messages = context.messages();
     Inquiry received = inquiry().orElse(null);
     if (received == null) {
@@ -96,7 +96,7 @@ final class PeerCase {
    * Explains why the peer's datagrams are refused. Empty if others are accepted, because a peer
    * with several keys may send a copy under each.
    */
-  private Optional<Problem> refusalProblem() {
+  private Optional<PeerProblem> refusalProblem() {
     Messages messages = context.messages();
     if (isAuthenticated()) {
       return Optional.empty();
@@ -108,7 +108,7 @@ final class PeerCase {
         .or(() -> refused(DropReason.BAD_VERSION).map(_ -> messages.otherProtocol(peer)));
   }
 
-  private Problem keyOrCluster() {
+  private PeerProblem keyOrCluster() {
     Messages messages = context.messages();
     return Seen.since(evidence.notice, sinceNanos)
         .map(
@@ -119,7 +119,7 @@ final class PeerCase {
         .orElseGet(() -> messages.otherKeyOrCluster(peer));
   }
 
-  private Optional<Problem> pathProblem() {
+  private Optional<PeerProblem> pathProblem() {
     Messages messages = context.messages();
     // The peer hears nothing although we reply to each of its requests, so our replies are blocked.
     if (Seen.since(evidence.request, sinceNanos).filter(Inquiry::silent).isPresent()) {
@@ -138,13 +138,13 @@ final class PeerCase {
    * Reports a peer whose clock is too far off. It may still be a member, because the time is
    * checked only in the first datagram of a process.
    */
-  private Optional<Problem> clockProblem() {
+  private Optional<PeerProblem> clockProblem() {
     return Seen.since(facts.heard(), sinceNanos)
         .filter(ahead -> Math.abs((long) ahead) > Opener.CLOCK_TOLERANCE_SECONDS)
         .map(ahead -> context.messages().clockDrifted(peer, evidence.steady(ahead)));
   }
 
-  private Optional<Problem> joinProblem() {
+  private Optional<PeerProblem> joinProblem() {
     return facts.role() == PeerFacts.Role.ABSENT && isHeard()
         ? Optional.of(context.messages().notJoined(peer))
         : Optional.empty();

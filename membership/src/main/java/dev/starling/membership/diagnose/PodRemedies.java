@@ -1,6 +1,6 @@
 package dev.starling.membership.diagnose;
 
-import dev.starling.membership.Problem;
+import dev.starling.membership.PeerProblem;
 
 /** The remedies on Kubernetes, where Pods give the peers and their names, and a Secret the key. */
 public final class PodRemedies {
@@ -10,9 +10,9 @@ public final class PodRemedies {
   private PodRemedies() {}
 
   /** Replaces a remedy that only a host with its own settings file can follow. */
-  public static Problem apply(Problem problem, int port) {
+  public static PeerProblem apply(PeerProblem problem, int port) {
     String remedy =
-        switch (problem.code()) {
+        switch (problem.cause()) {
           case PEER_SILENT ->
               "Check the Node and its Pod: "
                   + PODS
@@ -35,6 +35,6 @@ public final class PodRemedies {
                   + " (`ss -ulpn` on the node), stop it, or give all speakers another `port`.";
           default -> problem.remedy();
         };
-    return new Problem(problem.cause(), problem.peer(), problem.message(), remedy, problem.ips());
+    return new PeerProblem(problem.cause(), problem.peer(), problem.message(), remedy);
   }
 }

@@ -10,8 +10,8 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Observers;
 import dev.starling.membership.Peer;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
+import dev.starling.membership.PeerProblem;
+import dev.starling.membership.PeerProblem.Cause;
 import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
@@ -387,20 +387,21 @@ public final class JGroupsMembership implements Membership {
   }
 
   @Override
-  public List<Problem> problems() {
-    List<Problem> found = findProblems();
+  public List<PeerProblem> problems() {
+    List<PeerProblem> found = findProblems();
     return inPod
         ? found.stream().map(it -> PodRemedies.apply(it, config.bind().getPort())).toList()
         : found;
   }
 
-  private List<Problem> findProblems() {
+  private List<PeerProblem> findProblems() {
     String failure = problem;
     if (failure.isEmpty() || activity != Activity.NONE) {
       return diagnostics.problems();
     }
     return List.of(
-        ProblemCode.CANNOT_BIND.of(
+        Cause.CANNOT_BIND.about(
+            "",
             "This speaker " + failure + ".",
             "Stop any other speaker or program that has the port (`ss -ulpn`), and check that `bind`"
                 + " is an address of this host. In a VRF, run the speaker under `ip vrf exec`."

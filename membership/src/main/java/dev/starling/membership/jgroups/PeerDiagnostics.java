@@ -2,7 +2,7 @@ package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Peer;
-import dev.starling.membership.Problem;
+import dev.starling.membership.PeerProblem;
 import dev.starling.membership.diagnose.Diagnoser;
 import dev.starling.membership.diagnose.PeerFacts;
 import dev.starling.membership.diagnose.Seen;
@@ -24,7 +24,7 @@ final class PeerDiagnostics implements AutoCloseable {
   private final Hosts hosts;
   private final Diagnoser diagnoser;
   private final InquirySocket socket;
-  private volatile List<Problem> problems = List.of();
+  private volatile List<PeerProblem> problems = List.of();
   private boolean closed;
 
   PeerDiagnostics(Config config, Gate gate, Hosts hosts) {
@@ -37,7 +37,7 @@ final class PeerDiagnostics implements AutoCloseable {
   }
 
   /** The result of the last round. */
-  List<Problem> problems() {
+  List<PeerProblem> problems() {
     return problems;
   }
 

@@ -2,7 +2,7 @@ package dev.starling.membership.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.seeds.Seeds;
+import dev.starling.histories.seeds.Seeds;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.StallPolicy;
 import java.util.SplittableRandom;

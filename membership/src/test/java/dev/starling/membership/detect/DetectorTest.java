@@ -2,7 +2,7 @@ package dev.starling.membership.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.seeds.Seeded;
+import dev.starling.histories.seeds.Seeded;
 import dev.starling.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;

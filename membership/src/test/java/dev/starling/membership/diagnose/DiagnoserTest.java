@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.DropReason;
 import dev.starling.membership.Peer;
-import dev.starling.membership.Problem;
+import dev.starling.membership.PeerProblem;
 import dev.starling.membership.diagnose.PeerFacts.Role;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,7 +47,7 @@ final class DiagnoserTest {
           """)
   void refusedDatagramsAreAHintUntilThePeerIsHeard(
       DropReason reason, int ahead, String cause, String words) {
-    Problem problem = only(run(4, () -> refuse(reason, ahead)));
+    PeerProblem problem = only(run(4, () -> refuse(reason, ahead)));
     assertThat(problem.cause()).isEqualTo(cause);
     assertThat(problem.peer()).isEqualTo("n2");
     assertThat(problem.message()).contains(words, "this is a hint");
@@ -62,7 +62,7 @@ final class DiagnoserTest {
           refuse(DropReason.UNKNOWN_KEY, 0);
           evidence.noticed(ip(N2), ClusterNotice.of(7946, cluster), now);
         };
-    Problem problem = only(run(4, sends));
+    PeerProblem problem = only(run(4, sends));
     assertThat(problem.cause()).isEqualTo(cause);
     assertThat(problem.message()).contains(words);
     assertThat(rounds.getLast().notices()).containsExactly(N2.address());
@@ -91,7 +91,7 @@ final class DiagnoserTest {
   void aMemberWhoseClockHasDriftedIsReportedInWordsThatDoNotJitter() {
     role = Role.OBSERVED;
     assertThat(run(4, () -> hear(60))).isEmpty();
-    Problem problem = only(run(4, () -> hear(90)));
+    PeerProblem problem = only(run(4, () -> hear(90)));
     assertThat(problem.message()).contains("90 s ahead", "after a restart").doesNotContain("hint");
     assertThat(run(1, () -> hear(91))).containsExactly(problem);
   }
@@ -177,7 +177,7 @@ final class DiagnoserTest {
     assertThat(asked).hasSize(100);
   }
 
-  private List<Problem> run(double seconds, Runnable beforeEachRound) {
+  private List<PeerProblem> run(double seconds, Runnable beforeEachRound) {
     for (int i = 0; i < seconds * 1_000 / Diagnoser.ROUND_MILLIS; i++) {
       now += ROUND_NANOS;
       beforeEachRound.run();
@@ -201,7 +201,7 @@ final class DiagnoserTest {
     evidence.refused(N2.address(), reason, aheadSeconds, now);
   }
 
-  private static Problem only(List<Problem> problems) {
+  private static PeerProblem only(List<PeerProblem> problems) {
     assertThat(problems).hasSize(1);
     return problems.getFirst();
   }

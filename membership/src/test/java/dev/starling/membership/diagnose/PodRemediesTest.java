@@ -3,7 +3,7 @@ package dev.starling.membership.diagnose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.Peer;
-import dev.starling.membership.Problem;
+import dev.starling.membership.PeerProblem;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -32,9 +32,9 @@ class PodRemediesTest {
     List<String> remedies = new ArrayList<>();
     // Reflection covers future diagnoses too.
     for (var method : Messages.class.getDeclaredMethods()) {
-      if (method.getReturnType() == Problem.class && method.accessFlags().isEmpty()) {
+      if (method.getReturnType() == PeerProblem.class && method.accessFlags().isEmpty()) {
         Object[] arguments = Stream.of(method.getParameterTypes()).map(values::get).toArray();
-        var problem = (Problem) method.invoke(new Messages(peer, "shop"), arguments);
+        var problem = (PeerProblem) method.invoke(new Messages(peer, "shop"), arguments);
         remedies.add(PodRemedies.apply(problem, 7946).remedy());
       }
     }

@@ -1,9 +1,9 @@
 package dev.starling.chaos.history.judge;
 
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup;
-import dev.starling.chaos.history.script.Setup.Option;
-import dev.starling.chaos.search.Harm;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup;
+import dev.starling.histories.script.Setup.Option;
+import dev.starling.histories.search.Harm;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

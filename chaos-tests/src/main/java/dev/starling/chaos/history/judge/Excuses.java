@@ -1,9 +1,9 @@
 package dev.starling.chaos.history.judge;
 
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup;
-import dev.starling.chaos.history.script.Step;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup;
+import dev.starling.histories.script.Step;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;

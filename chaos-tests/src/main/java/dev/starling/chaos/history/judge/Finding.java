@@ -1,6 +1,6 @@
 package dev.starling.chaos.history.judge;
 
-import dev.starling.chaos.search.Harm;
+import dev.starling.histories.search.Harm;
 import java.util.Locale;
 
 /** A rule that a history broke, when, and how. */

@@ -1,6 +1,6 @@
 package dev.starling.chaos.history.judge;
 
-import dev.starling.chaos.history.script.Words;
+import dev.starling.histories.script.Words;
 
 /**
  * Something that a client of a pair did not keep.

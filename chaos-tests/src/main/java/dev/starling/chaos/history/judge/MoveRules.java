@@ -1,8 +1,8 @@
 package dev.starling.chaos.history.judge;
 
 import dev.starling.chaos.history.judge.Finding.Rule;
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup.Option;
 import java.util.ArrayList;
 import java.util.List;
 

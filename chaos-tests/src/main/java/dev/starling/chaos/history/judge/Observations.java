@@ -1,7 +1,7 @@
 package dev.starling.chaos.history.judge;
 
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

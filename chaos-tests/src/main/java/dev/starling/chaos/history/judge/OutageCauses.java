@@ -3,10 +3,10 @@ package dev.starling.chaos.history.judge;
 import static dev.starling.chaos.history.judge.Allowance.after;
 import static dev.starling.chaos.history.judge.Allowance.during;
 
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup;
-import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup;
+import dev.starling.histories.script.Setup.Option;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

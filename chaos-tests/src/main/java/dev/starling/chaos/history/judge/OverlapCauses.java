@@ -3,8 +3,8 @@ package dev.starling.chaos.history.judge;
 import static dev.starling.chaos.history.judge.Allowance.after;
 import static dev.starling.chaos.history.judge.Allowance.during;
 
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Setup.Option;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

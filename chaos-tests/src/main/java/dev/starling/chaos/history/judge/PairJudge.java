@@ -1,8 +1,8 @@
 package dev.starling.chaos.history.judge;
 
 import dev.starling.chaos.history.judge.Loss.Harm;
-import dev.starling.chaos.history.script.PairStep;
-import dev.starling.chaos.history.script.PairStep.Verb;
+import dev.starling.histories.script.PairStep;
+import dev.starling.histories.script.PairStep.Verb;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.starling.chaos.history.judge;
 
 import dev.starling.chaos.history.judge.Finding.Rule;
-import dev.starling.chaos.history.script.Service;
+import dev.starling.histories.script.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.starling.chaos.history.judge;
 
-import dev.starling.chaos.history.script.Kind;
+import dev.starling.histories.script.Kind;
 import java.util.List;
 
 /**

@@ -2,13 +2,13 @@ package dev.starling.chaos.history.stage;
 
 import dev.starling.chaos.history.judge.Break;
 import dev.starling.chaos.history.judge.Sample;
-import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.RequestClient;
 import dev.starling.chaos.observe.StreamClient;
 import dev.starling.chaos.observe.Ticker;
+import dev.starling.histories.script.Service;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

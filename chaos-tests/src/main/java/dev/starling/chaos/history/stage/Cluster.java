@@ -2,8 +2,8 @@ package dev.starling.chaos.history.stage;
 
 import dev.starling.chaos.history.judge.Episode;
 import dev.starling.chaos.history.judge.Observations;
-import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.histories.script.Kind;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.starling.chaos.history.stage;
 
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.observe.TcpServer;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Service;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package dev.starling.chaos.history.stage;
 
-import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
@@ -9,6 +8,7 @@ import dev.starling.chaos.nodes.Pages;
 import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.observe.TcpServer;
+import dev.starling.histories.script.Service;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package dev.starling.chaos.history.stage;
 
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup;
-import dev.starling.chaos.history.script.Setup.Option;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.nodes.SpeakerSettings;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup;
+import dev.starling.histories.script.Setup.Option;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.starling.chaos.history.stage;
 
-import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
@@ -8,6 +7,7 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.histories.script.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

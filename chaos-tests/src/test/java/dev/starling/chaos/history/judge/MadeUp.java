@@ -1,10 +1,10 @@
 package dev.starling.chaos.history.judge;
 
 import dev.starling.chaos.history.judge.Finding.Rule;
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup;
-import dev.starling.chaos.search.Harm;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup;
+import dev.starling.histories.search.Harm;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.starling.chaos.history.judge;
 
-import static dev.starling.chaos.history.script.Step.ALL;
+import static dev.starling.histories.script.Step.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.history.judge.Finding.Rule;
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup;
-import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup;
+import dev.starling.histories.script.Setup.Option;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

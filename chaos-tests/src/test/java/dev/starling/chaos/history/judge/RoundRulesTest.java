@@ -3,9 +3,9 @@ package dev.starling.chaos.history.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.history.judge.Finding.Rule;
-import dev.starling.chaos.history.script.Kind;
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.script.Setup;
+import dev.starling.histories.script.Kind;
+import dev.starling.histories.script.Service;
+import dev.starling.histories.script.Setup;
 import org.junit.jupiter.api.Test;
 
 class RoundRulesTest {

@@ -1,6 +1,6 @@
 package dev.starling.speaker.announce.address;
 
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import java.util.List;
 import java.util.Map;
 

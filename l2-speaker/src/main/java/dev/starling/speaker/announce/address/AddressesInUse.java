@@ -1,9 +1,9 @@
 package dev.starling.speaker.announce.address;
 
+import dev.starling.core.announce.address.AddressMode;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.settings.config.SpeakerSettings;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.announce.address;
 
 import dev.starling.arpndp.link.RouteTable;
+import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.core.address.ServiceRoute;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;

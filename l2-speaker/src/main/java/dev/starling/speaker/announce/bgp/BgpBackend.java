@@ -1,6 +1,6 @@
 package dev.starling.speaker.announce.bgp;
 
-import dev.starling.speaker.core.Effect;
+import dev.starling.core.Effect;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

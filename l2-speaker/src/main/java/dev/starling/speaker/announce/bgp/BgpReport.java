@@ -1,9 +1,9 @@
 package dev.starling.speaker.announce.bgp;
 
+import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
-import dev.starling.speaker.core.bgp.BgpStatus;
-import dev.starling.speaker.kube.frrk8s.rules.Delivery;
+import dev.starling.kube.frrk8s.rules.Delivery;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,14 +1,14 @@
 package dev.starling.speaker.announce.bgp;
 
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.driver.FrrDriver;
 import dev.starling.frr.driver.KernelTopology;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
-import dev.starling.speaker.core.Effect;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.bgp.BgpStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

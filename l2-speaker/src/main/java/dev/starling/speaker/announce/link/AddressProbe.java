@@ -13,7 +13,7 @@ import dev.starling.arpndp.wire.NeighborAdvertisement;
 import dev.starling.arpndp.wire.Parsed;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.speaker.host.HostSubnets;
+import dev.starling.settings.host.HostSubnets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

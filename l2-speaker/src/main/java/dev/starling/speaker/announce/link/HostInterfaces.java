@@ -1,7 +1,7 @@
 package dev.starling.speaker.announce.link;
 
 import dev.starling.arpndp.link.Interfaces;
-import dev.starling.speaker.core.l2.LinkPlan;
+import dev.starling.core.announce.l2.LinkPlan;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

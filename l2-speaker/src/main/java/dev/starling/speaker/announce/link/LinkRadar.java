@@ -2,8 +2,8 @@ package dev.starling.speaker.announce.link;
 
 import dev.starling.arpndp.responder.Radar;
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Event;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.Event;
 import dev.starling.speaker.loop.EventQueue;
 import java.net.InetAddress;
 import java.util.function.Consumer;

@@ -5,7 +5,7 @@ import dev.starling.arpndp.responder.AnswerTable;
 import dev.starling.arpndp.responder.Radar;
 import dev.starling.arpndp.responder.Responder;
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.speaker.core.time.Delays;
+import dev.starling.core.step.time.Delays;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

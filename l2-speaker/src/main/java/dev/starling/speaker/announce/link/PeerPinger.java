@@ -1,10 +1,10 @@
 package dev.starling.speaker.announce.link;
 
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
 import dev.starling.membership.HostProber;
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.Effect;
-import dev.starling.speaker.core.Event;
+import dev.starling.settings.config.SpeakerSettings;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

@@ -2,12 +2,12 @@ package dev.starling.speaker.announce.link;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Announcements;
+import dev.starling.core.announce.l2.RouterUpdate;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.connections.kernel.Routine;
-import dev.starling.speaker.core.l2.RouterUpdate;
-import dev.starling.speaker.core.time.Instants;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;

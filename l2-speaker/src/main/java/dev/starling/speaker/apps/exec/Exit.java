@@ -1,6 +1,6 @@
 package dev.starling.speaker.apps.exec;
 
-import dev.starling.speaker.core.health.PrivateText;
+import dev.starling.core.health.PrivateText;
 
 /**
  * How a run of a program ended.

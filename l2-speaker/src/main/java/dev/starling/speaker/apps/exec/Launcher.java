@@ -1,8 +1,8 @@
 package dev.starling.speaker.apps.exec;
 
-import dev.starling.speaker.config.health.Program;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.host.CommandLines;
+import dev.starling.core.health.PrivateText;
+import dev.starling.settings.config.health.Program;
+import dev.starling.settings.host.CommandLines;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;

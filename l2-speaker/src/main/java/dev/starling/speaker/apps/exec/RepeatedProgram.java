@@ -1,6 +1,6 @@
 package dev.starling.speaker.apps.exec;
 
-import dev.starling.speaker.config.health.Program;
+import dev.starling.settings.config.health.Program;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Predicate;

@@ -1,11 +1,11 @@
 package dev.starling.speaker.apps.health;
 
-import dev.starling.speaker.core.health.CheckResult;
-import dev.starling.speaker.core.health.Penalty;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.core.health.Verdict;
-import dev.starling.speaker.core.placement.ServiceHealth;
-import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.Penalty;
+import dev.starling.core.health.PrivateText;
+import dev.starling.core.health.Verdict;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.status.node.ApplicationStatus;
 
 /**
  * What the runs of a check have shown.

@@ -1,12 +1,12 @@
 package dev.starling.speaker.apps.health;
 
-import dev.starling.speaker.config.health.Check;
-import dev.starling.speaker.core.health.CheckResult;
-import dev.starling.speaker.core.health.CommandScheduler;
-import dev.starling.speaker.core.health.OwnerCheck;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.core.health.RunHistory;
-import dev.starling.speaker.core.health.Tenure;
+import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.CommandScheduler;
+import dev.starling.core.health.OwnerCheck;
+import dev.starling.core.health.PrivateText;
+import dev.starling.core.health.RunHistory;
+import dev.starling.core.health.Tenure;
+import dev.starling.settings.config.health.Check;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.apps.health;
 
-import dev.starling.speaker.config.health.Probe;
-import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.core.health.CheckResult;
+import dev.starling.settings.config.health.Probe;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

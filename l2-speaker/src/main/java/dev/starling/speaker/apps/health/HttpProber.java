@@ -1,8 +1,8 @@
 package dev.starling.speaker.apps.health;
 
-import dev.starling.speaker.config.health.Probe;
-import dev.starling.speaker.core.health.CheckResult;
-import dev.starling.speaker.core.health.PrivateText;
+import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.PrivateText;
+import dev.starling.settings.config.health.Probe;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

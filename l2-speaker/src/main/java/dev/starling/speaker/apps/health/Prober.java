@@ -1,11 +1,11 @@
 package dev.starling.speaker.apps.health;
 
+import dev.starling.core.health.CheckResult;
+import dev.starling.settings.config.health.Check;
+import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.Program;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.exec.RepeatedProgram;
-import dev.starling.speaker.config.health.Check;
-import dev.starling.speaker.config.health.Probe;
-import dev.starling.speaker.config.health.Program;
-import dev.starling.speaker.core.health.CheckResult;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.membership.tls.ClientCertificate;
 import dev.starling.membership.tls.Pem;
-import dev.starling.speaker.config.health.Probe;
-import dev.starling.speaker.host.SettingsFiles;
+import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.host.SettingsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.apps.hooks;
 
-import dev.starling.speaker.core.health.HostState;
+import dev.starling.core.health.HostState;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;

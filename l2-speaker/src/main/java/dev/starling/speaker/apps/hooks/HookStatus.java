@@ -1,8 +1,8 @@
 package dev.starling.speaker.apps.hooks;
 
+import dev.starling.core.health.PrivateText;
 import dev.starling.speaker.apps.exec.Exit;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.status.node.ApplicationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

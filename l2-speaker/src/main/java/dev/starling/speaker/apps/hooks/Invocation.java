@@ -1,14 +1,14 @@
 package dev.starling.speaker.apps.hooks;
 
+import dev.starling.core.health.HostState;
+import dev.starling.core.health.PrivateText;
+import dev.starling.core.health.StateChange;
+import dev.starling.core.health.Transitions;
 import dev.starling.election.ServiceIp;
+import dev.starling.settings.config.health.Program;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.exec.Launcher;
 import dev.starling.speaker.apps.exec.Shortage;
-import dev.starling.speaker.config.health.Program;
-import dev.starling.speaker.core.health.HostState;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.core.health.StateChange;
-import dev.starling.speaker.core.health.Transitions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.starling.speaker.apps.hooks;
 
+import dev.starling.core.health.CommandScheduler;
+import dev.starling.core.health.HostState;
+import dev.starling.core.health.Transitions;
 import dev.starling.election.ServiceIp;
+import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.health.Program;
 import dev.starling.speaker.apps.hooks.ReleaseFile.Command;
 import dev.starling.speaker.apps.hooks.ReleaseFile.Owed;
-import dev.starling.speaker.config.ServiceSettings;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.health.Program;
-import dev.starling.speaker.core.health.CommandScheduler;
-import dev.starling.speaker.core.health.HostState;
-import dev.starling.speaker.core.health.Transitions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

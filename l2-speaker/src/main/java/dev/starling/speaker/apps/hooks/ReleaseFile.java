@@ -3,8 +3,8 @@ package dev.starling.speaker.apps.hooks;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.starling.speaker.host.PrivateFile;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.settings.host.PrivateFile;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

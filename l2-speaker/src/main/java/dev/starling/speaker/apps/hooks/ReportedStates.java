@@ -1,6 +1,6 @@
 package dev.starling.speaker.apps.hooks;
 
-import dev.starling.speaker.core.health.HostState;
+import dev.starling.core.health.HostState;
 
 /** The last state that {@code onStateChange} got for each service. It outlasts a restart. */
 public interface ReportedStates {

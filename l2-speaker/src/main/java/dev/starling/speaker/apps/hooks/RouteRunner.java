@@ -1,16 +1,16 @@
 package dev.starling.speaker.apps.hooks;
 
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.announce.provider.RouteCommand;
+import dev.starling.core.health.HostState;
+import dev.starling.core.health.Transitions;
 import dev.starling.election.ServiceIp;
+import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.health.Program;
 import dev.starling.speaker.apps.exec.Exit;
-import dev.starling.speaker.config.ServiceSettings;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.health.Program;
-import dev.starling.speaker.core.Effect;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.health.HostState;
-import dev.starling.speaker.core.health.Transitions;
-import dev.starling.speaker.core.provider.RouteCommand;
-import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.status.node.ApplicationStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;

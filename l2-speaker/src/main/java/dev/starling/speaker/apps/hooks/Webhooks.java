@@ -1,12 +1,12 @@
 package dev.starling.speaker.apps.hooks;
 
+import dev.starling.core.health.PrivateText;
+import dev.starling.core.health.StateChange;
+import dev.starling.core.health.WebhookQueue;
 import dev.starling.election.ServiceIp;
+import dev.starling.settings.host.WebhookFile;
 import dev.starling.speaker.apps.exec.Exit;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.core.health.StateChange;
-import dev.starling.speaker.core.health.WebhookQueue;
-import dev.starling.speaker.host.WebhookFile;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

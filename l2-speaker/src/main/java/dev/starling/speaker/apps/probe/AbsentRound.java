@@ -1,13 +1,13 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.health.serviceprobe.Observation.Listening;
+import dev.starling.core.health.serviceprobe.PeerPort;
+import dev.starling.core.health.serviceprobe.ProbeRound.Kind;
+import dev.starling.core.health.serviceprobe.ServicePort;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
-import dev.starling.speaker.core.Effect;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.probe.Observation.Listening;
-import dev.starling.speaker.core.probe.PeerPort;
-import dev.starling.speaker.core.probe.ProbeRound.Kind;
-import dev.starling.speaker.core.probe.ServicePort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

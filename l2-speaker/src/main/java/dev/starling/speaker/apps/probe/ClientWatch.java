@@ -1,10 +1,10 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.core.health.serviceprobe.Observation;
+import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.TcpTap;
-import dev.starling.speaker.core.probe.Observation;
-import dev.starling.speaker.core.probe.ServicePort;
-import dev.starling.speaker.core.time.Instants;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.apps.probe;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.health.serviceprobe.Observation;
+import dev.starling.core.health.serviceprobe.ServicePort;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.TcpFrame;
-import dev.starling.speaker.core.probe.Observation;
-import dev.starling.speaker.core.probe.ServicePort;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

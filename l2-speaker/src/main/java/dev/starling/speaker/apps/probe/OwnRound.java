@@ -1,15 +1,15 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.core.health.serviceprobe.Observation;
+import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.health.serviceprobe.RoundResult;
+import dev.starling.core.health.serviceprobe.RoundResult.Forwarding;
+import dev.starling.core.health.serviceprobe.RoundResult.ProxyHealth;
+import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.step.time.Instants;
 import dev.starling.netfilter.probe.HalfOpenProbe;
 import dev.starling.netfilter.probe.TcpTap;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
-import dev.starling.speaker.core.probe.Observation;
-import dev.starling.speaker.core.probe.ProbeRound;
-import dev.starling.speaker.core.probe.RoundResult;
-import dev.starling.speaker.core.probe.RoundResult.Forwarding;
-import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
-import dev.starling.speaker.core.probe.ServicePort;
-import dev.starling.speaker.core.time.Instants;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,14 +1,14 @@
 package dev.starling.speaker.apps.probe;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.health.serviceprobe.Observation;
+import dev.starling.core.health.serviceprobe.Observation.Listening;
+import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.health.serviceprobe.RoundResult.ProxyHealth;
+import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.TcpFrame.End;
-import dev.starling.speaker.core.probe.Observation;
-import dev.starling.speaker.core.probe.Observation.Listening;
-import dev.starling.speaker.core.probe.ProbeRound;
-import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
-import dev.starling.speaker.core.probe.ServicePort;
-import dev.starling.speaker.core.wire.FieldCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.health.serviceprobe.RoundResult;
+import dev.starling.core.health.serviceprobe.RoundResult.ProxyHealth;
 import dev.starling.membership.MemberId;
 import dev.starling.netfilter.probe.TcpTap;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.Effect;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.probe.ProbeRound;
-import dev.starling.speaker.core.probe.RoundResult;
-import dev.starling.speaker.core.probe.RoundResult.ProxyHealth;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.health.serviceprobe.RoundResult.Forwarding;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.TcpFrame;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
-import dev.starling.speaker.core.probe.ProbeRound;
-import dev.starling.speaker.core.probe.RoundResult.Forwarding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.starling.speaker.apps.probe;
 
+import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.MutedPorts;
 import dev.starling.netfilter.probe.PathPacket;
@@ -7,8 +9,6 @@ import dev.starling.netfilter.probe.TcpFrame;
 import dev.starling.netfilter.probe.TcpFrame.End;
 import dev.starling.netfilter.probe.TcpTap;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
-import dev.starling.speaker.core.probe.ProbeRound;
-import dev.starling.speaker.core.time.Instants;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

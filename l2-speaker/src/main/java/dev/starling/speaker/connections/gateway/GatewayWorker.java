@@ -2,14 +2,14 @@ package dev.starling.speaker.connections.gateway;
 
 import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostChanges;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
+import dev.starling.core.Event;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.RoutingRules;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.kernel.Routine;
 import dev.starling.speaker.connections.kernel.Upkeep;
-import dev.starling.speaker.core.Event;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

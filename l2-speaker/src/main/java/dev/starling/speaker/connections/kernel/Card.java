@@ -1,7 +1,7 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.speaker.core.link.LinkAddress;
+import dev.starling.core.step.links.LinkAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

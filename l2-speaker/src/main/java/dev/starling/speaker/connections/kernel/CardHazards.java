@@ -1,8 +1,8 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.LinkStack.Layer;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.HostRouting;
+import dev.starling.core.Event;
+import dev.starling.core.announce.address.AddressMode;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.address.AddressMode;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

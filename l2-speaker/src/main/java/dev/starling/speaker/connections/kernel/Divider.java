@@ -1,18 +1,18 @@
 package dev.starling.speaker.connections.kernel;
 
+import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.buckets.BucketHashing;
+import dev.starling.core.connections.buckets.BucketTable;
+import dev.starling.core.connections.buckets.BucketTable.Target;
+import dev.starling.core.connections.buckets.Handshake;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.BalanceTable;
 import dev.starling.netfilter.Buckets;
 import dev.starling.netfilter.SampledFlow;
-import dev.starling.speaker.core.balance.Balance;
-import dev.starling.speaker.core.balance.BucketHashing;
-import dev.starling.speaker.core.balance.BucketTable;
-import dev.starling.speaker.core.balance.BucketTable.Target;
-import dev.starling.speaker.core.balance.Handshake;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.kernel.KernelRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.starling.speaker.connections.kernel;
 
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.speaker.core.time.Instants;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.connections.kernel;
 
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.division.FinalDrains;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.time.Instants;
+import dev.starling.core.Event;
+import dev.starling.core.connections.balance.FinalDrains;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.step.time.Instants;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

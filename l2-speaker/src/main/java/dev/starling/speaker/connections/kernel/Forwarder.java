@@ -1,16 +1,16 @@
 package dev.starling.speaker.connections.kernel;
 
+import dev.starling.core.connections.requests.Hop;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
 import dev.starling.netfilter.Detour;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
 import dev.starling.netfilter.ResetGuard;
-import dev.starling.speaker.core.kernel.Hop;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.kernel.KernelRequest;
-import dev.starling.speaker.core.time.Instants;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

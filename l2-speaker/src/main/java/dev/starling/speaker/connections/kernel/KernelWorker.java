@@ -1,12 +1,12 @@
 package dev.starling.speaker.connections.kernel;
 
+import dev.starling.core.Event;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.Problem;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Footprint;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.kernel.KernelRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.EnumSet;

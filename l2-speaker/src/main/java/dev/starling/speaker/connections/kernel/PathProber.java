@@ -1,15 +1,15 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.NetlinkRouting;
+import dev.starling.core.Event;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.connections.requests.PathProbe;
+import dev.starling.core.connections.requests.PathProbe.Reach;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ProbeGateways;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.kernel.KernelRequest;
-import dev.starling.speaker.core.kernel.PathProbe;
-import dev.starling.speaker.core.kernel.PathProbe.Reach;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Map;

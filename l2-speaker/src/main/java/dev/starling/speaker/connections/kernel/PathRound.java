@@ -1,14 +1,14 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.connections.requests.Neighbour;
+import dev.starling.core.connections.requests.PathProbe;
+import dev.starling.core.connections.requests.PathProbe.Reach;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ProbeGateways;
 import dev.starling.netfilter.probe.PathPacket;
 import dev.starling.netfilter.probe.PathSocket;
-import dev.starling.speaker.core.kernel.Neighbour;
-import dev.starling.speaker.core.kernel.PathProbe;
-import dev.starling.speaker.core.kernel.PathProbe.Reach;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -2,9 +2,9 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.EchoSocket;
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.step.links.LinkAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.NeighbourSocket;
-import dev.starling.speaker.core.link.LinkAddress;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;

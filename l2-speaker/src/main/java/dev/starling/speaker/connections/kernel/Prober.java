@@ -1,10 +1,10 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.connections.requests.Hop;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.Neighbour;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.kernel.Hop;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.kernel.Neighbour;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.HostRouting;
+import dev.starling.core.Event;
+import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.kernel.KernelReport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.connections.kernel;
 
-import dev.starling.speaker.core.time.Instants;
+import dev.starling.core.step.time.Instants;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.connections.reset;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.core.reset.Replication;
-import dev.starling.speaker.status.node.ConnectionsStatus;
+import dev.starling.core.connections.reset.Replication;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.status.node.ConnectionsStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.connections.reset;
 
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.connections.reset.ListMessage;
+import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.speaker.core.kernel.KernelRequest;
-import dev.starling.speaker.core.reset.ListMessage;
-import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

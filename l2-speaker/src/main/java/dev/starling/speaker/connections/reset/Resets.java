@@ -1,15 +1,15 @@
 package dev.starling.speaker.connections.reset;
 
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.connections.reset.Replication;
+import dev.starling.core.connections.reset.Waking;
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.wake.Segments;
 import dev.starling.speaker.connections.reset.WakeJob.Cause;
-import dev.starling.speaker.core.kernel.KernelRequest;
-import dev.starling.speaker.core.reset.Replication;
-import dev.starling.speaker.core.reset.Waking;
-import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.status.node.ConnectionsStatus;
+import dev.starling.status.node.ConnectionsStatus;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;

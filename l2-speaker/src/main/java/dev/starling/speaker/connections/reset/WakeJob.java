@@ -1,10 +1,10 @@
 package dev.starling.speaker.connections.reset;
 
+import dev.starling.core.connections.reset.Waking;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.wake.ReplyCapture;
 import dev.starling.netfilter.wake.SegmentSender;
 import dev.starling.netfilter.wake.Segments;
-import dev.starling.speaker.core.reset.Waking;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

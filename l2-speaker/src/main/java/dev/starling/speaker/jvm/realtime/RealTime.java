@@ -1,6 +1,6 @@
 package dev.starling.speaker.jvm.realtime;
 
-import dev.starling.speaker.host.Container;
+import dev.starling.settings.host.Container;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.report.assignment;
 
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.model.Finding;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.status.why.KubernetesReasons;
+import dev.starling.status.why.KubernetesReasons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,16 +1,16 @@
 package dev.starling.speaker.report.assignment;
 
+import dev.starling.core.pipeline.explain.MappedList;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.Subnet;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Usage;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.assign.AssignReview;
-import dev.starling.speaker.core.explain.MappedList;
-import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.assign.AssignReview;
+import dev.starling.status.node.AssignmentStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.assignment;
 
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 package dev.starling.speaker.report.assignment;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.status.why.Suspect;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.status.why.Suspect;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;

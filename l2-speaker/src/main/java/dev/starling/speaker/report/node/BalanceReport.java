@@ -1,11 +1,11 @@
 package dev.starling.speaker.report.node;
 
+import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.pipeline.explain.MappedList;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.balance.Balance;
-import dev.starling.speaker.core.balance.BalanceStatus;
-import dev.starling.speaker.core.explain.MappedList;
-import dev.starling.speaker.status.node.BalancedIp;
-import dev.starling.speaker.status.why.BalanceReasons;
+import dev.starling.status.node.BalancedIp;
+import dev.starling.status.why.BalanceReasons;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

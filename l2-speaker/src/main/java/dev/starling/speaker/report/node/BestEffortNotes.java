@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.node;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.SpeakerSettings;
 import java.util.List;
 
 /**

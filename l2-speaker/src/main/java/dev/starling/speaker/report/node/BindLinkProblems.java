@@ -1,7 +1,7 @@
 package dev.starling.speaker.report.node;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

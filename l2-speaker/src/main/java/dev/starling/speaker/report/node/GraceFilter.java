@@ -1,8 +1,8 @@
 package dev.starling.speaker.report.node;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.core.restart.Grace;
+import dev.starling.core.absence.restart.Grace;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import java.util.List;
 import java.util.function.Supplier;
 

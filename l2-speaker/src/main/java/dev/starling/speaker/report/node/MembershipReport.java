@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.node;
 
+import dev.starling.core.absence.stall.StallStatus;
+import dev.starling.core.step.wire.Protocol;
 import dev.starling.membership.MembershipStatus;
-import dev.starling.speaker.core.stall.StallStatus;
-import dev.starling.speaker.core.wire.Protocol;
-import dev.starling.speaker.status.node.GroupStatus;
+import dev.starling.status.node.GroupStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

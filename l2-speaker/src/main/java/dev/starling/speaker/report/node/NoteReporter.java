@@ -1,6 +1,6 @@
 package dev.starling.speaker.report.node;
 
-import dev.starling.speaker.core.Note;
+import dev.starling.core.Note;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import dev.starling.speaker.serve.log.LapseSummary;
 import dev.starling.speaker.serve.log.NoteLog;

@@ -2,8 +2,8 @@ package dev.starling.speaker.report.node;
 
 import dev.starling.arpndp.link.Interfaces;
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

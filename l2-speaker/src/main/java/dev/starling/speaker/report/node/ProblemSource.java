@@ -1,6 +1,6 @@
 package dev.starling.speaker.report.node;
 
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

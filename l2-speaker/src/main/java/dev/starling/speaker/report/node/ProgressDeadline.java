@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.node;
 
+import dev.starling.core.SpeakerState;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.membership.Membership;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.core.SpeakerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -5,7 +5,7 @@ import dev.starling.membership.Membership;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.loop.Loop;
-import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.status.node.KubernetesStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -1,13 +1,13 @@
 package dev.starling.speaker.report.overview;
 
-import dev.starling.speaker.core.paths.PathStatus;
+import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.speaker.report.overview.peers.PeerQueries;
 import dev.starling.speaker.serve.http.BadRequest;
 import dev.starling.speaker.serve.http.Query;
 import dev.starling.speaker.serve.http.Reply;
 import dev.starling.speaker.serve.http.Route;
-import dev.starling.speaker.status.cluster.DrainCheck;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.cluster.DrainCheck;
+import dev.starling.status.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 

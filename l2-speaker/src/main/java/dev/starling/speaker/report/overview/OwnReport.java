@@ -1,14 +1,14 @@
 package dev.starling.speaker.report.overview;
 
+import dev.starling.core.pipeline.explain.ElectionSnapshot;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.explain.ElectionSnapshot;
-import dev.starling.speaker.status.cluster.NodeReport;
-import dev.starling.speaker.status.cluster.NodeReporter;
-import dev.starling.speaker.status.cluster.RouteTable;
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.status.cluster.NodeReport;
+import dev.starling.status.cluster.NodeReporter;
+import dev.starling.status.cluster.RouteTable;
+import dev.starling.status.node.NodeStatus;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

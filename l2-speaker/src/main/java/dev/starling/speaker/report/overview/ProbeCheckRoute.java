@@ -1,13 +1,13 @@
 package dev.starling.speaker.report.overview;
 
-import dev.starling.speaker.core.probe.ProbeStatus;
-import dev.starling.speaker.core.time.Instants;
+import dev.starling.core.health.serviceprobe.ProbeStatus;
+import dev.starling.core.step.time.Instants;
 import dev.starling.speaker.report.overview.peers.PeerQueries;
 import dev.starling.speaker.serve.http.Query;
 import dev.starling.speaker.serve.http.Reply;
 import dev.starling.speaker.serve.http.Route;
-import dev.starling.speaker.status.cluster.ProbeCheck;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.cluster.ProbeCheck;
+import dev.starling.status.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

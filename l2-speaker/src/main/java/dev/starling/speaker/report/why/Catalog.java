@@ -1,8 +1,8 @@
 package dev.starling.speaker.report.why;
 
+import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.source.ClusterService;
 import java.util.HashMap;
 import java.util.List;

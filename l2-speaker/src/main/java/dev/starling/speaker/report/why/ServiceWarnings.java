@@ -1,8 +1,8 @@
 package dev.starling.speaker.report.why;
 
-import dev.starling.speaker.core.Owners;
+import dev.starling.core.Owners;
 import dev.starling.speaker.loop.GuardedExecutor;
-import dev.starling.speaker.status.why.WarningSchedule;
+import dev.starling.status.why.WarningSchedule;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,16 +1,16 @@
 package dev.starling.speaker.report.why;
 
+import dev.starling.core.Owners;
+import dev.starling.core.ServicePlan;
+import dev.starling.core.Silence;
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.announce.bgp.BgpStatus;
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.bgp.BgpStatus;
-import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.status.why.Suspect;
-import dev.starling.speaker.status.why.WarningSchedule;
+import dev.starling.status.why.Suspect;
+import dev.starling.status.why.WarningSchedule;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.starling.speaker.serve.control;
 
+import dev.starling.core.Event;
+import dev.starling.core.Note;
+import dev.starling.core.Owners;
+import dev.starling.core.absence.restart.RestartState;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.connections.requests.RingMemory;
 import dev.starling.speaker.apps.hooks.ReportedStates;
-import dev.starling.speaker.control.ControlReply;
-import dev.starling.speaker.control.ControlRequest;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.kernel.KernelReport;
-import dev.starling.speaker.core.kernel.KernelRequest;
-import dev.starling.speaker.core.kernel.RingMemory;
-import dev.starling.speaker.core.restart.RestartState;
+import dev.starling.status.control.ControlReply;
+import dev.starling.status.control.ControlRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;

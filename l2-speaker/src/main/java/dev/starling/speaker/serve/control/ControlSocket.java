@@ -1,9 +1,9 @@
 package dev.starling.speaker.serve.control;
 
-import dev.starling.speaker.control.ControlReply;
-import dev.starling.speaker.control.ControlRequest;
-import dev.starling.speaker.control.Lines;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.control.ControlReply;
+import dev.starling.status.control.ControlRequest;
+import dev.starling.status.control.Lines;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.control;
 
-import dev.starling.speaker.files.AtomicFile;
+import dev.starling.settings.files.AtomicFile;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.starling.speaker.serve.control;
 
-import dev.starling.speaker.control.ControlRequest;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Plan;
+import dev.starling.core.Event;
+import dev.starling.core.Plan;
+import dev.starling.status.control.ControlRequest;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

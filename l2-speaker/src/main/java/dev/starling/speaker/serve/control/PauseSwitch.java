@@ -1,12 +1,12 @@
 package dev.starling.speaker.serve.control;
 
-import dev.starling.speaker.control.ControlRequest;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.host.PrivateFile;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.core.Event;
+import dev.starling.core.Note;
+import dev.starling.core.Owners;
+import dev.starling.core.ServicePlan;
+import dev.starling.settings.host.PrivateFile;
+import dev.starling.status.control.ControlRequest;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

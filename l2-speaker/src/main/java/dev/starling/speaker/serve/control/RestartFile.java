@@ -1,9 +1,9 @@
 package dev.starling.speaker.serve.control;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.absence.restart.RestartState;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.restart.RestartState;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;

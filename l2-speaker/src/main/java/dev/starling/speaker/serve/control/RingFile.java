@@ -1,9 +1,9 @@
 package dev.starling.speaker.serve.control;
 
+import dev.starling.core.connections.requests.RingMemory;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.kernel.RingMemory;
-import dev.starling.speaker.files.AtomicFile;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.settings.files.AtomicFile;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;

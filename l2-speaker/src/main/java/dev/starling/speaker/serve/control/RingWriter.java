@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.control;
 
-import dev.starling.speaker.core.kernel.RingMemory;
+import dev.starling.core.connections.requests.RingMemory;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;

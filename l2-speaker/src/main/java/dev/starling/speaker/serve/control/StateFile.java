@@ -1,10 +1,10 @@
 package dev.starling.speaker.serve.control;
 
+import dev.starling.core.health.HostState;
+import dev.starling.settings.files.AtomicFile;
 import dev.starling.speaker.apps.hooks.BatchedWrite;
 import dev.starling.speaker.apps.hooks.ReportedStates;
-import dev.starling.speaker.core.health.HostState;
-import dev.starling.speaker.files.AtomicFile;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.serve.http;
 
 import com.sun.net.httpserver.Headers;
-import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.settings.config.SpeakerSettings;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package dev.starling.speaker.serve.http;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

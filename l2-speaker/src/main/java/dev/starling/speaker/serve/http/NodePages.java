@@ -1,7 +1,7 @@
 package dev.starling.speaker.serve.http;
 
-import dev.starling.speaker.status.json.Json;
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.status.json.Json;
+import dev.starling.status.node.NodeStatus;
 import java.util.function.Supplier;
 
 /**

@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.http;
 
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

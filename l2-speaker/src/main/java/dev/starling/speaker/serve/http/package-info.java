@@ -7,7 +7,7 @@
  *
  * <p>{@code /healthz} and {@code /readyz} answer 200 {@code ok}, or 503 and one reason a line.
  *
- * <p>{@code /status} is one JSON object, {@link dev.starling.speaker.status.node.NodeStatus}.
+ * <p>{@code /status} is one JSON object, {@link dev.starling.status.node.NodeStatus}.
  */
 @NullMarked
 package dev.starling.speaker.serve.http;

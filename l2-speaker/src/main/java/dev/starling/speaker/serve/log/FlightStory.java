@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.log;
 
-import dev.starling.speaker.core.FlightRecord;
+import dev.starling.core.FlightRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

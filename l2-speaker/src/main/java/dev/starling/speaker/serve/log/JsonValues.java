@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.log;
 
-import dev.starling.speaker.json.JsonWriter;
+import dev.starling.core.json.JsonWriter;
 import java.io.IOException;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.starling.speaker.serve.log;
 
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.time.Instants;
+import dev.starling.core.Note;
+import dev.starling.core.SpeakerState;
+import dev.starling.core.step.time.Instants;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.serve.log;
 
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.balance.BalanceStatus;
-import dev.starling.speaker.core.restart.Grace;
+import dev.starling.core.FlightRecord;
+import dev.starling.core.Note;
+import dev.starling.core.SpeakerState;
+import dev.starling.core.absence.restart.Grace;
+import dev.starling.core.connections.buckets.BalanceStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

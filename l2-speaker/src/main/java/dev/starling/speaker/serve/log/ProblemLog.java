@@ -1,7 +1,7 @@
 package dev.starling.speaker.serve.log;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.starling.speaker.serve.metrics;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
 import dev.starling.speaker.report.assignment.AssignmentReport;
-import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.status.node.AssignmentStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.core.balance.BalanceStatus;
-import dev.starling.speaker.status.node.BalancedIp;
-import dev.starling.speaker.status.node.NodeStatus;
-import dev.starling.speaker.status.node.RoutingStatus;
+import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.status.node.BalancedIp;
+import dev.starling.status.node.NodeStatus;
+import dev.starling.status.node.RoutingStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.serve.metrics;
 
 import dev.starling.frr.state.FrrState;
-import dev.starling.speaker.status.node.RoutingStatus;
+import dev.starling.status.node.RoutingStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;

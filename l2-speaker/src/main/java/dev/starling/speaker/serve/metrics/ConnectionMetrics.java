@@ -1,8 +1,8 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.paths.PathStatus;
-import dev.starling.speaker.status.node.ConnectionsStatus;
+import dev.starling.core.Note;
+import dev.starling.core.connections.pathtest.PathStatus;
+import dev.starling.status.node.ConnectionsStatus;
 import java.util.List;
 
 /** The metrics of the setting {@code connections}. Without it they have no series. */

@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.status.node.NodeStatus;
 
 /** The metrics of {@code failbackDamping}. */
 final class DampingMetrics {

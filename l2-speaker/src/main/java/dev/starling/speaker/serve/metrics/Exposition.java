@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.core.FlightRecord;
+import dev.starling.core.FlightRecord;
 import dev.starling.speaker.serve.log.FlightStory;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Meter;

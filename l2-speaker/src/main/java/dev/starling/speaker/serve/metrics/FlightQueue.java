@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.core.FlightRecord;
+import dev.starling.core.FlightRecord;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.status.node.KubernetesStatus;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.serve.metrics;
 
+import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.status.node.NodeStatus.Ip;
-import dev.starling.speaker.status.node.NodeStatus.Link;
+import dev.starling.status.node.NodeStatus.Ip;
+import dev.starling.status.node.NodeStatus.Link;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.status.node.NodeStatus;
 import java.util.List;
 
 /** The metrics of {@code restartGrace}. */

@@ -1,11 +1,11 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.status.node.ApplicationStatus;
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.core.FlightRecord;
+import dev.starling.core.Note;
+import dev.starling.core.Silence;
+import dev.starling.core.SpeakerState;
+import dev.starling.status.node.ApplicationStatus;
+import dev.starling.status.node.NodeStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.speaker.core.Note;
+import dev.starling.core.Note;
 
 /** The metrics of {@code detection.stallGrace}. */
 final class StallMetrics {

@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.systemd;
 
-import dev.starling.speaker.control.ControlRequest;
+import dev.starling.status.control.ControlRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

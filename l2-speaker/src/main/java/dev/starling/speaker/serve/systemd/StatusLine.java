@@ -1,7 +1,7 @@
 package dev.starling.speaker.serve.systemd;
 
-import dev.starling.membership.Problem;
-import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.step.problems.Problem;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,11 +1,11 @@
 package dev.starling.speaker.source.deadnode;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.kube.deadnode.rules.Avoidance;
-import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
-import dev.starling.speaker.kube.deadnode.rules.RedrawTrials;
-import dev.starling.speaker.kube.deadnode.rules.Scope;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.kube.deadnode.rules.Avoidance;
+import dev.starling.kube.deadnode.rules.MarkerStatus;
+import dev.starling.kube.deadnode.rules.RedrawTrials;
+import dev.starling.kube.deadnode.rules.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

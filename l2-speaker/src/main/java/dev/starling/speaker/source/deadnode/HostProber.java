@@ -1,8 +1,8 @@
 package dev.starling.speaker.source.deadnode;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.kube.deadnode.rules.ProbeResult;
-import dev.starling.speaker.kube.deadnode.rules.ProbeResult.Way;
+import dev.starling.kube.deadnode.rules.ProbeResult;
+import dev.starling.kube.deadnode.rules.ProbeResult.Way;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import dev.starling.arpndp.link.HostRouting;
 import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.speaker.host.ReplyRoutes;
+import dev.starling.settings.host.ReplyRoutes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

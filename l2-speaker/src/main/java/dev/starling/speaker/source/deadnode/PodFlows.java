@@ -1,10 +1,10 @@
 package dev.starling.speaker.source.deadnode;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.deadnode.rules.Avoidance;
+import dev.starling.kube.deadnode.rules.SilentHosts;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.speaker.connections.kernel.Routine;
-import dev.starling.speaker.kube.deadnode.rules.Avoidance;
-import dev.starling.speaker.kube.deadnode.rules.SilentHosts;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package dev.starling.speaker.source.deadnode;
 
+import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.deadnode.rules.Avoidance;
+import dev.starling.kube.deadnode.rules.RedrawTrials;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
 import dev.starling.netfilter.RedrawTrial;
-import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.kube.deadnode.rules.Avoidance;
-import dev.starling.speaker.kube.deadnode.rules.RedrawTrials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,17 +1,17 @@
 package dev.starling.speaker.source.file;
 
+import dev.starling.core.health.PrivateText;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
-import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.Encodings;
-import dev.starling.speaker.config.RestartKeys;
-import dev.starling.speaker.config.Settings;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.Surroundings;
-import dev.starling.speaker.config.bgp.FrrSettings;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.host.ProgramAudit;
-import dev.starling.speaker.host.SettingsFiles;
+import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.Encodings;
+import dev.starling.settings.config.RestartKeys;
+import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.Surroundings;
+import dev.starling.settings.config.bgp.FrrSettings;
+import dev.starling.settings.host.ProgramAudit;
+import dev.starling.settings.host.SettingsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.source.file;
 
 import dev.starling.frr.model.Password;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.bgp.PasswordFile;
-import dev.starling.speaker.config.bgp.PeerEntry;
-import dev.starling.speaker.host.SettingsFiles;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.bgp.PasswordFile;
+import dev.starling.settings.config.bgp.PeerEntry;
+import dev.starling.settings.host.SettingsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;

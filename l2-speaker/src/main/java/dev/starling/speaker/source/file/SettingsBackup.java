@@ -2,8 +2,8 @@ package dev.starling.speaker.source.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.starling.speaker.config.Settings;
-import dev.starling.speaker.host.PrivateFile;
+import dev.starling.settings.config.Settings;
+import dev.starling.settings.host.PrivateFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

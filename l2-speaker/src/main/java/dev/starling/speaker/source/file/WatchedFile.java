@@ -1,6 +1,6 @@
 package dev.starling.speaker.source.file;
 
-import dev.starling.speaker.host.SettingsFiles;
+import dev.starling.settings.host.SettingsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,14 +1,14 @@
 package dev.starling.speaker.source.kubernetes;
 
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.kube.ApiConnection;
-import dev.starling.speaker.kube.BgpSource;
-import dev.starling.speaker.kube.KindStatus;
-import dev.starling.speaker.kube.KubeStatus;
-import dev.starling.speaker.kube.KubeTimes;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.model.bgp.BgpObjects;
-import dev.starling.speaker.kube.store.BgpCache;
+import dev.starling.kube.ApiConnection;
+import dev.starling.kube.BgpSource;
+import dev.starling.kube.KindStatus;
+import dev.starling.kube.KubeStatus;
+import dev.starling.kube.KubeTimes;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.bgp.BgpObjects;
+import dev.starling.kube.store.BgpCache;
+import dev.starling.settings.config.KubernetesSection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,48 +1,48 @@
 package dev.starling.speaker.source.kubernetes;
 
+import dev.starling.core.Event;
+import dev.starling.core.Owners;
+import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.ownership.HashOrders;
+import dev.starling.core.ownership.placement.ClusterDemotion;
+import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.core.step.bgpplan.BgpSettings;
+import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.model.Admissions;
+import dev.starling.kube.model.Admitted;
+import dev.starling.kube.model.BalanceFacts;
+import dev.starling.kube.model.NetworkHints;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Resolution;
+import dev.starling.kube.model.Resolver;
+import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.Verdict;
+import dev.starling.kube.model.bgp.BgpObjects;
+import dev.starling.kube.plan.Absence;
+import dev.starling.kube.plan.CheckedSnapshot;
+import dev.starling.kube.plan.ClusterRules;
+import dev.starling.kube.plan.ConnectionPlanner;
+import dev.starling.kube.plan.GatewayPlanner;
+import dev.starling.kube.plan.OwnershipRecord;
+import dev.starling.kube.plan.PingPlan;
+import dev.starling.kube.plan.PlacementPlanner;
+import dev.starling.kube.plan.Planned;
+import dev.starling.kube.plan.Planner;
+import dev.starling.kube.plan.ProbePlanner;
+import dev.starling.kube.plan.Unplanned;
+import dev.starling.kube.plan.bgp.BgpPlanner;
+import dev.starling.kube.writes.Conflict;
+import dev.starling.kube.writes.IgnoredAnnotations;
+import dev.starling.kube.writes.Members;
+import dev.starling.kube.writes.Ownership;
 import dev.starling.membership.Peer;
-import dev.starling.speaker.config.CommandValues;
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
-import dev.starling.speaker.core.bgp.plan.BgpSettings;
-import dev.starling.speaker.core.kernel.ConnectionRule;
-import dev.starling.speaker.core.link.LinkPolicy;
-import dev.starling.speaker.core.ownership.HashOrders;
-import dev.starling.speaker.core.placement.ClusterDemotion;
-import dev.starling.speaker.core.placement.PlacementRules;
-import dev.starling.speaker.core.probe.ProbePlan;
-import dev.starling.speaker.kube.model.Admissions;
-import dev.starling.speaker.kube.model.Admitted;
-import dev.starling.speaker.kube.model.BalanceFacts;
-import dev.starling.speaker.kube.model.NetworkHints;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.model.Resolution;
-import dev.starling.speaker.kube.model.Resolver;
-import dev.starling.speaker.kube.model.Rules;
-import dev.starling.speaker.kube.model.Snapshot;
-import dev.starling.speaker.kube.model.Verdict;
-import dev.starling.speaker.kube.model.bgp.BgpObjects;
-import dev.starling.speaker.kube.plan.Absence;
-import dev.starling.speaker.kube.plan.CheckedSnapshot;
-import dev.starling.speaker.kube.plan.ConnectionPlanner;
-import dev.starling.speaker.kube.plan.GatewayPlanner;
-import dev.starling.speaker.kube.plan.OwnershipRecord;
-import dev.starling.speaker.kube.plan.PingPlan;
-import dev.starling.speaker.kube.plan.PlacementPlanner;
-import dev.starling.speaker.kube.plan.Planned;
-import dev.starling.speaker.kube.plan.Planner;
-import dev.starling.speaker.kube.plan.ProbePlanner;
-import dev.starling.speaker.kube.plan.Unplanned;
-import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
-import dev.starling.speaker.kube.writes.Conflict;
-import dev.starling.speaker.kube.writes.IgnoredAnnotations;
-import dev.starling.speaker.kube.writes.Members;
-import dev.starling.speaker.kube.writes.Ownership;
-import dev.starling.speaker.plan.ClusterRules;
+import dev.starling.settings.config.CommandValues;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.source.PlanSource;
 import java.net.InetAddress;
@@ -80,7 +80,7 @@ final class ClusterPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPlanner.class);
 
   private final PlanSource.Targets targets;
-  private final Consumer<List<dev.starling.speaker.kube.model.Peer>> located;
+  private final Consumer<List<dev.starling.kube.model.Peer>> located;
   private final Records records;
   private final Executor thread;
   private final AtomicReference<@Nullable Snapshot> arrived = new AtomicReference<>();
@@ -136,7 +136,7 @@ final class ClusterPlanner {
   ClusterPlanner(
       SpeakerSettings config,
       PlanSource.Targets targets,
-      Consumer<List<dev.starling.speaker.kube.model.Peer>> located,
+      Consumer<List<dev.starling.kube.model.Peer>> located,
       Records records,
       Executor thread,
       LongSupplier clock) {
@@ -527,7 +527,7 @@ final class ClusterPlanner {
 
   private static Set<InetAddress> addresses(Planned planned) {
     Set<InetAddress> addresses = new HashSet<>();
-    for (dev.starling.speaker.kube.model.Peer peer : planned.peers()) {
+    for (dev.starling.kube.model.Peer peer : planned.peers()) {
       for (boolean ofIpv6 : new boolean[] {false, true}) {
         ServiceIp host = peer.host(ofIpv6);
         if (host != null) {
@@ -541,7 +541,7 @@ final class ClusterPlanner {
   private List<Peer> peers(Planned planned) {
     boolean ipv6 = new ServiceIp(config.bind()).isIpv6();
     List<Peer> peers = new ArrayList<>();
-    for (dev.starling.speaker.kube.model.Peer peer : planned.peers()) {
+    for (dev.starling.kube.model.Peer peer : planned.peers()) {
       ServiceIp host = peer.host(ipv6);
       if (host != null) {
         peers.add(new Peer(peer.node(), new InetSocketAddress(host.address(), config.port())));

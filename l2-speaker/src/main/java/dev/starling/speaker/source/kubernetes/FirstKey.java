@@ -1,13 +1,13 @@
 package dev.starling.speaker.source.kubernetes;
 
+import dev.starling.core.step.problems.Problem;
+import dev.starling.kube.ApiConnection;
+import dev.starling.kube.KubeAccess;
+import dev.starling.kube.KubeTimes;
+import dev.starling.kube.SecretWatch;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
-import dev.starling.membership.Problem;
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.kube.ApiConnection;
-import dev.starling.speaker.kube.KubeAccess;
-import dev.starling.speaker.kube.KubeTimes;
-import dev.starling.speaker.kube.SecretWatch;
+import dev.starling.settings.config.KubernetesSection;
 import dev.starling.speaker.serve.http.HostGuard;
 import dev.starling.speaker.serve.http.HttpEndpoint;
 import dev.starling.speaker.serve.log.ProblemLog;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.source.kubernetes;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.kube.SecretWatch;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.kube.SecretWatch;
+import dev.starling.settings.config.KubernetesSection;
 
 /** Says why the Secret of a speaker with {@code kubernetes.generateKey} gives no key. */
 final class KeyProblems {

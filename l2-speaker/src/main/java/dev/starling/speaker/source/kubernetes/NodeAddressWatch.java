@@ -1,7 +1,7 @@
 package dev.starling.speaker.source.kubernetes;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.kube.model.Peer;
+import dev.starling.kube.model.Peer;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Predicate;

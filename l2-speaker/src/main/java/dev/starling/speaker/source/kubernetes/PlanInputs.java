@@ -1,15 +1,15 @@
 package dev.starling.speaker.source.kubernetes;
 
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.bgp.plan.Rejection;
-import dev.starling.speaker.kube.accept.rules.Configuration;
-import dev.starling.speaker.kube.accept.rules.Refusal;
-import dev.starling.speaker.kube.model.Rules;
-import dev.starling.speaker.kube.model.Snapshot;
-import dev.starling.speaker.kube.model.bgp.BgpKind;
-import dev.starling.speaker.kube.model.bgp.BgpObjects;
-import dev.starling.speaker.plan.ClusterRules;
+import dev.starling.core.step.bgpplan.Rejection;
+import dev.starling.kube.accept.rules.Configuration;
+import dev.starling.kube.accept.rules.Refusal;
+import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.bgp.BgpKind;
+import dev.starling.kube.model.bgp.BgpObjects;
+import dev.starling.kube.plan.ClusterRules;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.SpeakerSettings;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

@@ -1,15 +1,15 @@
 package dev.starling.speaker.source.kubernetes;
 
+import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.core.ownership.placement.ClusterDemotion;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.kernel.ConnectionRule;
-import dev.starling.speaker.core.placement.ClusterDemotion;
-import dev.starling.speaker.kube.model.KubeNode;
-import dev.starling.speaker.kube.model.Snapshot;
-import dev.starling.speaker.kube.plan.BalanceWaits;
-import dev.starling.speaker.kube.plan.DemotionPlanner;
-import dev.starling.speaker.kube.plan.Planned;
-import dev.starling.speaker.kube.plan.ProxyWaits;
-import dev.starling.speaker.kube.plan.ProxyWaits.Answer;
+import dev.starling.kube.model.KubeNode;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.plan.BalanceWaits;
+import dev.starling.kube.plan.DemotionPlanner;
+import dev.starling.kube.plan.Planned;
+import dev.starling.kube.plan.ProxyWaits;
+import dev.starling.kube.plan.ProxyWaits.Answer;
 import dev.starling.speaker.loop.GuardedExecutor;
 import java.io.IOException;
 import java.net.HttpURLConnection;

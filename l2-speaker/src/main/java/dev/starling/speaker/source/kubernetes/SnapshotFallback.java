@@ -1,10 +1,10 @@
 package dev.starling.speaker.source.kubernetes;
 
-import dev.starling.speaker.kube.KindStatus;
-import dev.starling.speaker.kube.KubeCache;
-import dev.starling.speaker.kube.KubeStatus;
-import dev.starling.speaker.kube.inputs.CacheFault;
-import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.kube.KindStatus;
+import dev.starling.kube.KubeCache;
+import dev.starling.kube.KubeStatus;
+import dev.starling.kube.inputs.CacheFault;
+import dev.starling.kube.model.Snapshot;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.function.Consumer;

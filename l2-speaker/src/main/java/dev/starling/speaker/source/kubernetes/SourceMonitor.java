@@ -1,7 +1,7 @@
 package dev.starling.speaker.source.kubernetes;
 
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.time.Instants;
+import dev.starling.core.Event;
+import dev.starling.core.step.time.Instants;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,8 +1,8 @@
 package dev.starling.speaker.source.kubernetes;
 
-import dev.starling.speaker.kube.model.FaultReason;
-import dev.starling.speaker.kube.plan.PlacementPlanner;
-import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.ipam.syntax.FaultReason;
+import dev.starling.kube.plan.PlacementPlanner;
+import dev.starling.kube.plan.Unplanned;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;

@@ -3,6 +3,8 @@ package dev.starling.speaker.announce.bgp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.core.Effect;
+import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.daemon.Daemons;
@@ -15,8 +17,6 @@ import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.model.Timers;
 import dev.starling.frr.state.FrrState;
-import dev.starling.speaker.core.Effect;
-import dev.starling.speaker.core.bgp.BgpStatus;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.announce.link;
 
-import dev.starling.speaker.core.l2.LinkPlan;
+import dev.starling.core.announce.l2.LinkPlan;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.starling.speaker.announce.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.starling.speaker.Configs;
-import dev.starling.speaker.core.Event;
+import dev.starling.core.Event;
+import dev.starling.settings.Configs;
 import dev.starling.speaker.loop.EventQueue;
 import java.util.ArrayList;
 import java.util.List;

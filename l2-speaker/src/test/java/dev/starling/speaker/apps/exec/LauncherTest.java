@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.settings.config.health.Program;
+import dev.starling.settings.host.Account;
 import dev.starling.speaker.apps.exec.Launcher.Leftovers;
-import dev.starling.speaker.config.health.Program;
-import dev.starling.speaker.host.Account;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

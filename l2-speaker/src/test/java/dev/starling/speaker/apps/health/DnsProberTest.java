@@ -2,9 +2,9 @@ package dev.starling.speaker.apps.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.ServiceFiles;
-import dev.starling.speaker.config.health.Probe;
-import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.core.health.CheckResult;
+import dev.starling.settings.ServiceFiles;
+import dev.starling.settings.config.health.Probe;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

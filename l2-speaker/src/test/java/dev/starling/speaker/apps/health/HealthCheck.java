@@ -3,9 +3,9 @@ package dev.starling.speaker.apps.health;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.health.CheckResult;
 import dev.starling.membership.tls.Pem;
-import dev.starling.speaker.config.health.Probe;
-import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.settings.config.health.Probe;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

@@ -1,15 +1,15 @@
 package dev.starling.speaker.apps.health;
 
-import static dev.starling.speaker.ServiceFiles.config;
-import static dev.starling.speaker.ServiceFiles.web;
+import static dev.starling.settings.ServiceFiles.config;
+import static dev.starling.settings.ServiceFiles.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.starling.speaker.config.health.Probe;
-import dev.starling.speaker.core.Effect;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.health.CheckResult;
-import dev.starling.speaker.core.health.Reruns;
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.Reruns;
+import dev.starling.settings.config.health.Probe;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;

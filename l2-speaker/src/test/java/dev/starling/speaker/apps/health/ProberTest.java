@@ -3,9 +3,9 @@ package dev.starling.speaker.apps.health;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.ServiceFiles;
-import dev.starling.speaker.core.health.CheckResult;
-import dev.starling.speaker.core.health.CheckResult.Kind;
+import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.CheckResult.Kind;
+import dev.starling.settings.ServiceFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

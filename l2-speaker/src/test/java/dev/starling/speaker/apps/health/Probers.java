@@ -1,8 +1,8 @@
 package dev.starling.speaker.apps.health;
 
-import dev.starling.speaker.ServiceFiles;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.health.Check;
+import dev.starling.settings.ServiceFiles;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.health.Check;
 import java.nio.file.Path;
 
 final class Probers {

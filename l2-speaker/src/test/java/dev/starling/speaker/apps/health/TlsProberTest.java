@@ -3,8 +3,8 @@ package dev.starling.speaker.apps.health;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.health.CheckResult;
 import dev.starling.membership.tls.Pem;
-import dev.starling.speaker.core.health.CheckResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

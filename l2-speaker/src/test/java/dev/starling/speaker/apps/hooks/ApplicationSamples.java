@@ -1,11 +1,11 @@
 package dev.starling.speaker.apps.hooks;
 
+import dev.starling.core.health.Penalty;
+import dev.starling.core.health.PrivateText;
+import dev.starling.core.health.Verdict;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.health.CheckState;
-import dev.starling.speaker.core.health.Penalty;
-import dev.starling.speaker.core.health.PrivateText;
-import dev.starling.speaker.core.health.Verdict;
-import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.status.node.ApplicationStatus;
 import java.util.List;
 
 /** A status to try the reports on. */

@@ -3,7 +3,7 @@ package dev.starling.speaker.apps.hooks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.apps.exec.Exit;
-import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.status.node.ApplicationStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package dev.starling.speaker.apps.hooks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.core.health.HostState;
+import dev.starling.core.health.HostState;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

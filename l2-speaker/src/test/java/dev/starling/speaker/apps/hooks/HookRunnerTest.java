@@ -1,20 +1,20 @@
 package dev.starling.speaker.apps.hooks;
 
-import static dev.starling.speaker.ServiceFiles.config;
-import static dev.starling.speaker.ServiceFiles.web;
+import static dev.starling.settings.ServiceFiles.config;
+import static dev.starling.settings.ServiceFiles.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.core.Owners;
+import dev.starling.core.Plan;
+import dev.starling.core.health.Mandate;
+import dev.starling.core.step.time.Delays;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.Configs;
-import dev.starling.speaker.ServiceFiles;
+import dev.starling.settings.Configs;
+import dev.starling.settings.ServiceFiles;
+import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.apps.exec.Exit;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.Plan;
-import dev.starling.speaker.core.health.Mandate;
-import dev.starling.speaker.core.time.Delays;
-import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.starling.speaker.apps.hooks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.Configs;
-import dev.starling.speaker.host.PrivateFile;
+import dev.starling.settings.Configs;
+import dev.starling.settings.host.PrivateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

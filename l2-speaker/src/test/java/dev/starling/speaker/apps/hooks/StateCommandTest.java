@@ -1,19 +1,19 @@
 package dev.starling.speaker.apps.hooks;
 
-import static dev.starling.speaker.ServiceFiles.config;
-import static dev.starling.speaker.ServiceFiles.web;
+import static dev.starling.settings.ServiceFiles.config;
+import static dev.starling.settings.ServiceFiles.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.starling.speaker.Configs;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.health.Mandate;
-import dev.starling.speaker.plan.FilePlan;
-import dev.starling.speaker.status.json.Json;
-import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.core.Owners;
+import dev.starling.core.health.Mandate;
+import dev.starling.settings.Configs;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.plan.FilePlan;
+import dev.starling.status.json.Json;
+import dev.starling.status.node.ApplicationStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

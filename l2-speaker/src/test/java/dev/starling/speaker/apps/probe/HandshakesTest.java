@@ -3,13 +3,13 @@ package dev.starling.speaker.apps.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.health.serviceprobe.Observation.Clients;
+import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.health.serviceprobe.RoundResult;
+import dev.starling.core.health.serviceprobe.ServicePort;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.TcpFrame;
 import dev.starling.netfilter.probe.TcpFrame.End;
-import dev.starling.speaker.core.probe.Observation.Clients;
-import dev.starling.speaker.core.probe.ProbeRound;
-import dev.starling.speaker.core.probe.RoundResult;
-import dev.starling.speaker.core.probe.ServicePort;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

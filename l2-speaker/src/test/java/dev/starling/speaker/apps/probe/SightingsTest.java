@@ -3,14 +3,14 @@ package dev.starling.speaker.apps.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.health.serviceprobe.Observation;
+import dev.starling.core.health.serviceprobe.ProbeRound.Kind;
+import dev.starling.core.health.serviceprobe.RoundResult;
+import dev.starling.core.health.serviceprobe.ServicePort;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.TcpFrame;
 import dev.starling.netfilter.probe.TcpFrame.End;
 import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
-import dev.starling.speaker.core.probe.Observation;
-import dev.starling.speaker.core.probe.ProbeRound.Kind;
-import dev.starling.speaker.core.probe.RoundResult;
-import dev.starling.speaker.core.probe.ServicePort;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;

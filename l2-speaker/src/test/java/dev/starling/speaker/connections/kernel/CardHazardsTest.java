@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.link.HostRouting;
 import dev.starling.arpndp.link.LinkStack.Layer;
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

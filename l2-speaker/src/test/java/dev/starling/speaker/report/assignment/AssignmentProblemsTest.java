@@ -4,10 +4,10 @@ import static dev.starling.speaker.report.assignment.AllocatorSamples.finding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.starling.core.step.problems.Problem;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding.Cause;
-import dev.starling.membership.Problem;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package dev.starling.speaker.report.assignment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.step.problems.Problem;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
-import dev.starling.membership.Problem;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package dev.starling.speaker.report.assignment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.Problem;
-import dev.starling.speaker.status.why.Suspect;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.status.why.Suspect;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package dev.starling.speaker.report.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.Problem;
-import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.Surroundings;
-import dev.starling.speaker.config.Variables;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.settings.config.ConfigFile;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.Surroundings;
+import dev.starling.settings.config.Variables;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package dev.starling.speaker.report.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.netfilter.Footprint;
-import dev.starling.speaker.PageTable;
+import dev.starling.settings.PageTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

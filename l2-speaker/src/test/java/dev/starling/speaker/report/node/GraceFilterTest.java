@@ -2,7 +2,7 @@ package dev.starling.speaker.report.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.speaker.Samples;
 import java.util.List;
 import org.junit.jupiter.api.Test;

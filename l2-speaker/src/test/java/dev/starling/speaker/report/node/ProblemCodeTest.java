@@ -2,10 +2,10 @@ package dev.starling.speaker.report.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.ProblemCode;
+import dev.starling.cli.doctor.rules.Topic;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.netfilter.Obstacle;
-import dev.starling.speaker.PageTable;
-import dev.starling.speaker.doctor.Topic;
+import dev.starling.settings.PageTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

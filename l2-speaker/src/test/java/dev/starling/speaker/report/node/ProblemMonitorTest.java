@@ -4,7 +4,7 @@ import static dev.starling.speaker.report.node.ProblemSource.published;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.speaker.loop.SlowTimer;
 import java.util.ArrayList;
 import java.util.List;

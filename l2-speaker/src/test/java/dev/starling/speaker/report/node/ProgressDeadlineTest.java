@@ -2,9 +2,9 @@ package dev.starling.speaker.report.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.SpeakerState;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.membership.Membership.Activity;
-import dev.starling.membership.Problem;
-import dev.starling.speaker.core.SpeakerState;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

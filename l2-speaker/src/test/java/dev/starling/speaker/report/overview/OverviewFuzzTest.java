@@ -7,7 +7,7 @@ import dev.starling.speaker.report.overview.peers.OverviewMessages;
 import dev.starling.speaker.report.why.WhyRoute;
 import dev.starling.speaker.report.why.WhySamples;
 import dev.starling.speaker.serve.http.Query;
-import dev.starling.speaker.status.cluster.LargeCluster;
+import dev.starling.status.cluster.LargeCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

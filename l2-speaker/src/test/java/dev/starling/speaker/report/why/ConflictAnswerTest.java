@@ -2,13 +2,13 @@ package dev.starling.speaker.report.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.report.node.StatusAssembler;
-import dev.starling.speaker.status.json.Json;
-import dev.starling.speaker.status.why.Subject;
+import dev.starling.status.json.Json;
+import dev.starling.status.why.Subject;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,19 +2,19 @@ package dev.starling.speaker.report.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Silence;
+import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.ownership.ledger.Reservation;
 import dev.starling.election.Exclusion;
 import dev.starling.ipam.model.Finding;
-import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.balance.BalanceStatus;
-import dev.starling.speaker.core.tenure.Reservation;
-import dev.starling.speaker.kube.model.NodeExclusion;
-import dev.starling.speaker.kube.model.WithheldReason;
-import dev.starling.speaker.kube.plan.Absence;
-import dev.starling.speaker.status.why.BalanceReasons;
-import dev.starling.speaker.status.why.ElectionReasons;
-import dev.starling.speaker.status.why.KubernetesReasons;
-import dev.starling.speaker.status.why.Reason;
-import dev.starling.speaker.status.why.RouteReasons;
+import dev.starling.kube.model.NodeExclusion;
+import dev.starling.kube.model.WithheldReason;
+import dev.starling.kube.plan.Absence;
+import dev.starling.status.why.BalanceReasons;
+import dev.starling.status.why.ElectionReasons;
+import dev.starling.status.why.KubernetesReasons;
+import dev.starling.status.why.Reason;
+import dev.starling.status.why.RouteReasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class ReasonsTest {
 
   @Test
   void everyPlacementWordIsExplained() throws IOException {
-    String core = "speaker-core/src/main/java/dev/starling/speaker/core/";
+    String core = "speaker-core/src/main/java/dev/starling/core/";
     for (String file : List.of("explain/RankingReasons.java", "placement/Standings.java")) {
       assertExplained(literals(core + file, "\"([A-Z_]{4,})\""), ElectionReasons::exclusion);
     }
@@ -71,7 +71,7 @@ class ReasonsTest {
   void everyReasonOfARouteIsExplained() throws IOException {
     for (String file :
         List.of(
-            "speaker-core/src/main/java/dev/starling/speaker/core/bgp/RouteSelection.java",
+            "speaker-core/src/main/java/dev/starling/core/announce/bgp/RouteSelection.java",
             "l2-speaker/src/main/java/dev/starling/speaker/announce/bgp/observe/Reasons.java")) {
       assertExplained(literals(file, "\"([a-z][a-zA-Z]+)\""), RouteReasons::withheld);
     }

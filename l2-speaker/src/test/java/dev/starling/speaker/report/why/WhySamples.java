@@ -1,14 +1,14 @@
 package dev.starling.speaker.report.why;
 
+import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.source.ClusterService;
-import dev.starling.speaker.status.node.NodeStatus;
-import dev.starling.speaker.status.why.Explanation;
-import dev.starling.speaker.status.why.Subject;
+import dev.starling.status.node.NodeStatus;
+import dev.starling.status.why.Explanation;
+import dev.starling.status.why.Subject;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

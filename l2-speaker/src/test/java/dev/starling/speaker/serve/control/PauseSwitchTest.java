@@ -2,12 +2,12 @@ package dev.starling.speaker.serve.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Event;
+import dev.starling.core.Note;
+import dev.starling.core.Owners;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.Configs;
-import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.plan.FilePlan;
+import dev.starling.settings.Configs;
+import dev.starling.settings.plan.FilePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.starling.speaker.serve.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.absence.restart.RestartState;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.restart.RestartState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

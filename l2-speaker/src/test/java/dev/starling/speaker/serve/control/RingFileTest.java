@@ -3,9 +3,9 @@ package dev.starling.speaker.serve.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.starling.core.connections.requests.RingMemory;
+import dev.starling.core.connections.requests.RingMemory.Holder;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.kernel.RingMemory;
-import dev.starling.speaker.core.kernel.RingMemory.Holder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.starling.speaker.serve.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.core.health.HostState;
+import dev.starling.core.health.HostState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

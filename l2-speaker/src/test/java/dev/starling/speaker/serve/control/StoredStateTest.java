@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.absence.restart.RestartState;
+import dev.starling.core.connections.requests.HolderReport;
+import dev.starling.core.connections.requests.RingMemory;
+import dev.starling.core.health.HostState;
+import dev.starling.core.step.links.LinkAddress;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.health.HostState;
-import dev.starling.speaker.core.kernel.HolderReport;
-import dev.starling.speaker.core.kernel.RingMemory;
-import dev.starling.speaker.core.link.LinkAddress;
-import dev.starling.speaker.core.restart.RestartState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.starling.speaker.serve.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

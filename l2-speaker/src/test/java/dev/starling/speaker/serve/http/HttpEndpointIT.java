@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.cli.Console;
+import dev.starling.cli.Starling;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.cli.Console;
-import dev.starling.speaker.cli.Starling;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,7 +3,7 @@ package dev.starling.speaker.serve.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.starling.speaker.config.Settings;
+import dev.starling.settings.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

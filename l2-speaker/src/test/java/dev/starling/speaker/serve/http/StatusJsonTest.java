@@ -3,12 +3,12 @@ package dev.starling.speaker.serve.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.SpeakerState;
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.health.PrivateText;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.health.PrivateText;
 import dev.starling.speaker.report.node.StatusAssembler;
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.status.node.NodeStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;

@@ -3,9 +3,9 @@ package dev.starling.speaker.serve.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

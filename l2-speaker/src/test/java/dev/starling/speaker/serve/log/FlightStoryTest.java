@@ -2,8 +2,8 @@ package dev.starling.speaker.serve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.FlightRecord;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.core.FlightRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

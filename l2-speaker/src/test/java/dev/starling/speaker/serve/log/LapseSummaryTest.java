@@ -2,8 +2,8 @@ package dev.starling.speaker.serve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.SpeakerState;
+import dev.starling.core.Note;
+import dev.starling.core.SpeakerState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

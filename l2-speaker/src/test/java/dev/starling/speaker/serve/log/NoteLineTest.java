@@ -2,10 +2,10 @@ package dev.starling.speaker.serve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Note;
+import dev.starling.core.SpeakerState;
+import dev.starling.core.connections.buckets.BalanceStatus;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.report.node.BalanceSamples;
 import java.util.Arrays;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.starling.speaker.serve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;

@@ -2,12 +2,12 @@ package dev.starling.speaker.serve.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Note;
+import dev.starling.core.SpeakerState;
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.SpeakerStatus.LinkStatus;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.SpeakerStatus.LinkStatus;
 import dev.starling.speaker.report.node.StatusAssembler;
 import java.util.List;
 import java.util.Map;

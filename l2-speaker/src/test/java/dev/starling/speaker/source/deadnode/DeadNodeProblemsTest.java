@@ -3,10 +3,10 @@ package dev.starling.speaker.source.deadnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.Variables;
-import dev.starling.speaker.kube.deadnode.rules.Avoidance;
-import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
-import dev.starling.speaker.kube.deadnode.rules.RedrawTrials;
+import dev.starling.kube.deadnode.rules.Avoidance;
+import dev.starling.kube.deadnode.rules.MarkerStatus;
+import dev.starling.kube.deadnode.rules.RedrawTrials;
+import dev.starling.settings.config.Variables;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,8 +3,8 @@ package dev.starling.speaker.source.deadnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.kube.deadnode.rules.ProbeResult;
-import dev.starling.speaker.kube.deadnode.rules.ProbeResult.Way;
+import dev.starling.kube.deadnode.rules.ProbeResult;
+import dev.starling.kube.deadnode.rules.ProbeResult.Way;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

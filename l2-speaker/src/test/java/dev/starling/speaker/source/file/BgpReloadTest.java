@@ -2,10 +2,10 @@ package dev.starling.speaker.source.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.frr.model.Password;
-import dev.starling.speaker.config.Surroundings;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
-import dev.starling.speaker.plan.FilePlan;
+import dev.starling.settings.config.Surroundings;
+import dev.starling.settings.plan.FilePlan;
 import dev.starling.speaker.source.file.FileSource.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package dev.starling.speaker.source.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.announce.address.AddressMode;
+import dev.starling.core.health.PrivateText;
 import dev.starling.membership.KeyFile;
-import dev.starling.speaker.config.Surroundings;
-import dev.starling.speaker.core.address.AddressMode;
-import dev.starling.speaker.core.health.PrivateText;
+import dev.starling.settings.config.Surroundings;
 import dev.starling.speaker.source.file.FileSource.Outcome;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -2,13 +2,13 @@ package dev.starling.speaker.source.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.Configs;
-import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.kube.KubeAccess;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.writes.Conflict;
-import dev.starling.speaker.kube.writes.Members;
-import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.kube.KubeAccess;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.writes.Conflict;
+import dev.starling.kube.writes.Members;
+import dev.starling.kube.writes.Ownership;
+import dev.starling.settings.Configs;
+import dev.starling.settings.config.SpeakerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

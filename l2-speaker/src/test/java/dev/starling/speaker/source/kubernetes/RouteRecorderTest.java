@@ -2,10 +2,10 @@ package dev.starling.speaker.source.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.writes.OwnedService;
+import dev.starling.kube.writes.Owner;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.writes.OwnedService;
-import dev.starling.speaker.kube.writes.Owner;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

@@ -2,12 +2,12 @@ package dev.starling.speaker.source.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.kube.KindStatus;
-import dev.starling.speaker.kube.KindStatus.State;
-import dev.starling.speaker.kube.KubeStatus;
-import dev.starling.speaker.kube.inputs.SnapshotCodec;
-import dev.starling.speaker.kube.model.Snapshot;
-import dev.starling.speaker.kube.model.SpeakerPod;
+import dev.starling.kube.KindStatus;
+import dev.starling.kube.KindStatus.State;
+import dev.starling.kube.KubeStatus;
+import dev.starling.kube.inputs.SnapshotCodec;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.SpeakerPod;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

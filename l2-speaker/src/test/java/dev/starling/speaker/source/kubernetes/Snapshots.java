@@ -1,12 +1,12 @@
 package dev.starling.speaker.source.kubernetes;
 
-import dev.starling.speaker.kube.model.BalanceFacts;
-import dev.starling.speaker.kube.model.KubeEndpoints;
-import dev.starling.speaker.kube.model.KubeNode;
-import dev.starling.speaker.kube.model.KubeService;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.model.Snapshot;
-import dev.starling.speaker.kube.model.SpeakerPod;
+import dev.starling.kube.model.BalanceFacts;
+import dev.starling.kube.model.KubeEndpoints;
+import dev.starling.kube.model.KubeNode;
+import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.SpeakerPod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.source.kubernetes;
 
-import static dev.starling.speaker.core.time.Instants.NEVER;
+import static dev.starling.core.step.time.Instants.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.core.Event;
+import dev.starling.core.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -2,7 +2,7 @@ package dev.starling.speaker.source.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.kube.plan.Unplanned;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

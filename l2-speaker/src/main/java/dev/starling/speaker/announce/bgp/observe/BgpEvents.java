@@ -1,11 +1,11 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.core.announce.bgp.BgpStatus;
+import dev.starling.core.step.bgpplan.Rejection;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.core.bgp.BgpStatus;
-import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.serve.log.NoteLine;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.core.step.problems.Problem;
 import dev.starling.frr.model.Router;
-import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.serve.log.NoteLog;
 import java.util.ArrayList;

@@ -1,5 +1,9 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.core.announce.bgp.BgpStatus;
+import dev.starling.core.step.bgpplan.Rejection;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.frr.commands.Needs;
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Daemon;
@@ -7,11 +11,7 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.StaticBfdPeer;
 import dev.starling.frr.state.FrrState;
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.core.bgp.BgpStatus;
-import dev.starling.speaker.core.bgp.plan.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

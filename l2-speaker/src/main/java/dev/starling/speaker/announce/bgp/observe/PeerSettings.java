@@ -1,12 +1,12 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.core.step.bgpplan.PeerCandidate;
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;
-import dev.starling.speaker.core.bgp.plan.PeerCandidate;
-import dev.starling.speaker.kube.frrk8s.rules.Delivery;
-import dev.starling.speaker.status.node.RoutingStatus.Setting;
+import dev.starling.kube.frrk8s.rules.Delivery;
+import dev.starling.status.node.RoutingStatus.Setting;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.announce.bgp.observe;
 
-import dev.starling.speaker.status.why.RouteReasons;
+import dev.starling.status.why.RouteReasons;
 
 /** Explains why a node does not announce a route. */
 final class Reasons {

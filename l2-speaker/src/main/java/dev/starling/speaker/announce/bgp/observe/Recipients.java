@@ -1,14 +1,14 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.core.announce.bgp.BgpStatus;
+import dev.starling.core.step.bgpplan.Advertisement;
+import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.StaticBfdPeer;
 import dev.starling.frr.state.FrrState;
+import dev.starling.kube.frrk8s.rules.Delivery;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.core.bgp.BgpStatus;
-import dev.starling.speaker.core.bgp.plan.Advertisement;
-import dev.starling.speaker.core.bgp.plan.RoutedService;
-import dev.starling.speaker.kube.frrk8s.rules.Delivery;
 import java.util.List;
 
 /** Determines which routers get a route. */

@@ -1,8 +1,8 @@
 package dev.starling.speaker.announce.bgp.observe;
 
-import dev.starling.membership.Problem;
-import dev.starling.membership.ProblemCode;
-import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.settings.config.SpeakerSettings;
 import java.util.List;
 
 /** Reports a settings file that has BGP peers, but no service to announce to them. */

@@ -1,13 +1,13 @@
 package dev.starling.speaker.report.overview.peers;
 
+import dev.starling.core.FlightRecord;
+import dev.starling.core.Note;
+import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.serve.log.FlightStory;
-import dev.starling.speaker.status.cluster.Failover;
-import dev.starling.speaker.status.json.Json;
-import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.status.cluster.Failover;
+import dev.starling.status.json.Json;
+import dev.starling.status.node.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

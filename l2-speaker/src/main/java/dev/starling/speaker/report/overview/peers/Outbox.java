@@ -1,7 +1,7 @@
 package dev.starling.speaker.report.overview.peers;
 
+import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.report.overview.peers;
 
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,16 +1,16 @@
 package dev.starling.speaker.report.overview.peers;
 
+import dev.starling.core.FlightRecord;
+import dev.starling.core.Note;
+import dev.starling.core.pipeline.explain.ElectionSnapshot;
+import dev.starling.core.pipeline.explain.ElectionSnapshot.Reporter;
+import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.jgroups.JGroupsMembership;
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.Note;
-import dev.starling.speaker.core.explain.ElectionSnapshot;
-import dev.starling.speaker.core.explain.ElectionSnapshot.Reporter;
-import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.status.cluster.Failover;
-import dev.starling.speaker.status.cluster.NodeReport;
-import dev.starling.speaker.status.cluster.PeerReport;
+import dev.starling.status.cluster.Failover;
+import dev.starling.status.cluster.NodeReport;
+import dev.starling.status.cluster.PeerReport;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -3,11 +3,11 @@ package dev.starling.speaker.announce.bgp.observe;
 import static dev.starling.speaker.announce.bgp.observe.BgpSamples.TOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.step.bgpplan.Rejection;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState;
-import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.serve.log.NoteLog;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,5 +1,12 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.core.announce.bgp.BgpStatus;
+import dev.starling.core.step.bgpplan.Advertisement;
+import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.core.step.bgpplan.PeerCandidate;
+import dev.starling.core.step.bgpplan.Peering;
+import dev.starling.core.step.bgpplan.Rejection;
+import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.model.BfdProfile;
@@ -15,13 +22,6 @@ import dev.starling.frr.model.StaticBfdPeer;
 import dev.starling.frr.model.Timers;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.core.bgp.BgpStatus;
-import dev.starling.speaker.core.bgp.plan.Advertisement;
-import dev.starling.speaker.core.bgp.plan.BgpPlan;
-import dev.starling.speaker.core.bgp.plan.PeerCandidate;
-import dev.starling.speaker.core.bgp.plan.Peering;
-import dev.starling.speaker.core.bgp.plan.Rejection;
-import dev.starling.speaker.core.bgp.plan.RoutedService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

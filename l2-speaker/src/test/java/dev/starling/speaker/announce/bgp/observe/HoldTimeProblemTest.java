@@ -2,7 +2,7 @@ package dev.starling.speaker.announce.bgp.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.Problem;
+import dev.starling.core.step.problems.Problem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package dev.starling.speaker.announce.bgp.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.kube.frrk8s.rules.Delivery;
+import dev.starling.kube.frrk8s.rules.Target;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.kube.frrk8s.rules.Delivery;
-import dev.starling.speaker.kube.frrk8s.rules.Target;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

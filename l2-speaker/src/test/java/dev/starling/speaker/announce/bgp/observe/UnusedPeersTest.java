@@ -2,8 +2,8 @@ package dev.starling.speaker.announce.bgp.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.membership.Problem;
-import dev.starling.speaker.Configs;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.settings.Configs;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

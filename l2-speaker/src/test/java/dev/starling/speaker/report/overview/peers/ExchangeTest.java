@@ -2,12 +2,12 @@ package dev.starling.speaker.report.overview.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.FlightRecord;
+import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.core.FlightRecord;
-import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.status.cluster.NodeReport;
-import dev.starling.speaker.status.cluster.PeerReport;
-import dev.starling.speaker.status.json.Json;
+import dev.starling.status.cluster.NodeReport;
+import dev.starling.status.cluster.PeerReport;
+import dev.starling.status.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.starling.speaker.report.overview.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.status.cluster.NodeReport;
 import org.jspecify.annotations.Nullable;
 
 /** Gives tests of the parent package a peer's message. */

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Starling as its package runs it, and with short timers.
+set -euo pipefail
+# shellcheck source=chaos-tests/bench/starling.sh
+. "$(dirname "$0")/../starling.sh"
+keep_ips_in_restarts
+
+title() { echo 'Starling, 12 ms'; }
+settings() { echo 'detection: {interval: 3ms, timeout: 12ms}'; }
+
+act "$@"

@@ -1,0 +1,46 @@
+package dev.starling.histories.script;
+
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * The settings of a script that only the simulation reads.
+ *
+ * @param timing the seed of the delays and addresses; it selects no setting and no fault
+ */
+public record Simulation(Set<Feature> features, OptionalLong timing) {
+  /** For a script that has none of these settings. */
+  public static final Simulation DEFAULT = new Simulation(Set.of(), OptionalLong.empty());
+
+  /** A departure from the lab's settings. */
+  public enum Feature {
+    /**
+     * The simulated service has the settings of both the database and the web service. Without this
+     * a script runs twice, once for each.
+     */
+    ONE_SERVICE,
+    /** Every healthy host announces a further IP by BGP. */
+    BGP,
+    NO_GRACEFUL_RESTART,
+    /** A check of little weight fails on all hosts all the time. */
+    FAILING_MINOR_CHECK,
+    /** The service has {@code address: link}. */
+    LINK_ADDRESS,
+    /** A provider routes a further IP through its API. */
+    PROVIDER,
+    /** The top of the file has the section {@code connections}. */
+    CONNECTIONS,
+    /** With {@link #ONE_SERVICE}: the service promotes, as the database does. */
+    PROMOTES
+  }
+
+  /** Copies the set. */
+  public Simulation {
+    features = Set.copyOf(features);
+  }
+
+  /** Whether the feature is on. */
+  public boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+}

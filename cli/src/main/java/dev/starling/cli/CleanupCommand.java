@@ -1,0 +1,84 @@
+package dev.starling.cli;
+
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.netfilter.Footprint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code starling cleanup}. */
+final class CleanupCommand implements Command {
+  private static final String EXPIRED = "--expired";
+  private static final long POLL_NANOS = 250_000_000;
+
+  @Override
+  public String name() {
+    return "cleanup";
+  }
+
+  @Override
+  public void describe(CommandSpec spec) {
+    spec.usageMessage()
+        .header("Undo the changes that stopped speakers have left on this host.")
+        .description(
+            "Needs root, and refuses while a speaker runs. Connections that still drain break.",
+            "During a restart grace it waits until the IPs have moved.");
+    spec.addOption(
+        OptionSpec.builder(EXPIRED)
+            .description("Only remove the services' routes, once all their addresses have expired.")
+            .build());
+  }
+
+  @Override
+  public int run(ParseResult arguments, Console console) {
+    requireNoSpeaker();
+    HostNetwork host = new Netlink();
+    try {
+      if (!host.mayChange()) {
+        throw new Failure("this process lacks CAP_NET_ADMIN; run it as root");
+      }
+      List<Footprint> kinds = List.of(Footprint.values());
+      if (arguments.hasMatchedOption(EXPIRED)) {
+        boolean held = host.addresses().stream().anyMatch(HostNetwork.Address::managed);
+        kinds = held ? List.of() : List.of(Footprint.SERVICE_ROUTES);
+      } else {
+        awaitEndOfGrace(host, console);
+      }
+      Footprint.remove(kinds, null, Set.of(), console.out()::println);
+    } catch (IOException e) {
+      throw new Failure("cannot change the host's addresses, routes or tables: " + e.getMessage());
+    }
+    return ExitCode.OK;
+  }
+
+  private static void requireNoSpeaker() {
+    ProcessHandle speaker =
+        SpeakerProcesses.all().filter(SpeakerProcesses::sharesNetwork).findAny().orElse(null);
+    if (speaker != null) {
+      throw new Failure("a speaker runs as process " + speaker.pid() + "; stop it first");
+    }
+  }
+
+  /** Without its addresses, the host would drop the clients that its peers still send to it. */
+  private static void awaitEndOfGrace(HostNetwork host, Console console) throws IOException {
+    Path state = Path.of(System.getenv().getOrDefault("STARLING_STATE_DIR", "/var/lib/starling"));
+    Duration rest = RunningGrace.remaining(state, host.addresses(), System.nanoTime());
+    if (rest.isPositive()) {
+      console.out().println("waiting " + rest.toSeconds() + " s for the end of the restart grace");
+      console.out().flush();
+    }
+    // The wait also ends when the addresses expire.
+    while (RunningGrace.remaining(state, host.addresses(), System.nanoTime()).isPositive()) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    requireNoSpeaker();
+  }
+}

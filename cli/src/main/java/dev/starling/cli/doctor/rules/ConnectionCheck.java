@@ -1,0 +1,116 @@
+package dev.starling.cli.doctor.rules;
+
+import dev.starling.core.connections.pathtest.PathStatus;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.netfilter.Obstacle;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.host.HostFaults;
+import dev.starling.status.cluster.DrainCheck;
+import dev.starling.status.cluster.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Judges whether this host can keep connections. Failover works without, so nothing fails. */
+public final class ConnectionCheck {
+  private static final String NO_OBSTACLE =
+      "The speaker reports no obstacle to keeping connections.";
+
+  private ConnectionCheck() {}
+
+  /** Whether the file asks for a drain or a reset. */
+  public static boolean applies(SpeakerSettings config) {
+    return config.keepsConnections();
+  }
+
+  /** Whether the speaker drains an IP, which on Kubernetes an annotation may ask for. */
+  public static boolean applies(SpeakerView view) {
+    return view.self().drainCoverage() != null;
+  }
+
+  /** Judges what the doctor's own process has found, in place of a speaker. */
+  public static Finding ofKernel(@Nullable Obstacle obstacle) {
+    if (obstacle == null) {
+      return Topic.CONNECTIONS.pass("The kernel can keep connections.");
+    }
+    return obstacle == Obstacle.NO_NET_ADMIN
+        ? Topic.CONNECTIONS.skipped("This check needs CAP_NET_ADMIN; run as root.")
+        : Topic.CONNECTIONS.warning(obstacle.message(), obstacle.remedy());
+  }
+
+  /** Returns the finding for a kernel without an obstacle, whose paths no speaker has tested. */
+  public static Finding withoutSpeaker() {
+    return Topic.CONNECTIONS.skipped(
+        "The kernel can keep connections, but only a running speaker tests the path to its peers.");
+  }
+
+  /**
+   * Judges the speaker's new test of its paths, and what the verdict says of the other nodes. It
+   * passes only if neither has a finding. {@link MemberCheck} shows the speaker's own problems.
+   */
+  public static List<Finding> ofSpeaker(SpeakerView view) {
+    List<Problem> own =
+        view.report().problems().stream().filter(it -> isOwnTopic(it.code())).toList();
+    DrainCheck check = view.drainCheck();
+    List<Problem> news = new ArrayList<>(check == null ? List.of() : check.problems());
+    news.removeAll(own);
+    List<Problem> notes =
+        view.report().notes().stream()
+            .filter(it -> isOwnTopic(it.code()) && it.code() != ProblemCode.CONNECTIONS_OFF)
+            .toList();
+    news.removeAll(notes);
+    news.addAll(notes);
+    // The verdict repeats the problems of this node in other words.
+    boolean elsewhere = own.isEmpty() && news.isEmpty();
+    for (Verdict.Finding each : view.cluster().verdict().findings()) {
+      if (elsewhere && isOwnTopic(each.code())) {
+        String nodes = each.nodes().isEmpty() ? "" : String.join(", ", each.nodes()) + ": ";
+        news.add(new Problem(each.cause(), "", nodes + each.message(), each.remedy()));
+      }
+    }
+    if (!own.isEmpty() || !news.isEmpty()) {
+      return news.stream().map(it -> Topic.CONNECTIONS.warning(it.message(), it.remedy())).toList();
+    }
+    Finding paths = applies(view) ? ofPaths(check) : Topic.CONNECTIONS.pass(NO_OBSTACLE);
+    Integer shares = view.self().balancedIps();
+    return shares == null ? List.of(paths) : List.of(paths, ofShares(view.node(), shares));
+  }
+
+  /** A node without a share may be drained, or have no weight, so that is no warning. */
+  private static Finding ofShares(String node, int ips) {
+    return ips == 0
+        ? Topic.CONNECTIONS.skipped(node + " has no share of a balanced IP; see 'starling why IP'.")
+        : Topic.CONNECTIONS.pass(
+            node + " has a share of " + ips + (ips == 1 ? " balanced IP." : " balanced IPs."));
+  }
+
+  /** {@link #ofTable} reports a full table. */
+  private static boolean isOwnTopic(ProblemCode code) {
+    return code.topic() == ProblemCode.Topic.CONNECTIONS
+        && code != ProblemCode.CONNECTIONS_TABLE_FULL;
+  }
+
+  private static Finding ofPaths(@Nullable DrainCheck check) {
+    if (check == null) {
+      return Topic.CONNECTIONS.skipped("The speaker has not tested the path to its peers.");
+    }
+    if (!check.paths().isEmpty()) {
+      PathStatus.Path path = check.paths().getFirst();
+      return Topic.CONNECTIONS.skipped(
+          "The path to %s on %s is not tested: %s."
+              .formatted(path.peer(), path.link(), path.reason()));
+    }
+    return check.passed() == 0
+        ? Topic.CONNECTIONS.skipped("The speaker has no peer to test the path to.")
+        : Topic.CONNECTIONS.pass("A forwarded packet has passed the path to each peer and back.");
+  }
+
+  /** Warns of a conntrack table that is nearly full. An unknown number is negative. */
+  public static List<Finding> ofTable(long entries, long max, boolean container) {
+    String fix = container ? "" : "sysctl -w net.netfilter.nf_conntrack_max=" + 2 * max;
+    return HostFaults.conntrackTable(entries, max, container).stream()
+        .map(it -> Topic.CONNECTIONS.warning(it.message(), it.remedy()).fixedBy(fix))
+        .toList();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.starling.cli.doctor.rules;
+
+import java.util.Locale;
+
+/**
+ * One result of a check.
+ *
+ * @param remedy what to do, as a sentence; empty for a pass
+ * @param command a shell command that fixes it; empty if the fix needs a decision or an editor
+ */
+public record Finding(Topic check, Level level, String message, String remedy, String command) {
+  /** The outcomes, worst first. */
+  public enum Level {
+    FAILURE,
+    WARNING,
+    SKIPPED,
+    PASS;
+
+    /** Returns the name in lower case. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Whether it is a failure or a warning. */
+  public boolean isBad() {
+    return level == Level.FAILURE || level == Level.WARNING;
+  }
+
+  Finding fixedBy(String shellCommand) {
+    return new Finding(check, level, message, remedy, shellCommand);
+  }
+}

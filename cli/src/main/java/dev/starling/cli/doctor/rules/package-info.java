@@ -1,0 +1,8 @@
+/**
+ * The checks of {@code starling doctor}: pure functions from facts to findings. A fault that breaks
+ * clients also belongs in ClientPathAudit, and needs a row in DoctorVerdictTest.
+ */
+@NullMarked
+package dev.starling.cli.doctor.rules;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,251 @@
+package dev.starling.cli.drain;
+
+import static dev.starling.cli.drain.DrainResult.count;
+
+import dev.starling.cli.drain.DrainResult.Lost;
+import dev.starling.cli.drain.DrainResult.Move;
+import dev.starling.cli.drain.DrainResult.Outcome;
+import dev.starling.core.cluster.DrainState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Judges how far a move is, from the cluster before the change and the cluster now. */
+final class DrainProgress {
+  /**
+   * The cluster at one moment.
+   *
+   * @param held the IPs that the node owns or routes
+   */
+  record Observation(NodeState node, Set<String> held, Map<String, Placement> ips) {
+    long countOf(Predicate<Placement> test) {
+      return ips.values().stream().filter(test).count();
+    }
+  }
+
+  private final DrainRequest request;
+  private final String name;
+  private final Observation before;
+  private final long acceptedLosses;
+  private final boolean cutOff;
+  private boolean handingOver;
+
+  /** A forced drain does not wait for the {@code acceptedLosses} IPs that cannot move. */
+  DrainProgress(DrainRequest request, Observation before, long acceptedLosses, boolean cutOff) {
+    this.request = request;
+    this.name = request.node();
+    this.before = before;
+    this.acceptedLosses = acceptedLosses;
+    this.cutOff = cutOff;
+  }
+
+  /** Returns the result if the wait ended now: a timeout while the move is not done. */
+  DrainResult judge(Observation now) {
+    return request.drain() ? judgeDrain(now) : judgeUndrain(now);
+  }
+
+  /** Whether the node was still handing over at the last observation. */
+  boolean isHandingOver() {
+    return handingOver;
+  }
+
+  /** Returns the result of a wait that ends without news from the speaker. */
+  DrainResult unknown(String cause) {
+    return pending(cause, List.of(), List.of());
+  }
+
+  private DrainResult judgeDrain(Observation now) {
+    List<Move> moves = moves(before.held, now.held, now);
+    List<Lost> lost =
+        now.ips.values().stream()
+            .filter(ip -> ip.problem() && before.held.contains(ip.ip()) && wasAnnounced(ip))
+            .map(ip -> new Lost(ip.ip(), ip.service(), Lost.UNANNOUNCED))
+            .toList();
+    handingOver = now.node.isDraining() && now.node.isHandingOver();
+    if (now.node.isDraining() && !handingOver && !now.node.failedDemotions().isEmpty()) {
+      String summary = "The drain of " + name + " has failed, and no other node was promoted.";
+      return new DrainResult(
+          Outcome.DEMOTION_FAILED, summary, List.of(), List.of(), 0, now.node.failedDemotions());
+    }
+    String obstacle = drainObstacle(now, lost.size());
+    if (!obstacle.isEmpty()) {
+      return pending(obstacle, moves, lost);
+    }
+    List<String> notes = new ArrayList<>();
+    if (!now.node.isMember()) {
+      notes.add("The speaker of " + name + " is not a member of the group.");
+    }
+    if (now.node.sessionsDown() > 0) {
+      notes.add(
+          name
+              + " has "
+              + count(now.node.sessionsDown(), "BGP session")
+              + " down. With graceful restart, such a router keeps the routes for up to 2 minutes.");
+    }
+    long others = now.ips.values().stream().filter(Placement::problem).count() - lost.size();
+    if (others > 0 && cutOff) {
+      notes.add("Nodes outside this group may announce " + count(others, "IP") + "; ask there.");
+    } else if (others > 0) {
+      notes.add("Even before this command, no node announced " + count(others, "IP") + ".");
+    }
+    long shares = now.countOf(ip -> !ip.problem() && wasShared(ip));
+    String summary =
+        before.node.isDraining() && moves.isEmpty() && shares == 0
+            ? name + " was already drained."
+            : name + " is drained: " + count(moves.size(), "IP") + " moved" + losses(lost) + ".";
+    if (shares > 0) {
+      summary += " Its share of " + count(shares, "balanced IP") + " has moved to other nodes.";
+    }
+    return new DrainResult(Outcome.DONE, summary, moves, lost, lost.size(), notes);
+  }
+
+  private static String losses(List<Lost> lost) {
+    return lost.isEmpty() ? "" : ", " + lost.size() + " lost";
+  }
+
+  private boolean wasShared(Placement ip) {
+    Placement was = before.ips.get(ip.ip());
+    return was != null && was.shared();
+  }
+
+  private boolean wasAnnounced(Placement ip) {
+    Placement was = before.ips.get(ip.ip());
+    return was != null && !was.problem();
+  }
+
+  private String drainObstacle(Observation now, int lost) {
+    NodeState node = now.node;
+    if (node.isMember() && !node.isDraining()) {
+      return name + " has not begun to drain";
+    }
+    if (node.lacksReport()) {
+      return name + " does not report its state";
+    }
+    if (!now.held.isEmpty()) {
+      return name + " still announces " + count(now.held.size(), "IP");
+    }
+    if (node.isHandingOver() || !node.agreesOnOwned()) {
+      return name + " is still handing over; 'starling status' names any obstacle";
+    }
+    if (node.routes() > 0) {
+      return name + " still announces " + count(node.routes(), "route");
+    }
+    long shares = now.countOf(Placement::shared);
+    if (shares > 0) {
+      return name + " still has a share of " + count(shares, "balanced IP");
+    }
+    return lost > acceptedLosses ? "no node has taken over " + count(lost, "IP") : "";
+  }
+
+  private DrainResult judgeUndrain(Observation now) {
+    List<String> reasons = now.node.drainReasons();
+    if (!reasons.isEmpty() && !reasons.contains(request.reason())) {
+      String summary = name + " is still drained by " + String.join(", ", reasons) + ".";
+      List<String> remedies = reasons.stream().map(this::remedy).toList();
+      return new DrainResult(Outcome.STILL_DRAINED, summary, List.of(), List.of(), 0, remedies);
+    }
+    List<Move> moves = moves(now.held, before.held, now);
+    String obstacle = undrainObstacle(now);
+    if (!obstacle.isEmpty()) {
+      return pending(obstacle, moves, List.of());
+    }
+    List<String> notes = new ArrayList<>();
+    long waiting = now.ips.values().stream().filter(Placement::awaitsFailback).count();
+    if (waiting > 0) {
+      notes.add(
+          "The setting failback keeps "
+              + count(waiting, "IP")
+              + " on other nodes until its time has passed, or for good if it is never.");
+    }
+    if (now.node.evenSpread() && before.node.isDraining()) {
+      notes.add(
+          "With spread: even, "
+              + name
+              + " takes its share after the failback time, and in 3 s at the earliest. With failback: never it gets only new IPs.");
+    }
+    if (now.node.routes() == 0 && now.node.sessionsUp() + now.node.sessionsDown() > 0) {
+      notes.add(name + " announces no BGP route yet. 'starling why IP' gives the reason.");
+    }
+    String summary =
+        before.node.isDraining() || !moves.isEmpty()
+            ? name + " is back in service: " + count(moves.size(), "IP") + " returned."
+            : name + " was not drained.";
+    long shares = now.countOf(Placement::shared);
+    if (shares > 0) {
+      summary += " It has a share of " + count(shares, "balanced IP") + ".";
+    }
+    long missing = now.countOf(ip -> !ip.leftOut().isEmpty());
+    if (missing > 0) {
+      notes.add(
+          name
+              + " gets no flows of "
+              + count(missing, "balanced IP")
+              + ". 'starling why IP' gives the reason.");
+    }
+    return new DrainResult(Outcome.DONE, summary, moves, List.of(), 0, notes);
+  }
+
+  private String undrainObstacle(Observation now) {
+    NodeState node = now.node;
+    if (!node.isMember()) {
+      return "the speaker of " + name + " is not a member of the group";
+    }
+    if (node.isDraining() || !node.state().equals("ACTIVE")) {
+      return name + " is " + (node.isDraining() ? "DRAINING" : node.state());
+    }
+    long silent =
+        now.ips.values().stream()
+            .filter(ip -> ip.problem() && now.held.contains(ip.ip()) && wasAnnounced(ip))
+            .count();
+    if (silent > 0) {
+      return name + " does not yet announce " + count(silent, "IP");
+    }
+    if (now.countOf(Placement::awaitsProbes) > 0) {
+      return name + " has yet to pass its service probes";
+    }
+    long joining = now.countOf(Placement::awaitsShare);
+    if (joining > 0) {
+      return name + " does not yet offer to serve " + count(joining, "balanced IP");
+    }
+    return node.agreesOnOwned() ? "" : "the nodes do not yet agree on the owners";
+  }
+
+  private String remedy(String reason) {
+    return switch (reason) {
+      case "drain: true" -> "Remove 'drain: true' from the settings of " + name + ".";
+      case "starling drain" -> "Run 'starling undrain' on " + name + ".";
+      case "DRAIN_ANNOTATION" -> "Run 'kubectl starling undrain " + name + "'.";
+      case "CORDONED" -> "Run 'kubectl uncordon " + name + "'.";
+      case DrainState.MEMBER_TOO_OLD -> "Upgrade the speaker that 'starling status' names.";
+      case "told to end" -> "The speaker of " + name + " is stopping.";
+      default -> "For " + reason + ", see 'kubectl describe node " + name + "'.";
+    };
+  }
+
+  /** Returns the moves of the announced IPs that are in the first set only. */
+  private List<Move> moves(Set<String> in, Set<String> notIn, Observation now) {
+    List<Move> moves = new ArrayList<>();
+    for (Placement ip : now.ips.values()) {
+      Placement was = before.ips.get(ip.ip());
+      if (was != null && !ip.problem() && in.contains(ip.ip()) && !notIn.contains(ip.ip())) {
+        // Beside an owner that stays, only a route has come or gone.
+        moves.add(
+            was.owner().equals(ip.owner())
+                ? new Move(ip.ip(), ip.service(), was.routedBy(), ip.routedBy())
+                : new Move(ip.ip(), ip.service(), was.nodes(), ip.nodes()));
+      }
+    }
+    return moves;
+  }
+
+  private DrainResult pending(String obstacle, List<Move> moves, List<Lost> lost) {
+    String note =
+        request.drain()
+            ? "The drain stays in force. Repeat the command to wait again, or undrain the node."
+            : "The drain is lifted. Repeat the command to wait again.";
+    String summary = "The move did not finish in time: " + obstacle + ".";
+    return new DrainResult(Outcome.TIMEOUT, summary, moves, lost, lost.size(), List.of(note));
+  }
+}

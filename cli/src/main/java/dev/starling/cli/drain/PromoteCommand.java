@@ -1,0 +1,77 @@
+package dev.starling.cli.drain;
+
+import dev.starling.cli.Command;
+import dev.starling.cli.Console;
+import dev.starling.cli.client.ControlOption;
+import dev.starling.cli.client.SpeakerClient;
+import dev.starling.cli.client.SpeakerOption;
+import dev.starling.cli.status.Table;
+import dev.starling.status.cluster.ClusterStatus;
+import dev.starling.status.control.ControlReply;
+import dev.starling.status.control.ControlRequest;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code starling promote}: the operator's word that the missing nodes serve nothing. */
+public final class PromoteCommand implements Command {
+  private static final long POLL_NANOS = 500_000_000L;
+  private static final int POLLS = 10;
+
+  /** Creates the command. */
+  public PromoteCommand() {}
+
+  @Override
+  public String name() {
+    return "promote";
+  }
+
+  @Override
+  public void describe(CommandSpec spec) {
+    spec.usageMessage()
+        .header("Let this node become the primary without a quorum.")
+        .description(
+            "Needs root. First make sure that no missing node runs the application, or there are"
+                + " two primaries. Exit code 3: no node is missing, or an IP still has no owner.");
+    ControlOption.describe(spec);
+  }
+
+  @Override
+  public int run(ParseResult arguments, Console console) {
+    ControlReply.Speaker speaker = ControlOption.send(arguments, ControlRequest.IDENTIFY, "");
+    SpeakerClient client = DrainCommand.clientOf(speaker);
+    List<String> missing =
+        client.get("/api/cluster", ClusterStatus.class).nodes().stream()
+            .filter(node -> !node.member())
+            .map(ClusterStatus.Node::name)
+            .toList();
+    if (missing.isEmpty()) {
+      console.out().println("Refused: no node is missing. To move a primary, drain its node.");
+      return SpeakerOption.BAD_FINDING;
+    }
+    var _ = ControlOption.send(arguments, ControlRequest.PROMOTE, "");
+    String done = speaker.node() + " no longer waits for " + String.join(", ", missing) + ".";
+    console.out().println(Table.shown(done));
+    List<Placement> ips = awaitOwners(client, speaker.node());
+    long owned = ips.stream().filter(ip -> ip.owner().equals(speaker.node())).count();
+    long silent = ips.stream().filter(Placement::problem).count();
+    console.out().println("It owns " + DrainResult.count(owned, "IP") + ".");
+    if (silent > 0) {
+      String some = DrainResult.count(silent, "IP");
+      console.out().println("No node announces " + some + "; 'starling why IP' gives the reason.");
+    }
+    return silent > 0 ? SpeakerOption.BAD_FINDING : ExitCode.OK;
+  }
+
+  private static List<Placement> awaitOwners(SpeakerClient client, String node) {
+    for (int left = POLLS; ; left--) {
+      LockSupport.parkNanos(POLL_NANOS);
+      List<Placement> ips = List.copyOf(Placement.all(client, node).values());
+      if (left == 1 || ips.stream().noneMatch(Placement::problem)) {
+        return ips;
+      }
+    }
+  }
+}

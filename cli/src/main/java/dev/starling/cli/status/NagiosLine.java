@@ -1,0 +1,73 @@
+package dev.starling.cli.status;
+
+import dev.starling.cli.bundle.Redactor;
+import dev.starling.status.cluster.Verdict;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The output and the exit code of a monitoring plugin, as Nagios and Icinga read them. */
+public record NagiosLine(Level level, String text) {
+  /** The value of {@code --output}. */
+  public static final String FORMAT = "nagios";
+
+  /** Not {@code --service nagios} or {@code --node nagios}, which name something else. */
+  private static final Pattern REQUEST =
+      Pattern.compile("(?i)(?<!\\S)--?(?:(?:o|output|format|check)[ =]?)?" + FORMAT + "(?!\\S)");
+
+  /** NRPE 2 transfers 1,024 bytes. */
+  private static final int TEXT_MAX = 900;
+
+  /** The states of a plugin, with their exit codes. */
+  public enum Level {
+    OK(0),
+    WARNING(1),
+    CRITICAL(2),
+    UNKNOWN(3);
+
+    private final int code;
+
+    Level(int code) {
+      this.code = code;
+    }
+  }
+
+  /** Returns the summary, and the findings that it does not contain. */
+  public static NagiosLine of(Verdict verdict) {
+    Level level =
+        switch (verdict.level()) {
+          case "healthy" -> Level.OK;
+          case "warning" -> Level.WARNING;
+          default -> Level.CRITICAL;
+        };
+    String findings =
+        verdict.findings().stream()
+            .filter(it -> !verdict.summary().contains(it.message()))
+            .map(it -> " " + withNodes(it))
+            .collect(Collectors.joining());
+    // A monitor mails the line, and the URL that names a check may hold a secret.
+    return new NagiosLine(level, Redactor.urls(verdict.summary() + findings));
+  }
+
+  private static String withNodes(Verdict.Finding finding) {
+    boolean named = finding.nodes().stream().allMatch(finding.message()::contains);
+    return (named ? "" : String.join(", ", finding.nodes()) + ": ") + finding.message();
+  }
+
+  /** Whether a command line asks for this format, or tries to. It need not be valid. */
+  public static boolean isAskedBy(List<String> words) {
+    return REQUEST.matcher(String.join(" ", words)).find();
+  }
+
+  /** Prints the line, and returns the exit code. */
+  public int print(PrintWriter out) {
+    // A bar would begin the performance data.
+    String line = Table.shown(text.replaceAll("\\s+", " ")).replace('|', '/');
+    if (line.codePointCount(0, line.length()) > TEXT_MAX) {
+      line = line.substring(0, line.offsetByCodePoints(0, TEXT_MAX)) + "...";
+    }
+    out.println("STARLING " + level + " - " + line);
+    return level.code;
+  }
+}

@@ -1,0 +1,127 @@
+package dev.starling.cli.status;
+
+import dev.starling.cli.client.Parsed;
+import dev.starling.cli.client.SpeakerClient;
+import dev.starling.cli.client.SpeakerOption;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.status.cluster.Verdict;
+import dev.starling.status.json.Json;
+import dev.starling.status.node.ApplicationStatus;
+import dev.starling.status.node.NodeStatus;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** What {@code starling status} shows: a speaker's filtered status, and the cluster's verdict. */
+public record StatusView(Parsed<NodeStatus> status, Parsed<Verdict> verdict) {
+
+  private static final int WARNING = 4;
+  private static final int SHOWN_MAX = 5;
+
+  private static final Set<ProblemCode> ABSENT =
+      Set.of(ProblemCode.NODE_DOWN, ProblemCode.NO_QUORUM);
+
+  private record Cluster(Object verdict) {}
+
+  /** Asks for the cluster's verdict, and judges {@code status} if the speaker is too old. */
+  public static StatusView ask(
+      SpeakerClient client, Parsed<NodeStatus> status, StatusFilter filter) {
+    byte[] body = client.getIfServed("/api/cluster");
+    Parsed<Verdict> verdict =
+        Parsed.of(body == null ? null : client.read(body, Cluster.class).verdict(), Verdict.class);
+    return new StatusView(
+        filter.apply(status),
+        verdict.value().level().isEmpty() ? ofOneSpeaker(status.value()) : verdict);
+  }
+
+  static Parsed<Verdict> ofOneSpeaker(NodeStatus status) {
+    String scope = " (as far as " + status.node() + " knows)";
+    long silent = status.ips().stream().filter(NodeStatus.Ip::isSilent).count();
+    if (silent > 0) {
+      return verdictOf("critical", silent + " IP(s) not announced" + scope);
+    }
+    String state = status.state().name();
+    int missing = status.expected() - status.members().size();
+    String fault = "";
+    if (!status.problems().isEmpty()) {
+      fault = status.problems().size() + " problem(s)";
+    } else if (!state.equals("ACTIVE")) {
+      fault = "the speaker is " + state;
+    } else if (missing > 0) {
+      fault = missing + " speaker(s) missing";
+    } else if (!status.config().faults().isEmpty()) {
+      fault = "the changed settings are refused";
+    } else if (status.applications().checks().stream()
+        .anyMatch(ApplicationStatus.Check::isFailing)) {
+      fault = "a health check fails";
+    }
+    return fault.isEmpty()
+        ? verdictOf("healthy", "no problem" + scope)
+        : verdictOf("warning", fault + scope);
+  }
+
+  private static Parsed<Verdict> verdictOf(String level, String summary) {
+    var verdict = new Verdict(level, summary, 0, List.of());
+    return new Parsed<>(verdict, Json.fields(verdict));
+  }
+
+  /** Returns the exit code of {@code --check}. */
+  public int exitCode() {
+    return switch (verdict.value().level()) {
+      case "healthy" -> 0;
+      case "warning" -> WARNING;
+      default -> SpeakerOption.BAD_FINDING;
+    };
+  }
+
+  /** Returns the status with the field {@code verdict}. */
+  public String json() {
+    Map<Object, Object> json = new LinkedHashMap<>(status.json());
+    json.put("verdict", verdict.json());
+    return Json.text(json);
+  }
+
+  /** Prints the verdict and the status, with each fault once: as a finding, or as a problem. */
+  public void print(boolean all, PrintWriter out) {
+    NodeStatus node = status.value();
+    List<Verdict.Finding> findings = verdict.value().findings();
+    List<String> own =
+        Stream.concat(node.problems().stream(), node.warnings().stream())
+            .map(Problem::message)
+            .toList();
+    List<String> self = List.of(node.node());
+    List<Verdict.Finding> others =
+        findings.stream()
+            .filter(it -> !it.nodes().equals(self) || !own.contains(it.message()))
+            .toList();
+    List<Verdict.Finding> shown = others.stream().limit(all ? others.size() : SHOWN_MAX).toList();
+    long omitted = others.size() - shown.size() + verdict.value().findingCount() - findings.size();
+    Predicate<Problem> told = problem -> !all && shown.stream().anyMatch(it -> covers(it, problem));
+    new StatusTable(out, all).print(node, headline(), shown, omitted, told);
+  }
+
+  /** Whether the finding quotes the problem, or has the same cause and names its peer. */
+  private static boolean covers(Verdict.Finding finding, Problem problem) {
+    if (!problem.message().isEmpty() && finding.message().contains(problem.message())) {
+      return true;
+    }
+    String peer = problem.peer();
+    boolean sameCause =
+        finding.cause().equals(problem.cause())
+            || (problem.code() == ProblemCode.PEER_SILENT && ABSENT.contains(finding.code()));
+    return sameCause
+        && (finding.nodes().contains(peer)
+            || List.of(finding.message().split("[,.]?( |$)", -1)).contains(peer))
+        && !peer.isEmpty();
+  }
+
+  /** Returns the verdict for people. */
+  String headline() {
+    return verdict.value().level() + ": " + verdict.value().summary();
+  }
+}

@@ -1,8 +1,0 @@
-package dev.starling.speaker.cli;
-
-/** Ends a command with exit code 1; the message is one line: what failed, and what to do. */
-public final class Failure extends RuntimeException {
-  public Failure(String message) {
-    super(message);
-  }
-}

@@ -1,5 +1,0 @@
-/** The command {@code starling bundle}, and what the plugin shares with it. */
-@NullMarked
-package dev.starling.speaker.cli.bundle;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** {@code starling check}, with its warnings and summaries. */
-@NullMarked
-package dev.starling.speaker.cli.check;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** How a command finds a running speaker and asks it. */
-@NullMarked
-package dev.starling.speaker.cli.client;
-
-import org.jspecify.annotations.NullMarked;

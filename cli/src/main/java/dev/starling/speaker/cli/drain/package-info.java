@@ -1,5 +1,0 @@
-/** The commands {@code drain} and {@code undrain}, and how they wait for the move. */
-@NullMarked
-package dev.starling.speaker.cli.drain;
-
-import org.jspecify.annotations.NullMarked;

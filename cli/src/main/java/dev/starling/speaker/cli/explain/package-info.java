@@ -1,5 +1,0 @@
-/** The commands {@code why} and {@code simulate}, which explain the election. */
-@NullMarked
-package dev.starling.speaker.cli.explain;
-
-import org.jspecify.annotations.NullMarked;

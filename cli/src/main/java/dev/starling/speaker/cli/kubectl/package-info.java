@@ -1,5 +1,0 @@
-/** The kubectl plugin: finds a speaker in a cluster, and runs commands against it. */
-@NullMarked
-package dev.starling.speaker.cli.kubectl;
-
-import org.jspecify.annotations.NullMarked;

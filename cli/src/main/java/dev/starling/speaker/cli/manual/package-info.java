@@ -1,5 +1,0 @@
-/** Generates the manual page and the shell completion from the command model. */
-@NullMarked
-package dev.starling.speaker.cli.manual;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The tables, the filters, the verdict and the watch of {@code starling status}. */
-@NullMarked
-package dev.starling.speaker.cli.status;
-
-import org.jspecify.annotations.NullMarked;

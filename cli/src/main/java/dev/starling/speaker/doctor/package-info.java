@@ -1,8 +1,0 @@
-/**
- * The checks of {@code starling doctor}: pure functions from facts to findings. A fault that breaks
- * clients also belongs in ClientPathAudit, and needs a row in DoctorVerdictTest.
- */
-@NullMarked
-package dev.starling.speaker.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+package dev.starling.cli.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.status.cluster.Verdict;
+import dev.starling.status.node.NodeStatus;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StatusViewTest {
+  @Test
+  void theWorstFindingsFollowTheVerdictAndTheOthersAreCounted() throws IOException {
+    assertThat(print(false))
+        .contains("finding    n1: Fault 1.\n  remedy   Fix 1.", "Fault 5.", "and 4 more; see --all")
+        .doesNotContain("Fault 6.");
+    assertThat(print(true)).contains("Fault 7.", "and 2 more\n");
+  }
+
+  @Test
+  void aProblemOfTheAskedSpeakerIsPrintedOnce() throws IOException {
+    assertThat(print(false)).containsOnlyOnce("Fault 0.");
+  }
+
+  @Test
+  void aProblemThatAFindingExplainsIsPrintedOnlyWithAll() throws IOException {
+    var status =
+        StatusCheck.parsed(
+            "{'node':'n1','problems':[{'cause':'peer_silent','peer':'n3','message':'No n3.'},"
+                + "{'cause':'peer_silent','peer':'n4','message':'No n4.'}]}",
+            NodeStatus.class);
+    var verdict =
+        StatusCheck.parsed(
+            "{'findingCount':1,'findings':[{'cause':'node_down','nodes':['n3'],'message':'Down.'}]}",
+            Verdict.class);
+    for (boolean all : List.of(false, true)) {
+      StringWriter out = new StringWriter();
+      new StatusView(status, verdict).print(all, new PrintWriter(out));
+      assertThat(out.toString()).contains("n3: Down.", "No n4.");
+      assertThat(out.toString().contains("No n3.")).isEqualTo(all);
+    }
+  }
+
+  private static String print(boolean all) throws IOException {
+    List<String> findings = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      findings.add("{'nodes':['n1'],'message':'Fault %1$s.','remedy':'Fix %1$s.'}".formatted(i));
+    }
+    var status =
+        StatusCheck.parsed("{'node':'n1','problems':[{'message':'Fault 0.'}]}", NodeStatus.class);
+    var verdict =
+        StatusCheck.parsed("{'findingCount':10,'findings':" + findings + "}", Verdict.class);
+    StringWriter out = new StringWriter();
+    new StatusView(status, verdict).print(all, new PrintWriter(out));
+    return out.toString();
+  }
+}

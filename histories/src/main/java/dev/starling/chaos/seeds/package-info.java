@@ -1,3 +1,0 @@
-/** How many seeds each simulation runs, and which. */
-@org.jspecify.annotations.NullMarked
-package dev.starling.chaos.seeds;

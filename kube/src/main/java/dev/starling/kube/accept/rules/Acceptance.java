@@ -1,0 +1,147 @@
+package dev.starling.kube.accept.rules;
+
+import dev.starling.kube.model.AdvertisedPool;
+import dev.starling.kube.model.KubeNode;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.bgp.BgpKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One speaker's accepted configuration and kept IPs, which the speakers share through a Lease. A
+ * speaker that finds the Lease changed adopts its content, and validates the live objects against
+ * that. Not thread-safe.
+ */
+public final class Acceptance {
+  /** The kubelets bring a changed ConfigMap to their nodes within about two minutes. */
+  public static final Duration SETTINGS_LAG = Duration.ofMinutes(3);
+
+  private static final Set<String> ANNOUNCING =
+      Set.of(
+          Configuration.OWN_POOL,
+          Configuration.POOL,
+          Configuration.LAYER2,
+          BgpKind.ADVERTISEMENT.title());
+
+  private final String namespace;
+  private final IpsInUse inUse = new IpsInUse();
+  private Accepted accepted = Accepted.NONE;
+  private @Nullable Accepted stored;
+  private @Nullable Reviewed last;
+
+  /** The pools of this speaker's settings when the Lease last had the same. */
+  private @Nullable List<AdvertisedPool> storedOwn;
+
+  private @Nullable Long supersededNanos;
+
+  /** The outcome of a review. */
+  public record Outcome(Accepted accepted, List<Refusal> refusals, IpsInUse.Result inUse) {
+    /** Returns the pool that announces each Service whose IPs are kept. */
+    public Map<ObjectName, AdvertisedPool> keptPools() {
+      return inUse.entries().stream()
+          .collect(Collectors.toMap(IpsInUse.Entry::service, it -> it.kept().pool()));
+    }
+  }
+
+  private record Reviewed(
+      Configuration live,
+      List<SortedMap<String, String>> nodes,
+      Review.Result result,
+      PoolsInForce pools) {}
+
+  /** {@code namespace} is MetalLB's. */
+  public Acceptance(String namespace) {
+    this.namespace = namespace;
+  }
+
+  /**
+   * Reviews the live objects.
+   *
+   * @param fresh false for objects from the cache file, which must not become the accepted state
+   */
+  public Outcome review(Configuration live, Snapshot snapshot, boolean fresh, long nowNanos) {
+    var nodes = snapshot.nodes().values().stream().map(KubeNode::labels).toList();
+    Reviewed now = last;
+    if (now == null || !now.live.equals(live) || !now.nodes.equals(nodes)) {
+      Configuration before = AcceptedCodec.withPasswords(accepted.configuration(), live);
+      Review.Result result = Review.of(before, live, namespace, nodes);
+      now = new Reviewed(live, nodes, result, new PoolsInForce(result.accepted()));
+      last = now;
+    }
+    List<Refusal> refusals = now.result.refusals();
+    boolean awaitsSuccessor =
+        refusals.stream()
+            .anyMatch(
+                it ->
+                    it.change() == Refusal.Change.CREATION
+                        && ANNOUNCING.contains(it.object().kind()));
+    IpsInUse.Result kept =
+        inUse.apply(now.pools, snapshot.services().values(), awaitsSuccessor, fresh, nowNanos);
+    var next = new Accepted(now.result.accepted(), IpsInUse.byUid(kept.entries()));
+    if (fresh) {
+      accepted = next;
+    }
+    return new Outcome(next, refusals, kept);
+  }
+
+  /** Takes the stored copy as it was read. Returns whether a new review is due. */
+  public boolean adopt(Accepted copy) {
+    if (copy.equals(stored)) {
+      return false;
+    }
+    stored = copy;
+    inUse.adopt(copy);
+    accepted =
+        new Accepted(
+            AcceptedCodec.withPasswords(copy.configuration(), accepted.configuration()),
+            copy.kept());
+    last = null;
+    return true;
+  }
+
+  /** Records that {@code copy} is stored; null if there is no stored copy. */
+  public void setStored(@Nullable Accepted copy) {
+    stored = copy;
+    if (copy != null) {
+      inUse.adopt(copy);
+      storedOwn = copy.configuration().ownPools();
+    }
+  }
+
+  /** Returns the copy to store, or null if the stored one is current or newer. */
+  public @Nullable Accepted unstored(long nowNanos) {
+    Configuration own = AcceptedCodec.withoutPasswords(accepted.configuration());
+    if (last == null || own.kinds().isEmpty() || awaitsSettings(own.ownPools(), nowNanos)) {
+      return null;
+    }
+    var copy = new Accepted(own, accepted.kept());
+    return copy.equals(stored) ? null : copy;
+  }
+
+  /** Whether the stored copy must be read again later, although nothing changes here. */
+  public boolean isUnsettled() {
+    return supersededNanos != null || !accepted.kept().isEmpty();
+  }
+
+  /** Whether another speaker has stored a change of the settings that has not arrived here yet. */
+  private boolean awaitsSettings(List<AdvertisedPool> own, long nowNanos) {
+    boolean same = stored == null || stored.configuration().ownPools().equals(own);
+    if (stored != null && same) {
+      storedOwn = own;
+    }
+    if (same || !own.equals(storedOwn)) {
+      supersededNanos = null;
+      return false;
+    }
+    if (supersededNanos == null) {
+      supersededNanos = nowNanos;
+    }
+    return nowNanos - supersededNanos < SETTINGS_LAG.toNanos();
+  }
+}

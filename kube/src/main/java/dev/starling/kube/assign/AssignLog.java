@@ -1,0 +1,72 @@
+package dev.starling.kube.assign;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.Role;
+import dev.starling.ipam.claims.Request;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Logs assignments, withdrawals, and why the allocator waits. For one thread. */
+final class AssignLog {
+  private static final Logger LOG = LoggerFactory.getLogger(Assigner.class);
+
+  private String waitingFor = "";
+  private Role role = Role.NONE;
+
+  /** Logs a write of the status that has succeeded. */
+  void written(Request.WriteStatus write, List<ServiceIp> before) {
+    String service = write.service().key().toString();
+    for (ServiceIp ip : before) {
+      if (!write.ips().contains(ip)) {
+        LOG.atInfo()
+            .addKeyValue("event", "ip-withdrawn")
+            .addKeyValue("service", service)
+            .addKeyValue("ip", ip.text())
+            .log("took {} away from the Service {}", ip.text(), service);
+      }
+    }
+    for (ServiceIp ip : write.ips()) {
+      if (!before.contains(ip)) {
+        LOG.atInfo()
+            .addKeyValue("event", "ip-assigned")
+            .addKeyValue("service", service)
+            .addKeyValue("ip", ip.text())
+            .addKeyValue("pool", write.pool())
+            .log("assigned {} of the pool {} to the Service {}", ip.text(), write.pool(), service);
+      }
+    }
+  }
+
+  void refused(String why) {
+    LOG.atWarn().addKeyValue("event", "write-refused").log(why);
+  }
+
+  void status(AllocatorStatus status) {
+    if (status.role() == role && status.waitingFor().equals(waitingFor)) {
+      return;
+    }
+    role = status.role();
+    waitingFor = status.waitingFor();
+    String word =
+        switch (role) {
+          case LEADER -> "leader";
+          case STANDBY -> "standby";
+          case NONE -> "none";
+        };
+    if (waitingFor.isEmpty()) {
+      LOG.atInfo()
+          .addKeyValue("event", "assign-active")
+          .addKeyValue("role", word)
+          .log(role == Role.NONE ? "other speakers assign IPs" : "assigning IPs as the " + word);
+    } else {
+      LOG.atLevel(Assigner.isTransient(waitingFor) ? Level.INFO : Level.WARN)
+          .addKeyValue("event", "assign-waiting")
+          .addKeyValue("role", word)
+          .addKeyValue("reason", waitingFor)
+          .log("assigning no IPs: {}", waitingFor);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package dev.starling.kube.assign;
+
+import dev.starling.kube.KubeResource;
+import dev.starling.kube.KubeTimes;
+import java.util.List;
+
+/**
+ * The settings of an {@link Assigner} that do not change while it runs.
+ *
+ * @param namespace of the speakers, and of the claims
+ * @param metallbNamespace of the IPAddressPools
+ * @param loadBalancerClasses with an empty text for Services without a class
+ * @param events whether to post Events
+ * @param remembering whether an IP stays with its Service's name; a speaker always sets it
+ */
+public record AssignOptions(
+    String node,
+    String namespace,
+    String metallbNamespace,
+    List<String> loadBalancerClasses,
+    boolean events,
+    KubeTimes times,
+    boolean remembering) {
+
+  public AssignOptions(
+      String node,
+      String namespace,
+      String metallbNamespace,
+      List<String> loadBalancerClasses,
+      boolean events,
+      KubeTimes times) {
+    this(node, namespace, metallbNamespace, loadBalancerClasses, events, times, true);
+  }
+
+  String metallbPath(String resource) {
+    return "/apis/metallb.io/v1beta1/namespaces/%s/%s"
+        .formatted(KubeResource.encode(metallbNamespace), resource);
+  }
+}

@@ -1,0 +1,321 @@
+package dev.starling.kube.assign;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.Allocator;
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.Call;
+import dev.starling.ipam.Input;
+import dev.starling.ipam.Role;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.NodeNetwork;
+import dev.starling.kube.ApiConnection;
+import dev.starling.kube.KindStatus;
+import dev.starling.kube.assign.json.PoolSpec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one speaker's {@link Allocator} on a thread of its own. It watches only while it has a role.
+ * No method blocks.
+ */
+public final class Assigner implements AutoCloseable {
+  static final String LOADING = "the allocator is listing the cluster's objects";
+  static final String NO_SNAPSHOT = "the API server has not listed the nodes and pools yet";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Assigner.class);
+
+  /** The polling interval during a refusal, because nothing signals its expiry. */
+  private static final long REFUSAL_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long GATEWAYS_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RESTART_MILLIS = 5_000;
+  private static final long CLOSE_MILLIS = 500;
+
+  private final ApiConnection api;
+  private final AssignOptions options;
+  private final Supplier<List<KindStatus>> kinds;
+  private final Supplier<NodeNetwork> network;
+  private final Function<Request, Reply> sender;
+  private final boolean probing;
+  private final AssignLog log = new AssignLog();
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("kube-assign").unstarted(this::run);
+
+  /** Guards the objects of the watches. The allocator works without it. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final Semaphore wakeUps = new Semaphore(0);
+  private volatile Role role = Role.NONE;
+  private volatile List<PoolSpec> settingsPools = List.of();
+  private volatile boolean externalIps;
+  private volatile @Nullable ClusterFacts cluster;
+  private volatile AllocatorStatus status;
+
+  /**
+   * Creates an assigner that has not started, and has no role.
+   *
+   * @param api stays open when this is closed
+   * @param kinds returns the state of the watches behind {@link #setCluster}. It is read at {@link
+   *     #kindsChanged}, and at least every 10 s
+   * @param network reads this node's subnets and gateways
+   * @param segment null to assign without a probe
+   */
+  public Assigner(
+      ApiConnection api,
+      AssignOptions options,
+      Supplier<List<KindStatus>> kinds,
+      Supplier<NodeNetwork> network,
+      @Nullable Segment segment) {
+    this(api, options, kinds, network, segment, UnaryOperator.identity());
+  }
+
+  /** Lets a test delay or alter the requests. */
+  Assigner(
+      ApiConnection api,
+      AssignOptions options,
+      Supplier<List<KindStatus>> kinds,
+      Supplier<NodeNetwork> network,
+      @Nullable Segment segment,
+      UnaryOperator<Function<Request, Reply>> decorator) {
+    this.api = api;
+    this.options = options;
+    this.kinds = kinds;
+    this.network = network;
+    probing = segment != null;
+    Segment asked = segment != null ? segment : _ -> Map.of();
+    sender =
+        decorator.apply(
+            new RequestSender(api, options, () -> settingsPools, this::inForce, asked)::send);
+    status = new Allocator(options.loadBalancerClasses(), probing).status();
+  }
+
+  private List<PoolSpec> inForce(List<PoolSpec> written) {
+    ClusterFacts facts = cluster;
+    return facts == null ? written : facts.inForce(written);
+  }
+
+  /** Whether a reason to wait is normal during start-up. */
+  public static boolean isTransient(String reason) {
+    return reason.equals(LOADING) || reason.equals(NO_SNAPSHOT);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  public void setRole(Role next) {
+    if (role != next) {
+      role = next;
+      wakeUps.release();
+    }
+  }
+
+  public void setSettingsPools(List<PoolSpec> pools) {
+    if (!pools.equals(settingsPools)) {
+      settingsPools = List.copyOf(pools);
+      wakeUps.release();
+    }
+  }
+
+  /** Sets whether Services get the addresses of their {@code spec.externalIPs}. */
+  public void allowExternalIps(boolean allowed) {
+    externalIps = allowed;
+    wakeUps.release();
+  }
+
+  public void setCluster(ClusterFacts facts) {
+    if (!facts.equals(cluster)) {
+      cluster = facts;
+      wakeUps.release();
+    }
+  }
+
+  /** Signals that the state of the watches behind {@link #setCluster} has changed. */
+  public void kindsChanged() {
+    wakeUps.release();
+  }
+
+  public AllocatorStatus status() {
+    return status;
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        Session session = new Session();
+        try {
+          while (true) {
+            var _ = wakeUps.tryAcquire(session.turn(), TimeUnit.NANOSECONDS);
+            wakeUps.drainPermits();
+          }
+        } catch (RuntimeException e) {
+          // Every speaker would meet the same error in turn, so it must not end the process.
+          LOG.error("the allocator has failed, and restarts in {} ms", RESTART_MILLIS, e);
+          session.publish(status, "the allocator has failed: " + ApiConnection.reason(e), false);
+        } finally {
+          session.close();
+        }
+        TimeUnit.MILLISECONDS.sleep(RESTART_MILLIS);
+      }
+    } catch (InterruptedException _) {
+      LOG.debug("closed");
+    }
+  }
+
+  /** Ends the watches and abandons the open calls. */
+  @Override
+  public void close() {
+    thread.interrupt();
+    try {
+      thread.join(CLOSE_MILLIS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The state of one allocator, which is replaced after an exception. */
+  private final class Session {
+    private final Allocator allocator =
+        new Allocator(options.loadBalancerClasses(), probing, options.remembering());
+    private final OpenCalls calls = new OpenCalls(sender, log, wakeUps::release);
+
+    /** The previous session's status, whose counters this session continues. */
+    private final AllocatorStatus before = status;
+
+    private Role held = Role.NONE;
+    private @Nullable Watches watches;
+    private @Nullable ClusterFacts reservedFor;
+    private @Nullable NodeNetwork reported;
+    private long reservedNanos;
+
+    /** Feeds the allocator, starts its calls, and returns how long to wait. */
+    long turn() {
+      List<Input> inputs = new ArrayList<>();
+      followRole(inputs);
+      // Read the problem before the facts: it clears only after the facts are up to date.
+      String clusterProblem = watches == null ? "" : ClusterFacts.problem(kinds.get());
+      ClusterFacts facts = cluster;
+      inputs.add(new Input.ExternalIpsAllowed(externalIps));
+      AcceptedPools accepted = facts == null ? null : facts.accepted();
+      inputs.add(new Input.PoolRefused(accepted == null ? "" : accepted.refused()));
+      Watches open = watches;
+      if (open != null && facts != null) {
+        collectReserved(facts, inputs);
+      }
+      if (open != null) {
+        lock.lock();
+        try {
+          open.collect(facts, clusterProblem, settingsPools, inputs);
+        } finally {
+          lock.unlock();
+        }
+      }
+      long now = System.nanoTime();
+      calls.collect(inputs, now);
+      inputs.forEach(input -> allocator.accept(input, now));
+      for (Call call : allocator.poll(now)) {
+        calls.start(call, key -> open == null ? null : open.service(key));
+      }
+      AllocatorStatus own = allocator.status();
+      boolean acts = open != null && own.waitingFor().isEmpty();
+      String waitingFor = acts ? calls.missingRight(now) : own.waitingFor();
+      publish(total(own), waitingFor, open != null && open.waitsForMetallb());
+      return waitNanos(open != null && facts != null, acts && !waitingFor.isEmpty());
+    }
+
+    private long waitNanos(boolean readsGateways, boolean refused) {
+      long now = System.nanoTime();
+      long wait = refused ? REFUSAL_POLL_NANOS : Long.MAX_VALUE;
+      if (readsGateways) {
+        wait = Math.min(wait, reservedNanos + GATEWAYS_NANOS - now);
+      }
+      long deadline = allocator.deadlineNanos();
+      return deadline == Long.MAX_VALUE ? wait : Math.min(wait, deadline - now);
+    }
+
+    private void followRole(List<Input> inputs) {
+      Role next = role;
+      if (next == held) {
+        return;
+      }
+      held = next;
+      inputs.add(new Input.RoleChanged(next));
+      if (next == Role.NONE) {
+        closeWatches();
+        inputs.add(new Input.Suspended(LOADING));
+      } else if (watches == null) {
+        watches = new Watches(api, options, lock, wakeUps::release);
+      }
+    }
+
+    private void collectReserved(ClusterFacts facts, List<Input> inputs) {
+      long now = System.nanoTime();
+      if (facts.equals(reservedFor) && now - reservedNanos < GATEWAYS_NANOS) {
+        return;
+      }
+      reservedFor = facts;
+      reservedNanos = now;
+      Set<ServiceIp> all = new HashSet<>(facts.nodeAddresses());
+      NodeNetwork own = network.get();
+      all.addAll(own.reserved());
+      var next = new NodeNetwork(all, own.subnets());
+      if (!next.equals(reported)) {
+        reported = next;
+        inputs.add(new Input.NetworkChanged(next));
+      }
+    }
+
+    private AllocatorStatus total(AllocatorStatus own) {
+      return new AllocatorStatus(
+          own.role(),
+          own.waitingFor(),
+          own.metallbRuns(),
+          own.pools(),
+          own.poolFaults(),
+          own.findings(),
+          before.assigned() + own.assigned(),
+          before.withdrawn() + own.withdrawn(),
+          before.failed() + own.failed());
+    }
+
+    void publish(AllocatorStatus next, String waitingFor, boolean metallbRuns) {
+      status =
+          new AllocatorStatus(
+              held,
+              waitingFor,
+              metallbRuns,
+              next.pools(),
+              next.poolFaults(),
+              next.findings(),
+              next.assigned(),
+              next.withdrawn(),
+              next.failed());
+      log.status(status);
+    }
+
+    private void closeWatches() {
+      if (watches != null) {
+        watches.close();
+        watches = null;
+      }
+    }
+
+    void close() {
+      closeWatches();
+      calls.interrupt();
+    }
+  }
+}

@@ -1,0 +1,234 @@
+package dev.starling.kube.assign;
+
+import dev.starling.ipam.Input;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.kube.ApiConnection;
+import dev.starling.kube.KubeResource;
+import dev.starling.kube.assign.json.LoadBalancerReader;
+import dev.starling.kube.assign.json.NamespaceReader;
+import dev.starling.kube.assign.json.PoolSpec;
+import dev.starling.kube.assign.json.PoolSpecReader;
+import dev.starling.kube.assign.json.PoolValidator;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.store.HeapShare;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches of a leader or standby. Their events become the allocator's inputs, and the allocator
+ * is suspended while any cache is incomplete.
+ */
+final class Watches {
+  private static final long SERVICES_BYTES = HeapShare.of64(9);
+  private static final long POOLS_BYTES = HeapShare.of64(3);
+  private static final long NAMESPACES_BYTES = HeapShare.of64(4);
+  private static final long PODS_BYTES = HeapShare.of64(1);
+
+  private final ApiConnection api;
+  private final AssignOptions options;
+  private final ReentrantLock lock;
+  private final Runnable wakeUp;
+  private final MetalLbControllers controllers;
+  private final OtherBalancers others;
+  private final KindWatch<SortedMap<String, String>> namespaces;
+
+  /** Runs only while no controller of MetalLB does, so that it begins with a fresh list. */
+  private @Nullable KindWatch<Service> services;
+
+  /** Runs only while the pools come from IPAddressPools, not from the settings. */
+  private @Nullable KindWatch<PoolSpec> pools;
+
+  private @Nullable List<PoolSpec> settingsPoolsSent;
+
+  /** Why the allocator is suspended; empty while it runs, null at first. */
+  private @Nullable String suspension;
+
+  private boolean waitsForMetallb;
+
+  private @Nullable AcceptedPools acceptedSent;
+
+  /** Whether the watch of the pools and the speaker's review differ, because one is ahead. */
+  private boolean reviewPending;
+
+  Watches(ApiConnection api, AssignOptions options, ReentrantLock lock, Runnable wakeUp) {
+    this.api = api;
+    this.options = options;
+    this.lock = lock;
+    this.wakeUp = wakeUp;
+    others = new OtherBalancers(options.loadBalancerClasses(), this::openSmall);
+    controllers = new MetalLbControllers(options, this::openSmall);
+    namespaces =
+        open(
+            KubeResource.all("namespaces", "/api/v1/namespaces", new NamespaceReader()),
+            NAMESPACES_BYTES);
+  }
+
+  private <T> KindWatch<T> openSmall(KubeResource<T> resource) {
+    return open(resource, PODS_BYTES);
+  }
+
+  private <T> KindWatch<T> open(KubeResource<T> resource, long bytesMax) {
+    var watch = new KindWatch<>(resource, bytesMax, api, options.times(), lock, wakeUp);
+    watch.start();
+    return watch;
+  }
+
+  /**
+   * Adds the inputs that are due. The caller holds the lock.
+   *
+   * @param cluster null until the API server has supplied a snapshot
+   * @param clusterProblem why those facts are incomplete; empty if they are not
+   */
+  void collect(
+      @Nullable ClusterFacts cluster,
+      String clusterProblem,
+      List<PoolSpec> settingsPools,
+      List<Input> inputs) {
+    String controller = followControllers();
+    String poolProblem = cluster == null ? "" : collectPools(cluster, settingsPools, inputs);
+    if (namespaces.takeNews().any()) {
+      inputs.add(new Input.NamespacesChanged(namespaces.byName()));
+    }
+    KindWatch<Service> watch = services;
+    String problem =
+        firstOf(
+            controller,
+            namespaces.problem(),
+            cluster == null ? Assigner.NO_SNAPSHOT : clusterProblem,
+            poolProblem,
+            watch == null ? "" : watch.problem());
+    // A Service must not overtake a pool that was created before it.
+    if (reviewPending && problem.isEmpty()) {
+      return;
+    }
+    boolean resumes = problem.isEmpty() && isSuspended();
+    if (watch != null && resumes) {
+      watch.objects().forEach(others::saw);
+    }
+    // Resume only when the other balancers are known, or their Services could lose requested IPs.
+    if (!others.collect(inputs) && resumes) {
+      problem = Assigner.LOADING;
+    }
+    if (watch != null && problem.isEmpty()) {
+      collectServices(watch, inputs);
+    } else if (!problem.equals(suspension)) {
+      inputs.add(new Input.Suspended(problem));
+    }
+    suspension = problem;
+  }
+
+  /** Whether the allocator is suspended because MetalLB's controller runs. */
+  boolean waitsForMetallb() {
+    return waitsForMetallb;
+  }
+
+  private boolean isSuspended() {
+    return !"".equals(suspension);
+  }
+
+  /** Returns the first problem, and prefers one that will not pass by itself. */
+  static String firstOf(String... problems) {
+    return Stream.of(problems)
+        .filter(problem -> !problem.isEmpty())
+        .min(Comparator.comparing(Assigner::isTransient))
+        .orElse("");
+  }
+
+  private String followControllers() {
+    MetalLbControllers.State state = controllers.follow();
+    String problem = state.problem();
+    waitsForMetallb = state.runs();
+    // Relist the Services after any change: a controller Pod may have run briefly.
+    if (services != null && (state.news() || !problem.isEmpty())) {
+      services.close();
+      services = null;
+    }
+    if (services == null && problem.isEmpty()) {
+      services =
+          open(
+              KubeResource.all("services", "/api/v1/services", new LoadBalancerReader()),
+              SERVICES_BYTES);
+    }
+    return problem;
+  }
+
+  private String collectPools(ClusterFacts cluster, List<PoolSpec> settings, List<Input> inputs) {
+    if (!cluster.poolObjectsCount()) {
+      if (pools != null) {
+        pools.close();
+        pools = null;
+      }
+      acceptedSent = null;
+      reviewPending = false;
+      if (!settings.equals(settingsPoolsSent)) {
+        settingsPoolsSent = settings;
+        inputs.add(new Input.PoolsChanged(PoolValidator.validate(settings, true)));
+      }
+      return "";
+    }
+    settingsPoolsSent = null;
+    if (pools == null) {
+      String path = options.metallbPath("ipaddresspools");
+      pools =
+          open(KubeResource.optional("ipaddresspools", path, new PoolSpecReader()), POOLS_BYTES);
+    }
+    boolean news = pools.takeNews().any();
+    AcceptedPools accepted = cluster.accepted();
+    if (accepted == null) {
+      if (news) {
+        inputs.add(new Input.PoolsChanged(PoolValidator.validate(pools.objects(), false)));
+      }
+    } else if (news || !accepted.equals(acceptedSent)) {
+      reviewPending = !accepted.covers(pools.objects());
+      if (acceptedSent == null || !accepted.inForce().equals(acceptedSent.inForce())) {
+        inputs.add(new Input.PoolsChanged(PoolValidator.validate(accepted.inForce(), false)));
+      }
+      acceptedSent = accepted;
+    }
+    // Without a pool, the snapshot is about to switch to the pools of the settings.
+    return firstOf(pools.problem(), pools.count() == 0 ? Assigner.LOADING : "");
+  }
+
+  private void collectServices(KindWatch<Service> watch, List<Input> inputs) {
+    KindWatch.News<Service> news = watch.takeNews();
+    if (news.relisted() || isSuspended()) {
+      List<Service> all = watch.objects();
+      all.forEach(others::saw);
+      inputs.add(new Input.ServicesListed(all));
+      return;
+    }
+    for (KindWatch.Change<Service> event : news.events()) {
+      Service service = event.object();
+      ObjectName name = event.name();
+      if (service != null) {
+        others.saw(service);
+      }
+      inputs.add(
+          service == null
+              ? new Input.ServiceRemoved(new ServiceKey(name.namespace(), name.name()))
+              : new Input.ServiceChanged(service));
+    }
+  }
+
+  /** Returns the cached Service, or null. */
+  @Nullable Service service(ServiceKey key) {
+    return services == null ? null : services.get(new ObjectName(key.namespace(), key.name()));
+  }
+
+  void close() {
+    controllers.close();
+    namespaces.close();
+    others.close();
+    if (services != null) {
+      services.close();
+    }
+    if (pools != null) {
+      pools.close();
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package dev.starling.kube.assign.json;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Claim;
+import dev.starling.kube.inputs.ApiObject;
+import dev.starling.kube.inputs.Metadata;
+import dev.starling.kube.inputs.ObjectReader;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+
+/** Reads Leases as claims. A Lease that is no well-formed claim is not kept. */
+public final class ClaimReader implements ObjectReader<Claim> {
+  @Override
+  public @Nullable ApiObject<Claim> read(JsonParser json) throws IOException {
+    Metadata metadata = Metadata.withAnnotation(ClaimFormat.HOLDERS::equals);
+    metadata.read(json);
+    ServiceIp ip = ClaimFormat.ip(metadata.name().name());
+    String text = metadata.annotations().get(ClaimFormat.HOLDERS);
+    List<Claim.Holder> holders = text == null ? null : ClaimFormat.holders(text);
+    long version = ApiObject.placeOf(metadata.version());
+    if (ip == null || holders == null || version <= 0 || metadata.uid().isEmpty()) {
+      return metadata.with(null, 0);
+    }
+    return metadata.with(new Claim(ip, metadata.uid(), version, holders), metadata.bytes());
+  }
+}

@@ -1,0 +1,22 @@
+package dev.starling.kube.assign.json;
+
+import dev.starling.kube.inputs.ApiObject;
+import dev.starling.kube.inputs.Metadata;
+import dev.starling.kube.inputs.ObjectReader;
+import dev.starling.kube.inputs.Shared;
+import java.io.IOException;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+
+/** Reads the labels of namespaces. For one thread. */
+public final class NamespaceReader implements ObjectReader<SortedMap<String, String>> {
+  private final Shared<String> shared = new Shared<>();
+
+  @Override
+  public @Nullable ApiObject<SortedMap<String, String>> read(JsonParser json) throws IOException {
+    Metadata metadata = Metadata.whole(_ -> false, shared);
+    metadata.read(json);
+    return metadata.with(metadata.labels(), metadata.bytes());
+  }
+}

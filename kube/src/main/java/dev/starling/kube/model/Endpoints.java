@@ -1,0 +1,38 @@
+package dev.starling.kube.model;
+
+import dev.starling.kube.model.KubeEndpoints.Endpoint;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Where the Services have endpoints that can serve. */
+public final class Endpoints {
+  /** Has no entry for a Service without servable endpoints. Unordered, so do not iterate it. */
+  private final Map<ObjectName, SortedSet<String>> nodesByService = new HashMap<>();
+
+  public Endpoints(Collection<KubeEndpoints> slices) {
+    for (KubeEndpoints slice : slices) {
+      for (Endpoint endpoint : slice.endpoints()) {
+        if (endpoint.isServable()) {
+          SortedSet<String> nodes =
+              nodesByService.computeIfAbsent(slice.service(), _ -> new TreeSet<>());
+          if (endpoint.node() != null) {
+            nodes.add(endpoint.node());
+          }
+        }
+      }
+    }
+  }
+
+  /** Whether any endpoint can serve, on a known node or not. */
+  public boolean areServable(ObjectName service) {
+    return nodesByService.containsKey(service);
+  }
+
+  public SortedSet<String> nodesOf(ObjectName service) {
+    return nodesByService.getOrDefault(service, Collections.emptySortedSet());
+  }
+}

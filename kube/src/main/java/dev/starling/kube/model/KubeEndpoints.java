@@ -1,0 +1,35 @@
+package dev.starling.kube.model;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is kept of an EndpointSlice. A Service may have several.
+ *
+ * @param service the Service, by the slice's namespace and its label {@code
+ *     kubernetes.io/service-name}
+ */
+public record KubeEndpoints(ObjectName service, List<Endpoint> endpoints) {
+  public KubeEndpoints {
+    endpoints = List.copyOf(endpoints);
+  }
+
+  /**
+   * One endpoint.
+   *
+   * @param node its {@code nodeName}, or null
+   * @param ready the condition {@code ready}; null means true
+   * @param serving the condition {@code serving}, which can stay true while the Pod terminates
+   */
+  public record Endpoint(
+      @Nullable String node, @Nullable Boolean ready, @Nullable Boolean serving) {
+    /** Whether the endpoint is ready or serving, which is MetalLB's rule. */
+    public boolean isServable() {
+      return isReady() || (serving != null && serving);
+    }
+
+    public boolean isReady() {
+      return ready == null || ready;
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.starling.kube.model;
+
+import dev.starling.ipam.syntax.AddressRange;
+import dev.starling.ipam.syntax.LabelSelector;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A pool from the speaker's settings, for a cluster without IPAddressPools.
+ *
+ * @param addresses in the syntax of {@link AddressRange#parse}
+ * @param interfaces the exact names of the interfaces to announce on; empty for all
+ * @param unique whether the default policy of its Services is {@code unique}
+ */
+public record OwnPool(
+    String name, List<String> addresses, List<String> interfaces, boolean unique) {
+  public OwnPool {
+    addresses = List.copyOf(addresses);
+    interfaces = List.copyOf(interfaces);
+  }
+
+  /** Returns this pool as an object, with its policy in {@code policyAnnotation}. */
+  public AddressPool object(String policyAnnotation) {
+    var policy = Map.of(policyAnnotation, unique ? Resolver.UNIQUE : Resolver.AVAILABLE);
+    return new AddressPool(name, new TreeMap<>(), new TreeMap<>(policy), addresses);
+  }
+
+  public Advertisement advertisement() {
+    List<LabelSelector> none = List.of();
+    return new Advertisement(name, List.of(name), none, none, none, interfaces, List.of());
+  }
+}

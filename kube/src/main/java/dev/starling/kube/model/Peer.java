@@ -1,0 +1,20 @@
+package dev.starling.kube.model;
+
+import dev.starling.election.ServiceIp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An expected speaker: its node has a speaker Pod. It counts for the quorum even while the node's
+ * addresses are unknown, and so null.
+ */
+public record Peer(String node, @Nullable ServiceIp ipv4, @Nullable ServiceIp ipv6) {
+  /** Its node's address of a family, or null while none is known. */
+  public @Nullable ServiceIp host(boolean ofIpv6) {
+    return ofIpv6 ? ipv6 : ipv4;
+  }
+
+  /** Returns a copy with {@code host} as the address of that family. */
+  public Peer at(ServiceIp host) {
+    return host.isIpv6() ? new Peer(node, ipv4, host) : new Peer(node, host, ipv6);
+  }
+}

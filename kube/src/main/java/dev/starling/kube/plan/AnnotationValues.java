@@ -1,0 +1,47 @@
+package dev.starling.kube.plan;
+
+import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.plan.ConnectionPlanner.Parser;
+import dev.starling.kube.writes.IgnoredAnnotations;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the annotations for connections and balance, and collects those that are ignored. */
+final class AnnotationValues {
+  private static final int VALUE_LENGTH_MAX = 64;
+
+  final Map<ObjectName, IgnoredAnnotations> ignored = new HashMap<>();
+
+  /** Returns null if the Service lacks the annotation, or its value is invalid. */
+  <T> @Nullable T of(KubeService service, String annotation, Parser<T> parser) {
+    return parse(
+        service.annotations().get(annotation), parser, why -> ignore(service, annotation, why));
+  }
+
+  static <T> @Nullable T parse(@Nullable String text, Parser<T> parser, Consumer<String> refusal) {
+    if (text != null && text.length() > VALUE_LENGTH_MAX) {
+      refusal.accept("it has more than " + VALUE_LENGTH_MAX + " characters");
+      return null;
+    }
+    return text == null ? null : parser.parse(text.strip(), refusal);
+  }
+
+  static String textOf(String annotation, String why) {
+    return (annotation + " is ignored: " + why).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+  }
+
+  /** Records a fault once, although each IP of a Service may find it. */
+  void ignore(KubeService service, String annotation, String why) {
+    String text = textOf(annotation, why);
+    ignored.merge(
+        service.name(),
+        new IgnoredAnnotations(service.uid(), text),
+        (was, _) ->
+            was.text().contains(text)
+                ? was
+                : new IgnoredAnnotations(was.uid(), was.text() + ". " + text));
+  }
+}

@@ -1,0 +1,108 @@
+package dev.starling.kube.plan;
+
+import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.election.ServiceIp;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Withholds the weights of nodes that have ready Pods but should get no new flow. Not thread-safe.
+ *
+ * <p>Each node withholds its own weight while it is cordoned or waits for its service proxy. It
+ * then stops its offer, which is how the peers learn of it. An offer covers all Services of an IP,
+ * so on a shared IP every node also delays the weight of a node that has just got its first Pod.
+ */
+public final class BalanceWaits {
+  /** How long a node of a shared IP waits for its first weight in a Service. */
+  public static final long DELAY_NANOS = ProxyWaits.UNANSWERED_NANOS;
+
+  private record Key(ServiceIp ip, String service) {}
+
+  private final String self;
+
+  /** When the weight of each node begins, for the Services of shared IPs. */
+  private Map<Key, Map<String, Long>> fromNanos = Map.of();
+
+  private long remainingNanos;
+
+  public BalanceWaits(String self) {
+    this.self = self;
+  }
+
+  /**
+   * Returns the rules without the withheld weights.
+   *
+   * @param cordoned tests whether a cordon of this node applies to an IP
+   * @param waits already updated for the same plan
+   */
+  public Map<ServiceIp, ConnectionRule> apply(
+      Map<ServiceIp, ConnectionRule> rules,
+      Predicate<ServiceIp> cordoned,
+      ProxyWaits waits,
+      long nowNanos) {
+    Map<Key, Map<String, Long>> before = fromNanos;
+    fromNanos = new HashMap<>();
+    remainingNanos = 0;
+    Set<String> waiting = waits.waitingServices();
+    Map<ServiceIp, ConnectionRule> result = new HashMap<>(rules);
+    result.replaceAll(
+        (ip, rule) -> {
+          Balance balance = rule.balance();
+          if (balance == null) {
+            return rule;
+          }
+          var groups =
+              balance.groups().stream()
+                  .map(it -> balance.shared() ? withoutNewNodes(ip, it, before, nowNanos) : it)
+                  .map(it -> cordoned.test(ip) || waiting.contains(it.service()) ? noSelf(it) : it)
+                  .toList();
+          return new ConnectionRule(
+              rule.service(),
+              rule.drain(),
+              rule.reset(),
+              rule.hasBackend(),
+              new Balance(groups, balance.shared()));
+        });
+    return result;
+  }
+
+  /** Returns the time from the last {@link #apply} to the end of the next delay; 0 without one. */
+  public long remainingNanos() {
+    return remainingNanos;
+  }
+
+  private Balance.Group withoutNewNodes(
+      ServiceIp ip, Balance.Group group, Map<Key, Map<String, Long>> before, long nowNanos) {
+    var key = new Key(ip, group.service());
+    Map<String, Long> known = before.get(key);
+    Map<String, Long> next = new HashMap<>();
+    Map<String, Integer> weights = new TreeMap<>(group.weights());
+    for (String node : group.weights().keySet()) {
+      long from = known == null ? nowNanos : known.getOrDefault(node, nowNanos + DELAY_NANOS);
+      next.put(node, from);
+      long left = from - nowNanos;
+      if (left > 0) {
+        weights.remove(node);
+        remainingNanos = remainingNanos == 0 ? left : Math.min(remainingNanos, left);
+      }
+    }
+    fromNanos.put(key, next);
+    // A new node is better than the owner, which may have no Pod of this Service.
+    return weights.isEmpty() ? group : with(group, weights);
+  }
+
+  private Balance.Group noSelf(Balance.Group group) {
+    Map<String, Integer> weights = new TreeMap<>(group.weights());
+    weights.put(self, 0);
+    return with(group, weights);
+  }
+
+  private static Balance.Group with(Balance.Group group, Map<String, Integer> weights) {
+    return new Balance.Group(
+        group.service(), group.ports(), group.byClient(), group.otherWeight(), weights);
+  }
+}

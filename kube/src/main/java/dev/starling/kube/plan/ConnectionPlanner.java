@@ -1,0 +1,174 @@
+package dev.starling.kube.plan;
+
+import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.syntax.FaultReason;
+import dev.starling.kube.model.Admitted;
+import dev.starling.kube.model.KubeEndpoints;
+import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ObjectFault;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.Verdict;
+import dev.starling.kube.writes.IgnoredAnnotations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives each IP's rule for connections from the annotations of its Services. For a shared IP, the
+ * drain and the reset come from the oldest Service that has a valid value.
+ */
+public final class ConnectionPlanner {
+  private static final String DRAIN = Rules.CONNECTIONS_DRAIN_ANNOTATION;
+  private static final String RESET = Rules.CONNECTIONS_RESET_ANNOTATION;
+  private static final String UNIQUE =
+      "its IP has the policy unique, which forbids that two nodes serve at once";
+  private static final String NO_DRAIN =
+      DRAIN + " turns off the drain of its IP, which a balanced IP needs";
+
+  private final Setting<Duration> drain;
+  private final Setting<Boolean> reset;
+  private final Setting<Boolean> balance;
+  private final Parser<Boolean> hashesClient;
+
+  /** Reads a value by the rules of the settings file. */
+  @FunctionalInterface
+  public interface Parser<T> {
+    /** Returns the value, or passes the error to {@code refusal} and returns null. */
+    @Nullable T parse(String text, Consumer<String> refusal);
+  }
+
+  /** The default of an annotation, and its parser. */
+  public record Setting<T>(T otherwise, Parser<T> parser) {}
+
+  /** The rules, and the faults of annotations. No fault costs a Service its IPs. */
+  public record Result(
+      Map<ServiceIp, ConnectionRule> rules, Map<ObjectName, IgnoredAnnotations> ignored) {
+    public static final Result NONE = new Result(Map.of(), Map.of());
+
+    /** Returns the faults for the status and the log. */
+    public List<Unplanned> faults() {
+      return ignored.entrySet().stream()
+          .map(
+              it ->
+                  new Unplanned(
+                      ObjectFault.Kind.SERVICE + " " + it.getKey(),
+                      FaultReason.CONNECTIONS.name(),
+                      it.getValue().text(),
+                      true))
+          .toList();
+    }
+  }
+
+  /** The default of {@code balance} applies only to Services with the traffic policy Local. */
+  public ConnectionPlanner(
+      Setting<Duration> drain,
+      Setting<Boolean> reset,
+      Setting<Boolean> balance,
+      Parser<Boolean> hashesClient) {
+    this.drain = drain;
+    this.reset = reset;
+    this.balance = balance;
+    this.hashesClient = hashesClient;
+  }
+
+  /** Whether the settings or an annotation may enable draining, resetting or balancing. */
+  public boolean isNeeded(Snapshot snapshot) {
+    return drain.otherwise.isPositive()
+        || reset.otherwise
+        || snapshot.services().values().stream()
+            .anyMatch(it -> BalancePlanner.mayAsk(it, balance.otherwise))
+        || snapshot.services().values().stream()
+            .map(KubeService::annotations)
+            .anyMatch(it -> it.containsKey(DRAIN) || it.containsKey(RESET));
+  }
+
+  /**
+   * Returns the rules of the node {@code self}. A Service that nobody announces has them too: its
+   * only Pod may be terminating while the next one starts on another node.
+   *
+   * @param services the oldest first
+   * @param verdicts those for layer 2
+   */
+  public Result plan(
+      Snapshot snapshot, List<Admitted> services, Map<ObjectName, Verdict> verdicts, String self) {
+    Map<ServiceIp, List<Admitted>> sharers = new LinkedHashMap<>();
+    for (Admitted service : services) {
+      service.ips().forEach(ip -> sharers.computeIfAbsent(ip, _ -> new ArrayList<>()).add(service));
+    }
+    // A Pod that is not ready still serves its connections, as after a false mark.
+    Set<ObjectName> withPod =
+        snapshot.endpoints().stream()
+            .filter(slice -> slice.endpoints().stream().anyMatch(it -> self.equals(it.node())))
+            .map(KubeEndpoints::service)
+            .collect(Collectors.toSet());
+    var values = new AnnotationValues();
+    var balancer = new BalancePlanner(balance, hashesClient, snapshot, verdicts, values);
+    var result = new Result(new HashMap<>(), values.ignored);
+    sharers.forEach(
+        (ip, all) -> {
+          ConnectionRule rule = ruleOf(ip, all, withPod, balancer, values);
+          if (rule.drains() || rule.reset()) {
+            result.rules.put(ip, rule);
+          }
+        });
+    return result;
+  }
+
+  private ConnectionRule ruleOf(
+      ServiceIp ip,
+      List<Admitted> sharers,
+      Set<ObjectName> withPod,
+      BalancePlanner balancer,
+      AnnotationValues values) {
+    List<KubeService> services = sharers.stream().map(Admitted::service).toList();
+    boolean unique = sharers.stream().anyMatch(Admitted::unique);
+    Duration asked = oldest(services, DRAIN, unique ? this::drainOfUnique : drain.parser, values);
+    String obstacle = asked != null && !asked.isPositive() ? NO_DRAIN : null;
+    Balance balanced = balancer.plan(ip, services, unique ? UNIQUE : obstacle);
+    Duration time = unique ? Duration.ZERO : Objects.requireNonNullElse(asked, drain.otherwise);
+    return new ConnectionRule(
+        services.stream().map(it -> it.name().toString()).collect(Collectors.joining(" ")),
+        balanced == null || time.isPositive() ? time : Balance.DRAIN,
+        Objects.requireNonNullElse(oldest(services, RESET, reset.parser, values), reset.otherwise),
+        services.stream().anyMatch(it -> !it.isLocal() || withPod.contains(it.name())),
+        balanced);
+  }
+
+  private Duration drainOfUnique(String text, Consumer<String> refusal) {
+    Duration wanted = drain.parser.parse(text, refusal);
+    if (wanted != null && wanted.isPositive()) {
+      refusal.accept(UNIQUE);
+    }
+    return Duration.ZERO;
+  }
+
+  /** Returns null if no Service has a valid value. */
+  private static <T> @Nullable T oldest(
+      List<KubeService> services, String annotation, Parser<T> parser, AnnotationValues values) {
+    T chosen = null;
+    ObjectName source = null;
+    for (KubeService service : services) {
+      T value = values.of(service, annotation, parser);
+      if (value != null && source == null) {
+        chosen = value;
+        source = service.name();
+      } else if (value != null && !value.equals(chosen)) {
+        String why = "the older Service " + source + " shares an IP and has another value";
+        values.ignore(service, annotation, why);
+      }
+    }
+    return chosen;
+  }
+}

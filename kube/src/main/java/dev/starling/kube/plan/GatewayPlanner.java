@@ -1,0 +1,142 @@
+package dev.starling.kube.plan;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.kube.model.AddressPool;
+import dev.starling.kube.model.Admitted;
+import dev.starling.kube.model.ObjectFault;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.plan.ConnectionPlanner.Parser;
+import dev.starling.kube.writes.IgnoredAnnotations;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Finds the gateway of each IP: that of its oldest Service with the annotation, or else that of its
+ * pool. An IP that nobody announces has one too, because its connections may still drain.
+ *
+ * @param ownPools the gateways of the settings' pools, by name
+ * @param parser returns an empty list for {@code none}
+ */
+public record GatewayPlanner(
+    Map<String, List<ServiceIp>> ownPools, Parser<List<ServiceIp>> parser) {
+  private static final String GATEWAY = Rules.GATEWAY_ANNOTATION;
+
+  /** The gateways by service IP, and the annotations that are ignored. */
+  public record Result(
+      Map<ServiceIp, ServiceIp> gateways,
+      List<Unplanned> faults,
+      Map<ObjectName, IgnoredAnnotations> ignored) {
+    public static final Result NONE = new Result(Map.of(), List.of(), Map.of());
+
+    /** Joins these Warnings with others, because a Service has only one. */
+    public Map<ObjectName, IgnoredAnnotations> ignoredWith(
+        Map<ObjectName, IgnoredAnnotations> others) {
+      Map<ObjectName, IgnoredAnnotations> all = new HashMap<>(others);
+      ignored.forEach(
+          (name, own) ->
+              all.merge(
+                  name,
+                  own,
+                  (was, _) -> new IgnoredAnnotations(was.uid(), was.text() + ". " + own.text())));
+      return all;
+    }
+  }
+
+  /** Whether a pool or a Service names a gateway. */
+  public boolean isNeeded(Snapshot snapshot) {
+    return ofPools(snapshot, new ArrayList<>()).values().stream().anyMatch(it -> !it.isEmpty())
+        || snapshot.services().values().stream()
+            .anyMatch(it -> it.annotations().containsKey(GATEWAY));
+  }
+
+  /** Takes the Services that have their IPs, the oldest first. */
+  public Result plan(Snapshot snapshot, List<Admitted> services) {
+    List<Unplanned> faults = new ArrayList<>();
+    Map<String, List<ServiceIp>> pools = ofPools(snapshot, faults);
+    var values = new AnnotationValues();
+    Map<ServiceIp, ServiceIp> gateways = new HashMap<>();
+    Map<ServiceIp, Optional<ServiceIp>> annotated = new HashMap<>();
+    for (Admitted each : services) {
+      List<ServiceIp> ofPool =
+          each.kept() == null
+              ? pools.getOrDefault(each.pool().name(), List.of())
+              : ofKept(each.pool().object());
+      each.ips().forEach(ip -> inFamily(ofPool, ip).ifPresent(it -> gateways.put(ip, it)));
+      readService(each, annotated, values);
+    }
+    annotated.forEach(
+        (ip, own) -> own.ifPresentOrElse(it -> gateways.put(ip, it), () -> gateways.remove(ip)));
+    values.ignored.forEach(
+        (name, it) -> faults.add(fault(ObjectFault.Kind.SERVICE + " " + name, it.text())));
+    return new Result(gateways, faults, values.ignored);
+  }
+
+  private List<ServiceIp> ofKept(AddressPool pool) {
+    return Objects.requireNonNullElse(
+        AnnotationValues.parse(pool.annotations().get(GATEWAY), parser, _ -> {}), List.of());
+  }
+
+  private void readService(
+      Admitted each, Map<ServiceIp, Optional<ServiceIp>> annotated, AnnotationValues values) {
+    List<ServiceIp> named = values.of(each.service(), GATEWAY, parser);
+    if (named == null) {
+      return;
+    }
+    if (!Collections.disjoint(named, each.ips())) {
+      values.ignore(each.service(), GATEWAY, "it is the Service's own IP; give the router's");
+      return;
+    }
+    List<ServiceIp> ips =
+        each.ips().stream()
+            .filter(ip -> named.isEmpty() || inFamily(named, ip).isPresent())
+            .toList();
+    if (ips.isEmpty()) {
+      values.ignore(each.service(), GATEWAY, "the Service has no IP of that family");
+    }
+    for (ServiceIp ip : ips) {
+      Optional<ServiceIp> own = inFamily(named, ip);
+      if (!annotated.computeIfAbsent(ip, _ -> own).equals(own)) {
+        values.ignore(
+            each.service(), GATEWAY, "an older Service shares " + ip + " and has another value");
+      }
+    }
+  }
+
+  private Map<String, List<ServiceIp>> ofPools(Snapshot snapshot, List<Unplanned> faults) {
+    Snapshot.MetalLb objects = snapshot.metalLb();
+    if (objects == null) {
+      return ownPools;
+    }
+    Map<String, List<ServiceIp>> pools = new HashMap<>();
+    for (AddressPool pool : objects.pools().values()) {
+      Consumer<String> refusal =
+          why ->
+              faults.add(
+                  fault(
+                      ObjectFault.Kind.POOL + " " + pool.name(),
+                      AnnotationValues.textOf(GATEWAY, why)));
+      List<ServiceIp> named =
+          AnnotationValues.parse(pool.annotations().get(GATEWAY), parser, refusal);
+      if (named != null) {
+        pools.put(pool.name(), named);
+      }
+    }
+    return pools;
+  }
+
+  private static Optional<ServiceIp> inFamily(List<ServiceIp> gateways, ServiceIp ip) {
+    return gateways.stream().filter(it -> it.isIpv6() == ip.isIpv6()).findFirst();
+  }
+
+  private static Unplanned fault(String object, String text) {
+    return new Unplanned(object, "GATEWAY", text, true);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.starling.kube.plan;
+
+import dev.starling.core.Plan;
+import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.kube.model.Admitted;
+import dev.starling.kube.model.BalanceFacts;
+import dev.starling.kube.model.Endpoints;
+import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.Snapshot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Who gets a reply to an echo request. All nodes have the same plan, so a move changes nothing.
+ *
+ * @param sources the allowed sources of each IP, in its family
+ * @param beyondLimit the Services that allow no source, because their ranges do not fit
+ */
+public record PingPlan(Map<ServiceIp, Set<Subnet>> sources, List<ObjectName> beyondLimit) {
+  public static final PingPlan NONE = new PingPlan(Map.of(), List.of());
+
+  /** The most source ranges of all Services together. Each is a rule in the kernel. */
+  public static final int RANGES_MAX = 10_000;
+
+  private static final Pattern PREFIX = Pattern.compile("([^/]+)/([0-9]{1,3})");
+  private static final List<Subnet> ANY =
+      List.of(new Subnet(ServiceIp.of("0.0.0.0"), 0), Subnet.ALL_IPV6);
+
+  /** Plans the IPs that some node announces, on layer 2 or by BGP. */
+  public static PingPlan of(
+      Snapshot snapshot, List<Admitted> services, Plan owned, BgpPlan routed) {
+    Set<ServiceIp> announced = new HashSet<>();
+    owned.services().forEach(it -> announced.addAll(it.ips()));
+    routed.services().forEach(it -> announced.addAll(it.ips()));
+    var endpoints = new Endpoints(snapshot.endpoints());
+    var plan = new PingPlan(new HashMap<>(), new ArrayList<>());
+    int room = RANGES_MAX;
+    for (Admitted each : services) {
+      List<ServiceIp> ips = each.ips().stream().filter(announced::contains).toList();
+      if (!endpoints.areServable(each.service().name())) {
+        // Clients still send to the last owner, which would answer with an ICMP redirect.
+        plan.allow(each.ips(), List.of());
+      } else if (!ips.isEmpty()) {
+        List<String> ranges = rangesOf(each.service());
+        if (ranges.size() > room) {
+          plan.beyondLimit.add(each.service().name());
+          plan.allow(ips, List.of());
+        } else {
+          room -= ranges.size();
+          plan.allow(
+              ips, ranges.isEmpty() ? ANY : ranges.stream().flatMap(PingPlan::parse).toList());
+        }
+      }
+    }
+    return plan;
+  }
+
+  /** A shared IP answers the clients of each of its Services. */
+  private void allow(List<ServiceIp> ips, List<Subnet> ranges) {
+    for (ServiceIp ip : ips) {
+      Set<Subnet> allowed = sources.computeIfAbsent(ip, _ -> new TreeSet<>());
+      ranges.stream().filter(it -> it.first().isIpv6() == ip.isIpv6()).forEach(allowed::add);
+    }
+  }
+
+  private static List<String> rangesOf(KubeService service) {
+    Map<String, String> facts = service.annotations();
+    String annotation = facts.getOrDefault(Rules.SOURCE_RANGES_ANNOTATION, "");
+    String text = facts.getOrDefault(BalanceFacts.SOURCE_RANGES, annotation);
+    return text.isBlank() ? List.of() : List.of(text.split(",", RANGES_MAX + 1));
+  }
+
+  /** The API server validates the ranges. Any other text allows no source. */
+  private static Stream<Subnet> parse(String text) {
+    Matcher prefix = PREFIX.matcher(text.strip());
+    ServiceIp ip = prefix.matches() ? ServiceIp.parse(prefix.group(1)) : null;
+    return ip != null && Integer.parseInt(prefix.group(2)) <= ip.toBytes().length * Byte.SIZE
+        ? Stream.of(new Subnet(ip, Integer.parseInt(prefix.group(2))))
+        : Stream.empty();
+  }
+}

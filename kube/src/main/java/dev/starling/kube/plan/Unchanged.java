@@ -1,0 +1,58 @@
+package dev.starling.kube.plan;
+
+import dev.starling.core.Plan;
+import dev.starling.core.ServicePlan;
+import dev.starling.election.Eligibility;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * Reuses the equal instances of the previous plan. That saves heap, and lets the frequent
+ * comparisons of plans succeed by identity instead of visiting every node of every Service.
+ */
+final class Unchanged {
+  private final Map<String, ServicePlan> services = new HashMap<>();
+  private final Instances<Eligibility> eligibilities = new Instances<>();
+  private final Instances<SortedMap<String, String>> whys = new Instances<>();
+
+  /** Interns values. Each instance is hashed by value only once. */
+  private static final class Instances<T> {
+    private final Map<T, T> byValue = new HashMap<>();
+    private final IdentityHashMap<T, T> byInstance = new IdentityHashMap<>();
+
+    private T first(T value) {
+      return byInstance.computeIfAbsent(value, _ -> byValue.computeIfAbsent(value, _ -> value));
+    }
+  }
+
+  private Unchanged() {}
+
+  /** Returns a plan equal to {@code next} that reuses instances of {@code before}. */
+  static Plan keep(Plan before, Plan next) {
+    Unchanged known = new Unchanged();
+    before.services().forEach(known::remember);
+    return new Plan(
+        next.expected(), next.services().stream().map(known::of).toList(), next.drain());
+  }
+
+  private void remember(ServicePlan service) {
+    services.put(service.name(), service);
+    eligibilities.first(service.eligibility());
+    whys.first(service.why());
+  }
+
+  private ServicePlan of(ServicePlan service) {
+    ServicePlan shared =
+        new ServicePlan(
+            service.name(),
+            service.ips(),
+            service.key(),
+            eligibilities.first(service.eligibility()),
+            service.unique(),
+            whys.first(service.why()));
+    ServicePlan old = services.getOrDefault(service.name(), shared);
+    return old.equals(shared) ? old : shared;
+  }
+}

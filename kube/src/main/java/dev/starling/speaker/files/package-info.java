@@ -1,5 +1,0 @@
-/** Writes the files that a speaker or a tool stores. */
-@NullMarked
-package dev.starling.speaker.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Stores the accepted configuration in a Lease, and posts Events for refused edits. */
-@NullMarked
-package dev.starling.speaker.kube.accept;
-
-import org.jspecify.annotations.NullMarked;

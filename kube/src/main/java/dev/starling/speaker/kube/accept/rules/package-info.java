@@ -1,5 +1,0 @@
-/** Decides which edits of pools, advertisements and BGP objects take effect. Pure. */
-@NullMarked
-package dev.starling.speaker.kube.accept.rules;
-
-import org.jspecify.annotations.NullMarked;

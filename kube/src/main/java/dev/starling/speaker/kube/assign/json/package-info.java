@@ -1,5 +1,0 @@
-/** Reads and writes the JSON of the allocator's objects. */
-@NullMarked
-package dev.starling.speaker.kube.assign.json;
-
-import org.jspecify.annotations.NullMarked;

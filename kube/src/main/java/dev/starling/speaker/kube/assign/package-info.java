@@ -1,5 +1,0 @@
-/** Runs the allocator against the API server: its watches, its thread and its requests. */
-@NullMarked
-package dev.starling.speaker.kube.assign;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Builds the HTTP client for an API server: credentials, trust and the route to it. */
-@NullMarked
-package dev.starling.speaker.kube.client;
-
-import org.jspecify.annotations.NullMarked;

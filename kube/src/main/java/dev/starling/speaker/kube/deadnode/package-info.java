@@ -1,5 +1,0 @@
-/** Performs the API requests that marking the Pods of a dead node needs. */
-@NullMarked
-package dev.starling.speaker.kube.deadnode;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-package dev.starling.speaker.kube.model;
-
-/** The result of parsing an address range. */
-public sealed interface RangeText permits AddressRange, RangeText.Refused {
-  record Refused(FaultReason reason) implements RangeText {}
-}

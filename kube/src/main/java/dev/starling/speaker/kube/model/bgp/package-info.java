@@ -1,5 +1,0 @@
-/** MetalLB's BGP objects and password Secrets as the API server has them, unvalidated. Pure. */
-@NullMarked
-package dev.starling.speaker.kube.model.bgp;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,283 @@
+package dev.starling.kube.plan.bgp;
+
+import static dev.starling.kube.model.bgp.BgpKind.ADVERTISEMENT;
+import static dev.starling.kube.model.bgp.BgpKind.PEER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.step.bgpplan.Advertisement;
+import dev.starling.core.step.bgpplan.ClusterSettings;
+import dev.starling.frr.model.Community;
+import dev.starling.frr.model.Export;
+import dev.starling.kube.accept.rules.Acceptance;
+import dev.starling.kube.accept.rules.IpsInUse;
+import dev.starling.kube.model.AdvertisedPool;
+import dev.starling.kube.model.KubeService;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What is announced, on layer 2 and by BGP, after the pools have lost an IP that is in use. */
+class IpsInUseTest extends ReviewCase {
+  private static final String IP = "198.51.100.1";
+  private static final String MAIN = "'addresses':['198.51.100.0/24']";
+  private static final String ELSEWHERE = "'addresses':['203.0.113.0/24']";
+  private static final String TYPO = "'addresses':['198.51.100.0/244']";
+
+  private final Speaker running = new Speaker();
+  private List<Object> announced = List.of();
+
+  @BeforeEach
+  void announce() {
+    cluster.put(PEER, "tor", BgpCluster.TOR);
+    pool("main", MAIN);
+    advertise("ad", "main", "a");
+    web("one", IP);
+    announced = running.announces();
+    assertAnnounced(running, true);
+  }
+
+  private void advertise(String name, String pool, String rack) {
+    String spec =
+        "'ipAddressPools':['%s'],'nodeSelectors':[{'matchLabels':{'rack':'%s'}}]"
+            .formatted(pool, rack);
+    layer2(name, spec + ",'interfaces':['eth1']");
+    cluster.put(ADVERTISEMENT, name, spec + ",'communities':['65000:1']");
+  }
+
+  private void unadvertise() {
+    cluster.layer2.remove("ad");
+    cluster.delete(ADVERTISEMENT, "ad");
+  }
+
+  private void web(String uid, String ip) {
+    cluster.service("web", "'uid':'" + uid + "'", "", ip);
+  }
+
+  private static void assertAnnounced(Speaker speaker, boolean expected) {
+    BgpPlanner.Result result = speaker.plan();
+    assertThat(result.planned().plan().services()).as("layer 2").hasSize(expected ? 1 : 0);
+    assertThat(result.bgp().services()).as("BGP").hasSize(expected ? 1 : 0);
+  }
+
+  private void passADay() {
+    running.review();
+    nowNanos += Duration.ofDays(1).toNanos();
+  }
+
+  private void assertUnchangedForGood() {
+    passADay();
+    assertThat(running.announces()).isEqualTo(announced);
+    assertThat(new Speaker().announces()).as("after a restart").isEqualTo(announced);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {ELSEWHERE, "'addresses':['198.51.100.128/25']", ""})
+  void anIpOutlastsItsRangeAndItsPool(String spec) {
+    cluster.pools.remove("main");
+    if (!spec.isEmpty()) {
+      pool("main", spec);
+    }
+    assertUnchangedForGood();
+    assertThat(running.review().inUse().entries())
+        .singleElement()
+        .extracting(it -> it.text() + ". " + it.remedy())
+        .asString()
+        .contains(
+            "app/web keeps [" + IP + "]", "no pool has it", "kubectl -n app patch service web");
+  }
+
+  @Test
+  void aSpeakerThatWasDownDuringTheEditKeepsTheIpToo() {
+    cluster.pools.remove("main");
+    assertThat(new Speaker().announces()).isEqualTo(announced);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {TYPO, ELSEWHERE, MAIN})
+  void aSyncThatReplacesPoolAndAdvertisementsInterruptsNothingInAnyOrder(String spec) {
+    for (int seed = 0; seed < 24; seed++) {
+      var test = new IpsInUseTest();
+      test.announce();
+      List<Runnable> steps =
+          new ArrayList<>(
+              List.of(
+                  () -> test.pool("lan", spec),
+                  () -> test.advertise("new", "lan", "a"),
+                  () -> test.cluster.pools.remove("main"),
+                  test::unadvertise));
+      Collections.shuffle(steps, new Random(seed));
+      for (Runnable step : steps) {
+        step.run();
+        assertThat(test.running.announces()).as("seed " + seed).isEqualTo(test.announced);
+      }
+      test.assertUnchangedForGood();
+    }
+  }
+
+  @Test
+  void anAdvertisementWaitsForItsRefusedPool() {
+    pool("lan", TYPO);
+    advertise("ad", "lan", "a");
+    assertUnchangedForGood();
+  }
+
+  @Test
+  void anIpWaitsForTheAdvertisementOfItsNewPool() {
+    cluster.pools.remove("main");
+    pool("lan", MAIN);
+    assertUnchangedForGood();
+    advertise("ad", "lan", "a");
+    assertThat(running.review().inUse().entries()).isEmpty();
+  }
+
+  @Test
+  void aRemovedAdvertisementSilencesTheIpAndThePoolsDeletionDoesNotUndoThat() {
+    pool("other", ELSEWHERE);
+    layer2("other", "'ipAddressPools':['other']");
+    unadvertise();
+    assertAnnounced(running, true);
+    nowNanos += IpsInUse.ADVERTISEMENT_GRACE.toNanos();
+    assertAnnounced(running, false);
+    cluster.pools.remove("main");
+    assertAnnounced(running, false);
+    assertAnnounced(new Speaker(), false);
+  }
+
+  @Test
+  void aChangedNodeSelectorAppliesToAKeptIp() {
+    pool("other", ELSEWHERE);
+    cluster.pools.remove("main");
+    running.review();
+    advertise("ad", "other", "b");
+    BgpPlanner.Result result = running.plan();
+    var eligibility = result.planned().plan().services().getFirst().eligibility();
+    assertThat(eligibility.of("n1")).isNull();
+    assertThat(eligibility.of("n3")).isNotNull();
+    assertThat(result.bgp().services().getFirst().ineligible()).isEqualTo("nodeNotSelected");
+  }
+
+  @Test
+  void aKeptIpHasAHostRouteUntilItsServiceHasAnother() {
+    cluster.put(ADVERTISEMENT, "ad", "'aggregationLength':24");
+    running.review();
+    pool("main", ELSEWHERE);
+    assertThat(routes(running).getFirst().lengthV4()).isEqualTo(32);
+    web("one", "203.0.113.1");
+    assertThat(routes(running).getFirst().lengthV4()).isEqualTo(24);
+    web("one", IP);
+    assertAnnounced(running, false);
+  }
+
+  private static List<Advertisement> routes(Speaker speaker) {
+    return speaker.plan().bgp().services().getFirst().advertisements();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"one, 198.51.100.2", "two, 198.51.100.1"})
+  void aStatusAloneProvesNothing(String uid, String ip) {
+    pool("main", ELSEWHERE);
+    running.review();
+    web(uid, ip);
+    assertAnnounced(running, false);
+    assertAnnounced(new Speaker(), false);
+  }
+
+  @Test
+  void aChangedTypeEndsTheRecord() {
+    cluster.pools.remove("main");
+    assertThat(running.review().accepted().kept()).containsOnlyKeys("one");
+    cluster.services.replaceAll(
+        (name, it) ->
+            new KubeService(
+                name,
+                it.uid(),
+                "",
+                "ClusterIP",
+                null,
+                null,
+                it.labels(),
+                it.annotations(),
+                it.ingress()));
+    assertThat(running.review().accepted().kept()).isEmpty();
+  }
+
+  private void useSettings(AdvertisedPool pool) {
+    cluster = new BgpCluster();
+    cluster.pools.clear();
+    cluster.put(PEER, "tor", BgpCluster.TOR);
+    web("one", IP);
+    own = List.of(pool);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ELSEWHERE, MAIN})
+  void aPoolOfTheSettingsKeepsItsIpAndItsInterfaces(String firstObject) {
+    useSettings(ownPool("default", "198.51.100.0/24", "eth1"));
+    passADay();
+    announced = running.announces();
+    assertThat(announced.toString()).contains(IP, "eth1");
+    if (firstObject.isEmpty()) {
+      own = List.of();
+    } else {
+      pool("more", firstObject);
+    }
+    assertUnchangedForGood();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRoutedPoolOfTheSettingsKeepsItsRouteAndStaysOffLayer2(boolean staticRoutes) {
+    var export =
+        new Export(
+            new TreeSet<>(List.of("tor")),
+            new TreeSet<>(List.of(Community.parse("65000:7"))),
+            200L);
+    var routes =
+        new ClusterSettings.Pool(
+            false,
+            staticRoutes ? null : new Advertisement(32, 128, export),
+            false,
+            List.of(new ClusterSettings.LabelTerm("rack", "b", true)));
+    useSettings(
+        new AdvertisedPool(
+            ownPool("routed", "198.51.100.0/24").pool(),
+            true,
+            List.of(),
+            List.of(RouteRules.objectOf("routed", routes))));
+    cluster.settings = new ClusterSettings(List.of(), Map.of("routed", routes), List.of());
+    announced = running.announces();
+    assertThat(running.plan().bgp().services()).hasSize(1);
+    assertThat(running.plan().planned().plan().services()).isEmpty();
+    own = List.of();
+    cluster.settings = ClusterSettings.NONE;
+    assertUnchangedForGood();
+  }
+
+  @Test
+  void aSpeakerWithOlderSettingsAnnouncesAnIpOfTheNewRangeAndLeavesTheLeaseAlone() {
+    useSettings(ownPool("default", "198.51.100.0/24"));
+    List<AdvertisedPool> old = own;
+    var late = new Speaker();
+    late.review();
+    own = List.of(old.getFirst(), ownPool("new", "203.0.113.0/24", "eth2"));
+    running.review();
+    String stored = lease;
+    own = old;
+    late.review();
+    web("one", "203.0.113.1");
+    assertThat(late.plan().planned().plan().toString()).contains("203.0.113.1", "eth2");
+    assertThat(lease).isEqualTo(stored);
+    nowNanos += Acceptance.SETTINGS_LAG.toNanos();
+    late.review();
+    assertThat(lease).isNotEqualTo(stored);
+  }
+}

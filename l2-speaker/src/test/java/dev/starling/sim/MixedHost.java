@@ -1,0 +1,558 @@
+package dev.starling.sim;
+
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.Owners;
+import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.CommandScheduler;
+import dev.starling.core.health.ElectionState;
+import dev.starling.core.health.OwnerCheck;
+import dev.starling.core.health.Penalty;
+import dev.starling.core.health.PrivateText;
+import dev.starling.core.health.Roles;
+import dev.starling.core.health.Tenure;
+import dev.starling.core.health.Thresholds;
+import dev.starling.core.health.Verdict;
+import dev.starling.core.health.serviceprobe.Observation;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.election.ServiceIp;
+import dev.starling.frr.state.FrrState;
+import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.health.Hooks;
+import dev.starling.settings.plan.FilePlan;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.apps.health.CheckState;
+import dev.starling.speaker.apps.hooks.HookRunner;
+import dev.starling.speaker.report.overview.Verdicts;
+import dev.starling.status.node.ApplicationStatus;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** One host: its file, its applications, and the threads around the loop of its speaker. */
+final class MixedHost {
+  private static final int BROADCASTS_MAX = 50;
+  private static final long MS = 1_000_000;
+  private static final Penalty MINOR = Penalty.of(ServiceHealth.DEMOTED, 15);
+
+  /** How long a check may take to follow a change. */
+  private static final long LAG_NANOS = 4_000_000_000L;
+
+  private static final long RUN_NANOS = 1_000_000;
+
+  final int index;
+  final String name;
+
+  /** The IPs of the database in this host's file. */
+  List<ServiceIp> ips;
+
+  String routeCommand = "route";
+  boolean hasExtraIp;
+
+  /** More settings for the service of that IP, each after a comma. */
+  String extraSettings = "";
+
+  boolean drained;
+  boolean sick;
+
+  /** Whether the last command that started was {@code onClaim}. */
+  boolean promoted;
+
+  int promotions;
+
+  /** Whether the application accepts writes: from the start of a claim to a release's success. */
+  boolean writable;
+
+  /** How long {@code onRelease} takes; 0 for a random short time. */
+  long releaseMillis;
+
+  boolean releaseFails;
+
+  /** Runs just before each {@code onClaim}. */
+  Runnable beforePromotion = () -> {};
+
+  /** Whether the database has left, and {@code onRelease} has waited for a drain since. */
+  boolean retiring;
+
+  /** Whether the application that {@code onClaim} starts has died. */
+  boolean crashed;
+
+  private final Deque<Long> broadcastNanos = new ArrayDeque<>();
+
+  /** The kernel route of the database; it outlives its speaker until it expires. */
+  private long routeUntilNanos;
+
+  /** Whether the running speaker has wanted the route, and so removes it. */
+  boolean keepsRoute;
+
+  private final Cluster cluster;
+  private final MixedSettings settings;
+  private final SplittableRandom random;
+  private final MixedStates states;
+  private SpeakerSettings file;
+  private final List<CommandScheduler.Start<Hooks>> started = new ArrayList<>();
+  private boolean restarting;
+  private CommandScheduler<Hooks> commands;
+  private ElectionState election = ElectionState.NONE;
+  private @Nullable Roles roles;
+  private boolean tested;
+  private boolean hasRunCommand;
+  private boolean sharedServerIsDown;
+  boolean sharedCheckFails;
+  private OwnerCheck ownerCheck = newOwnerCheck();
+
+  MixedHost(int index, Cluster cluster, MixedSettings settings, SplittableRandom random) {
+    this.index = index;
+    this.cluster = cluster;
+    this.settings = settings;
+    this.random = random;
+    name = SimNode.nameOf(index);
+    routeUntilNanos = cluster.nowNanos();
+    ips = cluster.ips.subList(0, 2);
+    file = settings.file(this, cluster.network);
+    states = new MixedStates(this, cluster);
+    commands = newScheduler();
+  }
+
+  private CommandScheduler<Hooks> newScheduler() {
+    return new CommandScheduler<>(
+        name, _ -> !sick, _ -> sick || isBackingOff(), _ -> tested, states::get);
+  }
+
+  void checkReportedStates() {
+    states.checkAtRest(file.services());
+  }
+
+  SimNode node() {
+    return cluster.nodes.get(index);
+  }
+
+  boolean isAwake() {
+    return node().isAwake(cluster.nowNanos());
+  }
+
+  boolean isConnected() {
+    return cluster.faults.hearsClient(index);
+  }
+
+  /** Whether the speaker runs, and knows the health of its host. */
+  boolean isChecking() {
+    return isAwake() && tested;
+  }
+
+  /** Whether only an earlier speaker has promoted the application. */
+  boolean hasInheritedPromotion() {
+    return isAwake() && promoted && !hasRunCommand;
+  }
+
+  boolean isInService() {
+    return isChecking() && isConnected() && !drained && !node().draining;
+  }
+
+  boolean hasClosedPorts() {
+    return cluster.probes.answers.getOrDefault(index, 1.0) == 0;
+  }
+
+  /** Whether a drain runs. {@link #isDraining} includes one that a start may yet inherit. */
+  boolean hasDrain() {
+    Set<ServiceIp> drains = node().speaker.diagnosis().connections().draining().keySet();
+    return settings.drains() && ips.stream().anyMatch(drains::contains);
+  }
+
+  boolean isDraining() {
+    return settings.drains() && ips.stream().anyMatch(node().speaker.draining()::contains);
+  }
+
+  Event plan() {
+    return FilePlan.of(file);
+  }
+
+  /** Starts a speaker. Half of the first checks take seconds. */
+  void start() {
+    tested = false;
+    roles = null;
+    hasRunCommand = false;
+    started.clear();
+    sharedCheckFails = sharedServerIsDown;
+    restarting = false;
+    keepsRoute = false;
+    ownerCheck = newOwnerCheck();
+    election = ElectionState.NONE;
+    commands = newScheduler();
+    configureCommands();
+    cluster.start(index);
+    SimNode node = node();
+    cluster.step(node, FilePlan.routeCommands(file));
+    cluster.step(node, new Event.DampingConfigured(file.failbackDamping()));
+    if (settings.connections()) {
+      // The first survey of the kernel may end after the join.
+      later(node, (index + promotions) % 3 * 400L * MS + 1, () -> cluster.connections.start(node));
+    }
+    later(
+        node,
+        random.nextLong(random.nextBoolean() ? 50 : 6_500) * MS,
+        () -> {
+          tested = true;
+          setSick(sick);
+        });
+    tick(node);
+  }
+
+  void restart() {
+    SimNode node = node();
+    cluster.say("restart " + name);
+    restarting = true;
+    cluster.whenAwake(node, () -> cluster.step(node, new Event.RestartRequested()));
+  }
+
+  void cutPower() {
+    cluster.faults.cut(index);
+    cluster.kill(index);
+    cluster.addresses.clear(index);
+    routeUntilNanos = cluster.nowNanos();
+    promoted = false;
+    writable = false;
+    states.cutPower();
+  }
+
+  void setSick(boolean next) {
+    sick = next;
+    cluster.probes.listening.compute(
+        index, (_, _) -> sick ? Observation.Listening.NOT_AT_ALL : null);
+    cluster.say(name + (sick ? " is sick" : " is healthy"));
+    cluster.whenAwake(node(), this::postHealth);
+  }
+
+  /** The server that all hosts check fails or returns. The next regular run notices that. */
+  void setSharedServerDown(boolean down) {
+    sharedServerIsDown = down;
+    later(node(), random.nextLong(1_500) * MS, this::runRegularSharedCheck);
+  }
+
+  /** The runs of a host that is cut off time out, so it notices a change after its return. */
+  private void runRegularSharedCheck() {
+    if (isConnected()) {
+      runSharedCheck();
+    } else {
+      later(node(), 2_000 * MS, this::runRegularSharedCheck);
+    }
+  }
+
+  private void runSharedCheck() {
+    if (sharedCheckFails != sharedServerIsDown) {
+      sharedCheckFails = sharedServerIsDown;
+      cluster.say(name + " sees the shared server " + (sharedCheckFails ? "fail" : "return"));
+      postHealth();
+    }
+  }
+
+  private void postHealth() {
+    if (!tested) {
+      return;
+    }
+    file.services().stream()
+        .filter(options -> !options.checks().isEmpty())
+        .sorted(Comparator.comparing(ServiceSettings::name))
+        .forEach(
+            options -> {
+              String service = options.name();
+              Penalty sum = settings.minorCheckFails() ? MINOR : Penalty.NONE;
+              sum = sick ? sum.plus(options.checks().getFirst().penalty()) : sum;
+              sum = service.equals("db") && sharedCheckFails ? sum.plus(MINOR) : sum;
+              if (service.equals("db") && isBackingOff()) {
+                sum = sum.plus(options.checks().getLast().penalty());
+              }
+              cluster.step(
+                  node(),
+                  new Event.HealthChanged(service, sum.health(), sum.weight(), -1, LAG_NANOS));
+            });
+  }
+
+  private void rerunChecks(Effect.RunChecks request) {
+    runSharedCheck();
+    cluster.step(node(), new Event.ChecksRan(request.id(), false));
+  }
+
+  /** Whether a delay of the damping or the probes runs on this host, and will end by itself. */
+  boolean awaitsFailback() {
+    if (isAwake()
+        && !hasClosedPorts()
+        && !sick
+        && node().speaker.diagnosis().probes().failed() > 0) {
+      return true;
+    }
+    if (!hasClosedPorts() && isSuspendedByAPeer()) {
+      return true;
+    }
+
+    return node().isAwake(cluster.nowNanos())
+        && node().speaker.diagnosis().failbackDelays().stream()
+            .anyMatch(it -> it.node().equals(name) && it.leftMillis(cluster.nowNanos()) != null);
+  }
+
+  private boolean isSuspendedByAPeer() {
+    return cluster.nodes.stream()
+        .filter(it -> it.isAwake(cluster.nowNanos()))
+        .flatMap(it -> it.speaker.diagnosis().balance().values().stream())
+        .anyMatch(it -> it.leftOut().get(name) == BalanceStatus.LeftOut.CLIENTS_FAIL);
+  }
+
+  /** Whether a delay of the damping waits for this host's recovery, and so outlasts a rest. */
+  boolean isDampedUntilFit() {
+    return sick
+        && node().speaker.diagnosis().failbackDelays().stream()
+            .anyMatch(it -> it.node().equals(name));
+  }
+
+  /** Whether the check with {@code when: owner} counts as failing. */
+  boolean isBackingOff() {
+    return !ownerCheck.verdict().state().isGood();
+  }
+
+  private static OwnerCheck newOwnerCheck() {
+    return new OwnerCheck(Thresholds.DEFAULT, Duration.ofSeconds(2), Duration.ofSeconds(3));
+  }
+
+  private void runOwnerCheck() {
+    long now = cluster.nowNanos();
+    boolean before = isBackingOff();
+    Tenure tenure = commands.tenure("db", node().hasPermit(now));
+    if (ownerCheck.follow(tenure, now)) {
+      ownerCheck.record(
+          promoted && !crashed ? CheckResult.PASSED : CheckResult.down("refused"), tenure, now);
+    }
+    if (before != isBackingOff()) {
+      cluster.say(name + " has the owner's check " + ownerCheck.verdict().state());
+      postHealth();
+    }
+  }
+
+  /** Whether both files give the database the same IPs, in any order. */
+  boolean hasIpsOf(MixedHost other) {
+    return ips.size() == other.ips.size() && ips.containsAll(other.ips);
+  }
+
+  void toggleExtraIp() {
+    hasExtraIp = !hasExtraIp;
+    save();
+  }
+
+  /** Writes the file. A speaker that runs reloads it. */
+  void save() {
+    cluster.say(name + " has " + ips + (drained ? ", drained" : ""));
+    file = settings.file(this, cluster.network);
+    SimNode node = node();
+    cluster.whenAwake(
+        node,
+        () -> {
+          configureCommands();
+          cluster.step(node, FilePlan.routeCommands(file));
+          cluster.step(node, plan());
+        });
+  }
+
+  private void configureCommands() {
+    commands.configure(
+        HookRunner.services(file), file.settle(), file.restartGrace(), cluster.nowNanos());
+  }
+
+  void afterStep(List<Effect> effects) {
+    SimNode node = node();
+    Owners owners = node.speaker.owners();
+    boolean settled = node.speaker.knowsOwners();
+    Set<ServiceIp> draining = node.speaker.draining();
+    retiring =
+        (retiring || isDraining())
+            && (owners == null || ips.stream().noneMatch(ip -> name.equals(owners.byIp().get(ip))));
+    if (owners != null
+        && (!owners.equals(election.owners())
+            || settled != election.settled()
+            || !node.speaker.takenOver().equals(election.takenOver())
+            || !node.speaker.mandate().equals(election.mandate())
+            || !draining.equals(election.draining()))) {
+      election =
+          election.next(
+              owners,
+              settled,
+              settled && !node.speaker.isSettled(),
+              draining,
+              node.speaker.takenOver(),
+              node.speaker.mandate());
+      later(node, MS / 10, this::runCommands);
+    }
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Restart(var state)) {
+        cluster.stored.put(index, state);
+        cluster.router.restart(node);
+        commands.expectRestart();
+        // The loop has stopped, so the process cannot merge back in its last moments.
+        cluster.pause(index, 100);
+      } else if (effect instanceof Effect.SetAddresses request) {
+        applyRoute(request);
+      } else if (effect instanceof Effect.Broadcast) {
+        countBroadcast();
+      } else if (effect instanceof Effect.RunChecks request) {
+        later(node, RUN_NANOS, () -> rerunChecks(request));
+      } else if (effect instanceof Effect.Leave) {
+        commands.leaveDrains(restarting);
+        commands.stop();
+        runCommands();
+        // The process outlives its loop until its commands have ended.
+        started.forEach(this::finish);
+        states.run(commands);
+      }
+    }
+  }
+
+  /** A description that flaps floods the loops of all peers. */
+  private void countBroadcast() {
+    broadcastNanos.addLast(cluster.nowNanos());
+    if (broadcastNanos.size() > BROADCASTS_MAX
+        && cluster.nowNanos() - broadcastNanos.removeFirst() < 1_000 * MS) {
+      throw new AssertionError(name + " sends over " + BROADCASTS_MAX + " descriptions a second");
+    }
+  }
+
+  private void applyRoute(Effect.SetAddresses request) {
+    if (!request.routes().wanted().isEmpty()) {
+      keepsRoute = true;
+      routeUntilNanos = cluster.nowNanos() + request.lifetimeSeconds() * 1_000L * MS;
+    } else if (keepsRoute && request.routes().fading().isEmpty()) {
+      cluster.say(name + " removes the route");
+      keepsRoute = false;
+      routeUntilNanos = cluster.nowNanos();
+    }
+  }
+
+  boolean hasRoute() {
+    return routeUntilNanos - cluster.nowNanos() > 0;
+  }
+
+  private void tick(SimNode node) {
+    runCommands();
+    if (!node.hasPermit(cluster.nowNanos())) {
+      later(node, commands.restNanos(cluster.nowNanos()), this::runCommands);
+    }
+    runOwnerCheck();
+    later(node, CommandScheduler.TICK_NANOS, () -> tick(node));
+  }
+
+  private void runCommands() {
+    SimNode node = node();
+    long now = cluster.nowNanos();
+    long stallNanos = node.speaker.diagnosis().stalls().graceNanos();
+    for (var start : commands.update(election, node.hasPermit(now), stallNanos, now)) {
+      // A stopping speaker waits for its onRelease.
+      long waitNanos = start.run().change().owned() ? cluster.loops.waitNanos(node) : 0;
+      if (waitNanos == 0 && (node.permitHeld || !start.run().change().owned())) {
+        run(start);
+      } else {
+        later(node, waitNanos, () -> runLate(start));
+      }
+    }
+    states.run(commands);
+    if (!commands.roles().equals(roles)) {
+      roles = commands.roles();
+      var event = new Event.RolesChanged(roles);
+      later(node, MS / 10, () -> cluster.step(node, event));
+    }
+  }
+
+  private void runLate(CommandScheduler.Start<Hooks> start) {
+    // As Loop.afterLease does.
+    if (!node().permitHeld && node().hasPermit(cluster.nowNanos())) {
+      later(node(), 5 * MS, () -> runLate(start));
+      return;
+    }
+    runCommands();
+    if (commands.confirm(start, node().hasPermit(cluster.nowNanos()))) {
+      run(start);
+    } else {
+      ended(start);
+    }
+  }
+
+  private void run(CommandScheduler.Start<Hooks> start) {
+    if (start.run().change().owned()) {
+      beforePromotion.run();
+      writable = true;
+    }
+    promoted = start.run().change().owned();
+    hasRunCommand = true;
+    started.add(start);
+    promotions += promoted ? 1 : 0;
+    if (promoted && !hasRoute()) {
+      throw new AssertionError(name + " runs onClaim without the route");
+    }
+    cluster.say(
+        name
+            + (promoted ? " runs onClaim: " : " runs onRelease: ")
+            + start.run().change().reason());
+    long millis = promoted || releaseMillis == 0 ? random.nextLong(1, 200) : releaseMillis;
+    later(node(), millis * MS, () -> ended(start));
+  }
+
+  private void ended(CommandScheduler.Start<Hooks> start) {
+    started.remove(start);
+    finish(start);
+    runCommands();
+  }
+
+  private void finish(CommandScheduler.Start<Hooks> start) {
+    boolean release = !start.run().change().owned();
+    writable &= !release || releaseFails;
+    commands.ended(start, !release || !releaseFails, cluster.nowNanos());
+  }
+
+  private void later(SimNode node, long nanos, Runnable action) {
+    cluster.timeline.in(nanos, () -> cluster.whenAwake(node, action));
+  }
+
+  /**
+   * Returns what the speaker reports. Of the checks it has only those that follow {@link #sick}.
+   */
+  Verdicts.Member report() {
+    SimNode node = node();
+    return new Verdicts.Member(
+        node.speaker.snapshot(node.detector.permitUntilNanos(), cluster.nowNanos()).get(),
+        file,
+        node.speaker.diagnosis().problems(),
+        bgp(),
+        file.services().stream().filter(it -> !it.checks().isEmpty()).map(this::check).toList());
+  }
+
+  private ApplicationStatus.Check check(ServiceSettings service) {
+    var state = sick ? Verdict.State.FAILING : Verdict.State.PASSING;
+    return new CheckState(
+            tested ? new Verdict(state, 0) : Verdict.UNTESTED, 0, 0, 0, 0, PrivateText.NONE, 0)
+        .report(service.name(), "tcp", service.checks().getFirst().penalty(), false, 0);
+  }
+
+  private BgpReport bgp() {
+    if (!cluster.router.runsOn(index)) {
+      return BgpReport.NONE;
+    }
+    Effect.SetRoutes request = cluster.router.request(index);
+    String state = cluster.router.isEstablished(index) ? "Established" : "Active";
+    var session = new FrrState.SessionState(state, 0, 0, 0, 0, "", Map.of(), Map.of());
+    var sessions = Map.of(ServiceNetwork.ROUTER.text(), session);
+    return new BgpReport(
+        request.status(),
+        request.routing(),
+        new FrrState(List.of(), sessions, Map.of(), List.of(), true, 0));
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

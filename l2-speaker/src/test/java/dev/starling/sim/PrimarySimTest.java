@@ -1,0 +1,217 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Event;
+import dev.starling.core.Silence;
+import dev.starling.core.pipeline.explain.WhatIf;
+import dev.starling.histories.script.Line;
+import dev.starling.histories.script.Script;
+import dev.starling.histories.script.Service;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A service with {@code onClaim} and default settings has one primary, which never goes back. */
+class PrimarySimTest {
+  private static final int TIMINGS = Integer.getInteger("timings", 2);
+
+  /** One history. The judge of every mixed history also demands the order of the commands. */
+  private record Run(MixedPlayer player, MixedHost first, int from) {
+    void play(String lines) {
+      String text = "hosts " + player.hosts.size() + "\npace exact\n" + lines;
+      Script.parse("steps", text.replace("FIRST", first.name)).lines().forEach(player::play);
+    }
+
+    List<String> commands() {
+      return player
+          .cluster
+          .story()
+          .substring(from)
+          .lines()
+          .filter(line -> line.contains(" runs on"))
+          .map(line -> line.substring(line.indexOf(" runs on") - 2).replace(first.name, "first"))
+          .toList();
+    }
+
+    List<MixedHost> writable() {
+      return player.hosts.stream().filter(host -> host.writable).toList();
+    }
+
+    void expectSuccessor() {
+      assertThat(writable()).hasSize(1).doesNotContain(first);
+      assertThat(player.judge.invariants.serving()).isEqualTo(writable());
+    }
+
+    /** Lets time pass without the judge, which knows no failing command. */
+    void pass(long millis) {
+      player.cluster.runMillis(millis);
+    }
+  }
+
+  private static void run(int hosts, Consumer<Run> steps) {
+    Script script = Script.parse("primary", "hosts " + hosts + "\npace exact\n");
+    for (int timing = 0; timing < TIMINGS; timing++) {
+      var player = new MixedPlayer(script, Set.of(Service.DB), timing, new MixedExcuses());
+      player.run(
+          () -> {
+            MixedHost first = Objects.requireNonNull(player.judge.primary());
+            steps.accept(new Run(player, first, player.cluster.story().length()));
+            player.play(Line.Mark.REST);
+          });
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, port", "3, port", "4, port", "2, cable", "3, cable", "2, pause", "3, pause"})
+  void anOutageOfHalfTheDelayRunsNoCommand(int hosts, String fault) {
+    run(
+        hosts,
+        run -> {
+          run.play(outage(fault, "1.5s") + "rest");
+          assertThat(run.commands()).isEmpty();
+        });
+  }
+
+  private static String outage(String fault, String time) {
+    return fault.equals("pause")
+        ? "stall FIRST for %s\nport FIRST for %s\n".formatted(time, time)
+        : "%s FIRST for %s\n".formatted(fault, time);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, port", "3, port", "4, port", "2, cable", "3, cable"})
+  void aPrimaryThatStaysCutOffIsDemotedWellBeforeItsSuccessorIsPromoted(int hosts, String fault) {
+    run(
+        hosts,
+        run -> {
+          run.play(outage(fault, "8s") + "wait 2.5s");
+          assertThat(run.commands()).singleElement().asString().startsWith("first runs onRelease");
+          run.play("wait 0.5s");
+          assertThat(run.writable()).isEmpty();
+          run.play("wait 0.9s");
+          run.expectSuccessor();
+          run.play("rest");
+          run.expectSuccessor();
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, power", "3, power", "2, pause", "3, pause", "2, stall", "3, stall", "2, stop"})
+  void theOldPrimaryReturnsAsAStandby(int hosts, String fault) {
+    run(
+        hosts,
+        run -> {
+          run.play(outage(fault, "9s") + "rest");
+          run.expectSuccessor();
+          assertThat(run.commands()).noneMatch(it -> it.startsWith("first runs onClaim"));
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, drain", "3, drain", "2, stop", "3, stop", "2, db"})
+  void aPlannedMoveWaitsForASlowDemotion(int hosts, String fault) {
+    run(
+        hosts,
+        run -> {
+          run.first.releaseMillis = 4_000;
+          run.play(fault + " FIRST for 9s");
+          run.pass(3_900);
+          assertThat(run.writable()).containsExactly(run.first);
+          run.pass(600);
+          run.expectSuccessor();
+          run.first.releaseMillis = 0;
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aFailedDemotionPromotesNoStandbyAndThePrimaryResumes(int hosts) {
+    run(
+        hosts,
+        run -> {
+          run.first.releaseFails = true;
+          run.play("drain FIRST for 8s");
+          run.pass(8_000);
+          assertThat(run.commands()).containsExactly("first runs onRelease: moved");
+          assertThat(run.player.hosts)
+              .flatMap(host -> host.report().election().status().ips())
+              .allMatch(ip -> ip.silence() == Silence.DEMOTION_FAILED);
+          run.play("wait 0.01s");
+          run.pass(1_000);
+          run.play("wait 0.1s");
+          assertThat(run.player.judge.invariants.serving()).containsExactly(run.first);
+          assertThat(run.first.promoted).isTrue();
+
+          run.play("drain FIRST for 12.1s");
+          run.pass(1_000);
+          run.first.releaseFails = false;
+          run.pass(11_000);
+          run.expectSuccessor();
+        });
+  }
+
+  @Test
+  void aDeadApplicationWhoseDemotionFailsBlocksNoFailover() {
+    run(
+        2,
+        run -> {
+          run.first.releaseFails = true;
+          run.play("db FIRST for 3s\nwait 0.5s");
+          assertThat(run.player.judge.invariants.serving()).hasSize(1).doesNotContain(run.first);
+          run.first.writable = false;
+        });
+  }
+
+  @Test
+  void aStoppedHostWhoseDemotionHasFailedIsReplacedOnlyWhenItFallsSilent() {
+    run(
+        2,
+        run -> {
+          run.first.releaseFails = true;
+          run.play("stop FIRST for 20s");
+          run.pass(8_000);
+          assertThat(run.writable()).containsExactly(run.first);
+          run.first.releaseFails = false;
+          run.play("power FIRST for 10s");
+          run.pass(3_500);
+          run.expectSuccessor();
+        });
+  }
+
+  @Test
+  void aLoneSurvivorOfThreeIsPromotedOnlyByTheOperator() {
+    run(
+        3,
+        run -> {
+          List<MixedHost> others = run.player.hosts.stream().filter(it -> it != run.first).toList();
+          var snapshot = others.getLast().report().election();
+          var forecast =
+              new WhatIf(snapshot, Set.of(run.first.name, others.getFirst().name), false);
+          assertThat(snapshot.outcome().rankings().values())
+              .allMatch(ip -> forecast.owner(ip) == null);
+          run.play("power FIRST for 15s\npower " + others.getFirst() + " for 15s\nwait 8s");
+          assertThat(run.writable()).isEmpty();
+          run.player.cluster.step(others.getLast().node(), new Event.MissingNodesDismissed());
+          run.play("wait 0.5s");
+          assertThat(run.writable()).containsExactly(others.getLast());
+          run.play("rest");
+          assertThat(run.writable()).containsExactly(others.getLast());
+        });
+  }
+
+  @Test
+  void theWitnessDecidesATieOfFour() {
+    run(
+        4,
+        run -> {
+          run.play("power standby for 9s\npower FIRST for 9s\nwait 5s");
+          run.expectSuccessor();
+        });
+  }
+}

@@ -1,0 +1,98 @@
+package dev.starling.settings.config;
+
+import dev.starling.core.connections.buckets.Balance;
+import dev.starling.settings.config.yaml.YamlNode;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@code connections}, of a service or of the whole file. */
+final class ConnectionsReader {
+  private static final String KEY = "connections";
+  private static final ConnectionSettings BEST_EFFORT =
+      new ConnectionSettings(Duration.ofMinutes(5), true);
+
+  private ConnectionsReader() {}
+
+  static ConnectionSettings ofFile(Section file, Variables variables, boolean kubernetes) {
+    boolean on = kubernetes && variables.isBestEffort(KEY);
+    return read(file, on ? BEST_EFFORT : ConnectionSettings.OFF, null, variables);
+  }
+
+  /** Whether the installation's default applies, and neither the file nor a variable says more. */
+  static boolean isBestEffort(Section file, Variables variables) {
+    return variables.isBestEffort(KEY)
+        && file.raw(KEY) == null
+        && Stream.of(Variables.CONNECTIONS_DRAIN, Variables.CONNECTIONS_RESET)
+            .allMatch(name -> variables.environment().getOrDefault(name, "").isBlank());
+  }
+
+  /** Returns what applies: each key of {@code parent}'s section, or else its default. */
+  static ConnectionSettings read(
+      Section parent, ConnectionSettings defaults, @Nullable DrainObstacle obstacle) {
+    return read(parent, defaults, obstacle, Variables.NONE);
+  }
+
+  /** As {@link #read}, for a balanced service: it always has a drain. */
+  static ConnectionSettings ofBalanced(Section service, ConnectionSettings defaults) {
+    int before = service.faultCount();
+    Duration drain = defaults.drains() ? defaults.drain() : Balance.DRAIN;
+    var settings = read(service, new ConnectionSettings(drain, defaults.reset()), null);
+    if (!settings.drains() && service.faultCount() == before) {
+      service.fault(
+          KEY,
+          "turns the drain off, but balance needs it to keep open connections when the shares"
+              + " change",
+          "give a drain time such as {drain: 5m}, or remove balance");
+    }
+    return settings;
+  }
+
+  /** Whether a service has a drain time of its own. */
+  static boolean hasOwnDrain(Section service) {
+    return service.raw(KEY) instanceof YamlNode.Entries
+        && service.subsection(KEY).has(Settings.CONNECTIONS_DRAIN);
+  }
+
+  private static ConnectionSettings read(
+      Section parent,
+      ConnectionSettings defaults,
+      @Nullable DrainObstacle obstacle,
+      Variables variables) {
+    if (parent.raw(KEY) instanceof YamlNode.Scalar word && !word.isNothing()) {
+      if (!ConfigReader.isOff(word.text())) {
+        String remedy = "give a section, such as {drain: 5m, reset: true}, or off";
+        parent.fault(KEY, "is " + word.what(), remedy);
+      }
+      return ConnectionSettings.OFF;
+    }
+
+    Section section = parent.subsection(KEY);
+    Duration drain =
+        drain(
+            section.get(Settings.CONNECTIONS_DRAIN, variables, Variables.CONNECTIONS_DRAIN),
+            obstacle);
+    Boolean reset =
+        section.get(Settings.CONNECTIONS_RESET, variables, Variables.CONNECTIONS_RESET).flag();
+    return new ConnectionSettings(
+        Objects.requireNonNullElse(drain, obstacle == null ? defaults.drain() : Duration.ZERO),
+        Objects.requireNonNullElse(reset, defaults.reset()));
+  }
+
+  static @Nullable Duration drain(Value value, @Nullable DrainObstacle obstacle) {
+    Duration drain = ConfigReader.isOff(value.raw()) ? Duration.ZERO : value.duration("5m");
+    if (drain == null || drain.isZero()) {
+      return drain;
+    }
+    if (obstacle != null && obstacle.alternative != null) {
+      value.fault(
+          "cannot apply, because " + obstacle.cause(),
+          "remove it, or give " + obstacle.alternative);
+    } else if (drain.toSeconds() == 0) {
+      value.refuse("is too short", "give at least 1s, such as 5m, or 0s to turn it off");
+      return null;
+    }
+    return drain;
+  }
+}

@@ -1,0 +1,8 @@
+package dev.starling.settings.config;
+
+/** The setting {@code kubernetes.deadNodes}. */
+public enum DeadNodeMode {
+  IGNORE,
+  LOG,
+  MARK
+}

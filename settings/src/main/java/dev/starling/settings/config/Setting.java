@@ -1,0 +1,128 @@
+package dev.starling.settings.config;
+
+import dev.starling.core.step.time.Durations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One setting of the file.
+ *
+ * @param key its path: a dot goes into a section, {@code []} into each element of a list
+ * @param kind what its value looks like
+ * @param defaultText the value if the file has none, as the file would spell it; null where {@code
+ *     fallback} says more
+ * @param fallback what holds if the file has none, in words; "required" if it must have one
+ * @param min the least number, milliseconds, length in bytes or count
+ * @param max the greatest of the same
+ * @param live whether a changed file is applied without a restart
+ * @param doc what it does, and what a larger value costs
+ */
+public record Setting(
+    String key,
+    Kind kind,
+    @Nullable String defaultText,
+    String fallback,
+    long min,
+    long max,
+    boolean live,
+    String doc) {
+
+  /** The forms of a value. */
+  public enum Kind {
+    /** Text that other speakers and people see; only a service's may have spaces. */
+    NAME("name"),
+    /** Text. */
+    TEXT("text"),
+    /** An IPv4 or IPv6 address. */
+    ADDRESS("address"),
+    /** A whole number. */
+    INTEGER("number"),
+    /** A number with a unit, such as 200ms or 0.2s. */
+    DURATION("duration"),
+    /** {@code true} or {@code false}. */
+    FLAG("true or false"),
+    /** One of a few words. */
+    CHOICE("available or unique"),
+    /** One of the words of the setting {@code address}. */
+    ADDRESS_MODE("none, owner, healthy or link"),
+    /** What a failed health check does to its node. */
+    FAILURE_ACTION("demote or exclude"),
+    /** The autonomous system of a BGP peer. */
+    REMOTE_AS("number, internal or external"),
+    /** Whether a session has BFD, and with which profile. */
+    BFD("true, false or a profile"),
+    /** A program and its arguments. */
+    ARGUMENTS("list of arguments"),
+    /** HTTP status codes, or ranges of them. */
+    STATUS_CODES("list of status codes"),
+    /** A list of names. */
+    NAMES("list of names"),
+    /** A list of addresses. */
+    ADDRESSES("list of addresses"),
+    /** A list of sections. */
+    SECTIONS("list of sections"),
+    /** Keys of Kubernetes labels, each with a value. */
+    LABELS("map of labels"),
+    /** What to do about the Pods on a dead node. */
+    DEAD_NODE_MODE("ignore, log or mark"),
+    /** How the IPs are divided among the nodes. */
+    SPREAD("hash or even"),
+    /** Which nodes run a health check. */
+    CHECK_SCOPE("always or owner"),
+    /** What speaks BGP for a node. */
+    BGP_BACKEND("frr or frr-k8s"),
+    /** A flag, or a section of options that also means {@code true}. */
+    FLAG_OR_SECTION("true, false or a section"),
+    /** What selects the node of a balanced flow. */
+    BALANCE_HASH("flow or client"),
+    /** Names of nodes, each with a number within the limits. */
+    WEIGHTS("map of nodes to numbers"),
+    /** TCP and UDP ports. */
+    PORTS("list of ports");
+
+    private final String words;
+
+    Kind(String words) {
+      this.words = words;
+    }
+
+    /** The form, in words. */
+    public String words() {
+      return words;
+    }
+  }
+
+  /** Whether the file must have it. */
+  public boolean required() {
+    return fallback.equals("required");
+  }
+
+  /** The last part of {@link #key}: what the file calls it. */
+  public String name() {
+    return key.substring(key.lastIndexOf('.') + 1);
+  }
+
+  /** The limits, in words; empty if the kind says it all. */
+  public String limits() {
+    return switch (kind) {
+      case INTEGER, WEIGHTS -> min + " to " + max;
+      case DURATION -> Durations.text(min) + " to " + Durations.text(max);
+      case NAME, TEXT -> "at most " + max + " bytes";
+      case NAMES, ADDRESSES, SECTIONS, LABELS, ARGUMENTS, STATUS_CODES, PORTS ->
+          min + " to " + max + " elements";
+      case ADDRESS,
+          FLAG,
+          CHOICE,
+          FAILURE_ACTION,
+          ADDRESS_MODE,
+          REMOTE_AS,
+          BFD,
+          BGP_BACKEND,
+          DEAD_NODE_MODE,
+          SPREAD,
+          CHECK_SCOPE,
+          FLAG_OR_SECTION,
+          BALANCE_HASH ->
+          "";
+    };
+  }
+}

@@ -1,0 +1,336 @@
+package dev.starling.settings.config;
+
+import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.step.time.Durations;
+import dev.starling.settings.config.Setting.Kind;
+import dev.starling.settings.config.assign.AssignTable;
+import dev.starling.settings.config.bgp.AnnounceTable;
+import dev.starling.settings.config.bgp.BgpTable;
+import dev.starling.settings.config.bgp.ClusterTable;
+import dev.starling.settings.config.health.HealthSettings;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The table of settings: defaults, limits, the check for unknown keys and the table of {@code
+ * docs/reference/settings.md} all come from here.
+ */
+public final class Settings {
+  /** The largest file that is read. */
+  public static final int MAX_FILE_BYTES = 4 * 1024 * 1024;
+
+  /** The most service IPs in all services together. */
+  public static final int MAX_IPS = 20_000;
+
+  /** The most IPs that a speaker adds. The kernel walks its list for each renewal. */
+  public static final int MAX_MANAGED_IPS = 1_000;
+
+  private static final long FAILBACK_MILLIS_MAX = Duration.ofDays(30).toMillis();
+  private static final long DRAIN_MILLIS_MAX = ConnectionSettings.DRAIN_MAX.toMillis();
+  private static final int PREFER_MAX = 250;
+  private static final Table ROWS = new Table("");
+
+  static final Setting NODE =
+      ROWS.row("node", Kind.NAME, 1, 253)
+          .otherwise("`STARLING_NODE`, then the host name")
+          .needsRestart()
+          .doc("Name of this node. The election hashes it, so a renamed node owns other IPs.");
+  static final Setting BIND =
+      ROWS.row("bind", Kind.ADDRESS)
+          .otherwise("`STARLING_BIND`, then the address of this node in `peers`")
+          .needsRestart()
+          .doc("This node's address for traffic between speakers.");
+  static final Setting PORT =
+      ROWS.row("port", Kind.INTEGER, 1, 65_535)
+          .byDefault("7946")
+          .needsRestart()
+          .doc("UDP port for traffic between speakers.");
+  static final Setting CLUSTER =
+      ROWS.row("cluster", Kind.NAME, 1, 64)
+          .byDefault("starling")
+          .needsRestart()
+          .doc("Name of the cluster. A speaker ignores other clusters.");
+  static final Setting PEERS =
+      ROWS.row("peers", Kind.SECTIONS, 1, 1_024)
+          .otherwise("required, or `oneNodeCluster: true`, or `kubernetes`")
+          .doc("The expected speakers, which define the quorum. One list serves all hosts.");
+  static final Setting PEER_NAME =
+      ROWS.row("peers[].name", Kind.NAME, 1, 253).required().doc("The peer's `node`.");
+  static final Setting PEER_ADDRESS =
+      ROWS.row("peers[].address", Kind.ADDRESS)
+          .required()
+          .doc("The peer's `bind`, of the same family as this node's.");
+  static final Setting PEER_PORT =
+      ROWS.row("peers[].port", Kind.INTEGER, 1, 65_535)
+          .otherwise("`port` of this node")
+          .doc("The peer's `port`.");
+  static final Setting ONE_NODE_CLUSTER =
+      ROWS.flag("oneNodeCluster").needsRestart().doc("Allows an empty `peers` list.");
+  static final Setting KEY_FILE =
+      ROWS.row("keyFile", Kind.TEXT, 1, 4_096)
+          .required()
+          .doc(
+              "File with the cluster's key, as `starling keygen` prints it. A relative path starts"
+                  + " at the folder of this file.");
+  static final Setting SERVICES =
+      ROWS.row("services", Kind.SECTIONS, 0, 10_000)
+          .byDefault("[]")
+          .doc("The services. Use the same list on every node.");
+  static final Setting SERVICE_NAME =
+      ROWS.row("services[].name", Kind.NAME, 1, 253)
+          .required()
+          .doc("Name of the service, for people. It may have spaces.");
+  static final Setting SERVICE_IPS =
+      ROWS.row("services[].ips", Kind.ADDRESSES, 1, MAX_IPS)
+          .required()
+          .doc("Its IPs, of either family. At most 20000 in all services.");
+  static final Setting IP_ADDRESS =
+      ROWS.row("services[].ips[].ip", Kind.ADDRESS)
+          .required()
+          .doc("The IP, if the element is a section.");
+  static final Setting IP_INTERFACES =
+      ROWS.row("services[].ips[].interfaces", Kind.NAMES, 1, 16)
+          .otherwise("those of the service")
+          .doc(
+              "[Links for this IP](../guides/gateways.md#cards-for-each-ip) of a `together` service.");
+  static final Setting SERVICE_INTERFACES =
+      ROWS.row("services[].interfaces", Kind.NAMES, 1, 16)
+          .otherwise("the link that has `bind`")
+          .doc("Links to answer on. An owner needs a usable one.");
+  static final Setting SERVICE_GATEWAY =
+      ROWS.row("services[].gateway", Kind.ADDRESSES, 1, 2)
+          .otherwise("the host's routes")
+          .doc(
+              "The [router for replies](../guides/second-network.md), one for each IP family. Needs"
+                  + " CAP_NET_ADMIN.");
+  static final Setting SERVICE_PROBE_PORTS =
+      ROWS.row("services[].probePorts", Kind.PORTS, 0, ProbePlan.PORTS_MAX)
+          .otherwise("those of `balance` or of the checks")
+          .doc(
+              "The TCP ports that clients use, for the [service probes](../explanation/service-probes.md). With `[]`, none is probed.");
+  static final Setting SERVICE_NODES =
+      ROWS.row("services[].nodes", Kind.NAMES, 1, 1_025)
+          .otherwise("any node")
+          .doc("Nodes that may own or announce the IPs.");
+  static final Setting SERVICE_POLICY =
+      ROWS.row("services[].policy", Kind.CHOICE)
+          .byDefault("available")
+          .doc(
+              "In a partition, each side serves an `available` IP, and only a quorum a"
+                  + " `unique` one.");
+  static final Setting SERVICE_ADDRESS =
+      ROWS.row("services[].address", Kind.ADDRESS_MODE)
+          .otherwise("`owner`, [unless the host has the IPs](../guides/addresses.md#the-default)")
+          .doc(
+              "Where the speaker [adds the IPs](../guides/addresses.md). All modes but"
+                  + " `none` need CAP_NET_ADMIN.");
+  static final Setting SERVICE_TOGETHER =
+      ROWS.row("services[].together", Kind.FLAG)
+          .byDefault("false", "`true` with `promotes`, else `false`")
+          .doc("Gives all IPs of the service one owner.");
+  static final Setting SERVICE_PREFER =
+      ROWS.row("services[].prefer", Kind.NAMES, 0, PREFER_MAX)
+          .otherwise("`prefer`")
+          .doc("Preferred owners, best first. The other nodes follow in hash order.");
+  static final Setting SERVICE_FAILBACK =
+      ROWS.row("services[].failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
+          .otherwise("`never` with `promotes`, else `failback`")
+          .doc(
+              "How long a node that returns or recovers leaves the IPs with a healthy"
+                  + " owner, or `never`. If neither is set, `when: owner` selects `never`.");
+
+  static {
+    ROWS.row("services[].connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
+        .otherwise(
+            "`connections.drain`; `0s` with `onClaim` or `onRelease`. With `balance`, `connections.drain`"
+                + " if that is on, or else `"
+                + Durations.text(Balance.DRAIN.toMillis())
+                + "`")
+        .doc("The service's drain time. Never with `policy: unique` or `address: link`.");
+    ROWS.row("services[].connections.reset", Kind.FLAG)
+        .otherwise("`connections.reset`")
+        .doc("Whether its connections are reset.");
+    ROWS.include(BalanceReader.ALL);
+    ROWS.include(RoutesReader.ALL);
+    ROWS.include(HealthSettings.ALL);
+    ROWS.include(AnnounceTable.SERVICES.all());
+    ROWS.include(BgpTable.ALL);
+    ROWS.include(ClusterTable.ALL);
+  }
+
+  static final Setting PREFER =
+      ROWS.row("prefer", Kind.NAMES, 0, PREFER_MAX)
+          .doc("The default of `services[].prefer`, also for Kubernetes Services.");
+  static final Setting FAILBACK =
+      ROWS.row("failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
+          .otherwise("`0s`")
+          .doc("The default of `services[].failback`, also for Kubernetes Services.");
+  static final Setting FAILBACK_DAMPING =
+      ROWS.row("failbackDamping", Kind.FLAG)
+          .fromVariable(Variables.FAILBACK_DAMPING, "true")
+          .doc(
+              "[Delays the failback](../guides/placement.md#damping) to a node that keeps"
+                  + " failing.");
+  static final Setting SERVICE_PROBES =
+      ROWS.row("serviceProbes", Kind.FLAG)
+          .byDefault("true")
+          .doc("Lets the peers [probe this node's services](../explanation/service-probes.md).");
+  static final Setting SPREAD =
+      ROWS.row("spread", Kind.SPREAD)
+          .byDefault("hash")
+          .doc(
+              "`even` gives the nodes [equal numbers of IPs](../guides/placement.md#spread-the-ips-evenly).");
+  static final Setting CONNECTIONS_DRAIN =
+      ROWS.row("connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
+          .fromVariable(Variables.CONNECTIONS_DRAIN, "0s")
+          .doc(
+              "How long [open connections](../guides/connections.md) stay with a node that has lost"
+                  + " their IP. Needs CAP_NET_ADMIN. The chart and the manifests"
+                  + " [give 5m](kubernetes.md#best-effort-features).");
+  static final Setting CONNECTIONS_RESET =
+      ROWS.row("connections.reset", Kind.FLAG)
+          .fromVariable(Variables.CONNECTIONS_RESET, "false")
+          .doc(
+              "Resets the connections of a dead node. Needs CAP_NET_ADMIN."
+                  + " The chart and the manifests turn it on.");
+  static final Setting WITNESS =
+      ROWS.row("witness", Kind.ADDRESSES, 1, 16)
+          .otherwise("the default gateway of the link")
+          .doc(
+              "Neighbours that the speaker probes to [test its"
+                  + " links](../explanation/link-checks.md). One reply is enough. Speakers and"
+                  + " service IPs never count.");
+  static final Setting DRAIN = ROWS.flag("drain").doc("[Drains](../guides/drain.md) this node.");
+  static final Setting DETECTION_INTERVAL =
+      ROWS.row("detection.interval", Kind.DURATION, 2, 5_000)
+          .byDefault("50ms")
+          .needsRestart()
+          .doc("Time between heartbeats. A shorter time tolerates more loss.");
+  static final Setting DETECTION_TIMEOUT =
+      ROWS.row("detection.timeout", Kind.DURATION, 8, 60_000)
+          .byDefault("200ms")
+          .needsRestart()
+          .doc(
+              "Silence after which an observer suspects a member: at least 3.34 intervals."
+                  + " A shorter time risks false failovers. Use one value on all nodes, or a node"
+                  + " that is cut off may answer until the longest has passed.");
+  static final Setting DETECTION_OBSERVERS =
+      ROWS.row("detection.observers", Kind.INTEGER, 1, 16)
+          .byDefault("4", "`4`; with Kubernetes `16` while another member sets it")
+          .needsRestart()
+          .doc(
+              "How many peers monitor each member. Use one value on all nodes. The policy"
+                  + " `unique` needs 3, or all peers.");
+  static final Setting DETECTION_HOST_PROBE =
+      ROWS.flag("detection.hostProbe")
+          .doc("Has no effect. [Short timers](../guides/fast-failover.md) fail over sooner.");
+  static final Setting DETECTION_STALL_GRACE =
+      ROWS.row("detection.stallGrace", Kind.DURATION, 0, 8_000)
+          .byDefault(SpeakerSettings.STALL_GRACE.toSeconds() + "s")
+          .doc(
+              "How long a node [keeps its IPs](../explanation/stalls.md) while its speaker is"
+                  + " silent and its kernel answers. A time within the timeout turns it off. The"
+                  + " shortest value of all nodes applies.");
+
+  static final Setting SETTLE =
+      ROWS.row("settle", Kind.DURATION, 100, 60_000)
+          .byDefault("1s")
+          .needsRestart()
+          .doc(
+              "How long a starting speaker waits for missing peers. A longer time protects"
+                  + " live owners.");
+  static final Setting RESTART_GRACE =
+      ROWS.row("restartGrace", Kind.DURATION, 0, 240_000)
+          .fromVariable(Variables.RESTART_GRACE, "0s")
+          .doc(
+              "How long this node keeps its IPs while its speaker restarts or has crashed:"
+                  + " at least `1s`, or `0s`. No health check runs meanwhile.");
+  static final Setting REALTIME =
+      ROWS.flag("realtime")
+          .needsRestart()
+          .doc("Requests real-time priority (SCHED_RR), for busy nodes. Needs CAP_SYS_NICE.");
+  static final Setting HTTP_ADDRESS =
+      ROWS.row("http.address", Kind.ADDRESS)
+          .fromVariable(Variables.HTTP_ADDRESS, "127.0.0.1")
+          .needsRestart()
+          .doc("Address of the unauthenticated [HTTP API](http-api.md).");
+  static final Setting HTTP_PORT =
+      ROWS.row("http.port", Kind.INTEGER, 1, 65_535)
+          .byDefault("7473")
+          .needsRestart()
+          .doc("TCP port of the HTTP API.");
+  static final Setting HTTP_HOSTS =
+      ROWS.row("http.hosts", Kind.NAMES, 0, 64)
+          .byDefault("none")
+          .doc(
+              "More host names for the [status page](../guides/status-page.md#host-names)."
+                  + " IP addresses, `localhost` and the node's name always work.");
+  static final Setting HTTP_METRICS_ONLY =
+      ROWS.row("http.metricsOnly", Kind.FLAG)
+          .fromVariable(Variables.HTTP_METRICS_ONLY, "false")
+          .doc("Other hosts may read only `/metrics`, `/healthz` and `/readyz`.");
+
+  static {
+    ROWS.include(KubernetesSettings.ALL);
+    ROWS.include(ClusterTable.OF_POOL);
+    ROWS.include(AssignTable.ALL);
+  }
+
+  static final Setting DEAD_NODES =
+      ROWS.row("kubernetes.deadNodes", Kind.DEAD_NODE_MODE)
+          .fromVariable(Variables.DEAD_NODES, "ignore")
+          .needsRestart()
+          .doc(
+              "`mark` sets a [dead node's](../guides/dead-nodes.md) Pods to not ready, for"
+                  + " Services that opt in. `log` only names them.");
+  static final Setting DEAD_NODES_ALL =
+      ROWS.row("kubernetes.deadNodesAllServices", Kind.FLAG)
+          .fromVariable(Variables.DEAD_NODES_ALL, "false")
+          .needsRestart()
+          .doc(
+              "Applies `deadNodes` to every served Service, unless it [opts"
+                  + " out](../guides/dead-nodes.md#leave-out-a-service).");
+
+  static final Setting DEAD_NODES_BACKENDS =
+      ROWS.row("kubernetes.deadNodesBackends", Kind.FLAG)
+          .fromVariable(Variables.DEAD_NODES_BACKENDS, "false")
+          .needsRestart()
+          .doc(
+              "Also applies `deadNodes` to the [backends](../guides/dead-nodes.md#turn-marks-on) of"
+                  + " ingress controllers and gateways. Needs `deadNodesAllServices`.");
+  static final Setting AVOID_DEAD_PODS =
+      ROWS.row("kubernetes.avoidDeadPods", Kind.FLAG)
+          .byDefault("true")
+          .doc(
+              "Where connections are kept, each node [avoids](../guides/dead-nodes.md#avoidance)"
+                  + " the Pods of a silent host.");
+
+  static final Setting PING =
+      ROWS.row("kubernetes.ping", Kind.FLAG)
+          .fromVariable(Variables.PING, "false")
+          .doc(
+              "The service IPs [answer ping](kubernetes.md#ping). Needs CAP_NET_ADMIN."
+                  + " The chart and the manifests turn it on.");
+
+  static final Setting BALANCE_LOCAL =
+      ROWS.row("kubernetes.balance", Kind.FLAG)
+          .fromVariable(Variables.BALANCE, "false")
+          .doc(
+              "[Balances](../guides/balance.md) every Service with `externalTrafficPolicy: Local`,"
+                  + " unless its annotation turns that off. Needs CAP_NET_ADMIN.");
+
+  /** Every setting, in the order of the page's table. */
+  public static final List<Setting> ALL = ROWS.all();
+
+  /**
+   * {@link #DETECTION_OBSERVERS} on Kubernetes while the view has a speaker without quorum leases,
+   * which uses this number (large-clusters.md).
+   */
+  static final int OBSERVERS_IN_KUBERNETES = 16;
+
+  /** The section that makes Kubernetes the source of peers and services. */
+  static final String KUBERNETES = "kubernetes";
+
+  private Settings() {}
+}

@@ -1,0 +1,199 @@
+package dev.starling.settings.config;
+
+import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.step.bgpplan.BgpSettings;
+import dev.starling.core.step.bgpplan.ClusterSettings;
+import dev.starling.core.step.bgpplan.PeerMerge;
+import dev.starling.core.step.bgpplan.Peering;
+import dev.starling.frr.model.Password;
+import dev.starling.frr.model.Router;
+import dev.starling.settings.config.bgp.BgpSection;
+import dev.starling.settings.config.bgp.FrrSettings;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All settings of a speaker, validated. The table {@link Settings} describes each of them.
+ *
+ * @param peers the other speakers, in the order of the file
+ * @param keyFile as the file spells it: a relative path starts at the file's folder
+ * @param kubernetes null if the file lists the peers and the services
+ * @param services in the order of the file
+ * @param defaults {@code prefer} and {@code failback} at the top of the file
+ * @param connections the section at the top of the file; each service has what applies to it
+ * @param witness empty for the default gateway of each link
+ * @param restartGrace zero if a restart hands the IPs over
+ */
+public record SpeakerSettings(
+    String node,
+    InetAddress bind,
+    int port,
+    String cluster,
+    List<Peer> peers,
+    boolean oneNodeCluster,
+    String keyFile,
+    @Nullable KubernetesSection kubernetes,
+    List<ServiceSettings> services,
+    Preference defaults,
+    boolean failbackDamping,
+    boolean serviceProbes,
+    boolean evenSpread,
+    ConnectionSettings connections,
+    BgpSection bgpSection,
+    List<InetAddress> witness,
+    boolean drain,
+    Detection detection,
+    Duration settle,
+    Duration restartGrace,
+    boolean realtime,
+    Http http) {
+  /** The default of {@code detection.stallGrace}. */
+  public static final Duration STALL_GRACE = Duration.ofSeconds(3);
+
+  /** Another speaker. */
+  public record Peer(String name, InetSocketAddress address) {}
+
+  /**
+   * The section {@code detection}.
+   *
+   * @param fewerObservers whether {@code observers} is the default of Kubernetes, which holds only
+   *     beside a member that has the setting
+   */
+  public record Detection(
+      Duration interval,
+      Duration timeout,
+      int observers,
+      boolean fewerObservers,
+      boolean hostProbe,
+      Duration stallGrace) {}
+
+  /** The section {@code http}. Its hosts are in lower case and have no final dot. */
+  public record Http(InetSocketAddress address, List<String> hosts, boolean metricsOnly) {}
+
+  /** Copies the lists. */
+  public SpeakerSettings {
+    peers = List.copyOf(peers);
+    services = List.copyOf(services);
+    witness = List.copyOf(witness);
+  }
+
+  /** Returns the services that this node may serve. */
+  public List<ServiceSettings> ownServices() {
+    return services.stream().filter(service -> service.allows(node)).toList();
+  }
+
+  /** Returns {@code kubernetes.pools}; none on hosts. */
+  public List<KubernetesSection.Pool> pools() {
+    return kubernetes == null ? List.of() : kubernetes.pools();
+  }
+
+  /** Whether the speakers assign IPs to Services. */
+  public boolean assigns() {
+    return kubernetes != null && kubernetes.assign();
+  }
+
+  /** Whether the speakers write the first key into an empty Secret. */
+  public boolean generatesKey() {
+    return kubernetes != null && kubernetes.generateKey();
+  }
+
+  /** Returns what happens to the Pods on a dead node. */
+  public DeadNodeMode deadNodes() {
+    return kubernetes == null ? DeadNodeMode.IGNORE : kubernetes.deadNodes();
+  }
+
+  /** Whether {@link #deadNodes} covers the Services without an annotation too. */
+  public boolean deadNodesAllServices() {
+    return kubernetes != null && kubernetes.deadNodesAllServices();
+  }
+
+  public boolean deadNodesBackends() {
+    return kubernetes != null && kubernetes.deadNodesBackends();
+  }
+
+  /** Whether a Service with {@code externalTrafficPolicy: Local} is balanced by default. */
+  public boolean balancesLocalServices() {
+    return kubernetes != null && kubernetes.balance();
+  }
+
+  /** Whether these settings give any service a drain. An annotation may do so too. */
+  public boolean drainsConnections() {
+    return kubernetes != null
+        ? connections.drains() || kubernetes.balance()
+        : services.stream().anyMatch(it -> it.connections().drains());
+  }
+
+  /** Whether these settings give any service a drain or a reset. */
+  public boolean keepsConnections() {
+    return kubernetes != null
+        ? connections.isOn() || kubernetes.balance()
+        : services.stream().anyMatch(it -> it.connections().isOn());
+  }
+
+  /** Returns the section {@code bgp} as it applies to this node. */
+  public BgpSettings bgp() {
+    return bgpSection.settingsOf(node);
+  }
+
+  /** Returns the sessions that the file alone gives this node. */
+  public Router router() {
+    return new PeerMerge(node, bind).merge(bgp(), List.of(), List.of(), Peering.NONE).router();
+  }
+
+  /** Returns the settings for BGP that need Kubernetes. */
+  public ClusterSettings clusterBgp() {
+    Map<String, ClusterSettings.Pool> routed = new HashMap<>();
+    for (KubernetesSection.Pool pool : pools()) {
+      if (pool.routes() != null) {
+        routed.put(pool.name(), pool.routes());
+      }
+    }
+    return bgpSection.clusterOf(node, routed);
+  }
+
+  /** Returns how FRR's daemons are run. */
+  public FrrSettings frr() {
+    return bgpSection.frr();
+  }
+
+  /** Returns these settings with the contents of this node's password files, by file name. */
+  public SpeakerSettings withPasswords(Map<String, Password> passwords) {
+    return with(services, bgpSection.withPasswords(passwords));
+  }
+
+  /** Returns these settings with other services. */
+  public SpeakerSettings withServices(List<ServiceSettings> others) {
+    return with(others, bgpSection);
+  }
+
+  private SpeakerSettings with(List<ServiceSettings> services, BgpSection bgpSection) {
+    return new SpeakerSettings(
+        node,
+        bind,
+        port,
+        cluster,
+        peers,
+        oneNodeCluster,
+        keyFile,
+        kubernetes,
+        services,
+        defaults,
+        failbackDamping,
+        serviceProbes,
+        evenSpread,
+        connections,
+        bgpSection,
+        witness,
+        drain,
+        detection,
+        settle,
+        restartGrace,
+        realtime,
+        http);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.starling.settings.config.bgp;
+
+import dev.starling.settings.config.Advice;
+import dev.starling.settings.config.Nearest;
+import dev.starling.settings.config.yaml.Faults;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Advice for keys that users know from MetalLB, kube-vip, FRR and BIRD. */
+public final class ForeignKeys {
+  private static final Pattern SECRET =
+      Pattern.compile("(?is).*?(password(?!.?(file|fiel|path))|passwd|secret|md5|bgp.?pass).*");
+  private static final Pattern OPTIONS = Pattern.compile(".*\\[]\\.bgp\\.");
+
+  static final Advice PASSWORD =
+      new Advice(
+          "a password does not belong in this file",
+          "put it in a file of its own, and name that in the peer's passwordFile");
+
+  /** For each section: the key or the advice, by the foreign key in lower-case letters. */
+  private static final Map<String, Map<String, String>> MEANT =
+      Map.of(
+          "bgp.",
+          table(
+              "localAs = as asn myasn myas localasn nodeasn bgpas routerbgp",
+              "peers = neighbor neighbors neighbours bgppeers routers",
+              "routerId = id bgprouterid",
+              "listenPort = port listen",
+              "bfdProfiles = bfdprofile profiles",
+              "staticBfd = static",
+              "remove it: the section turns BGP on = enable enabled",
+              "give it in each entry of bgp.peers = bfd peerasn peeras peeraddress holdtime keepalivetime",
+              "give it under bgp of a service = communities localpref aggregationlength owneronly",
+              "list the IPs under services, with announce: [bgp] = network networks prefixes advertisements bgpadvertisements"),
+          "bgp.peers[].",
+          table(
+              "as = asn peerasn peeras remoteas remoteasn dynamicasn",
+              "localAs = myasn myas localasn nodeasn",
+              "address = peeraddress peerip neighbor neighbour ip host peer",
+              "port = peerport",
+              "source = sourceaddress sourceip srcip updatesource localaddress",
+              "holdTime = hold timers",
+              "keepaliveTime = keepalive keepaliveinterval",
+              "connectTime = connect connectretry",
+              "multihop = ebgpmultihop",
+              "bfd = bfdprofile",
+              "gracefulRestart = enablegracefulrestart",
+              "dualStack = dualstackaddressfamily",
+              "name = description",
+              "remove it: a session carries only its own family unless dualStack is true = disablemp",
+              "give it under bgp of a service = communities localpref aggregationlength"),
+          "bgp.bfdProfiles[].",
+          table(
+              "multiplier = detectmultiplier",
+              "receiveInterval = minrx minrxinterval rx",
+              "transmitInterval = mintx mintxinterval tx",
+              "echo = echomode",
+              "passive = passivemode",
+              "give receiveInterval and transmitInterval = interval"),
+          "bgp.staticBfd[].",
+          table(
+              "address = peer peeraddress neighbor",
+              "source = localaddress sourceaddress",
+              "bfd = profile bfdprofile"),
+          "",
+          table(
+              "give it in each entry of services, or on Kubernetes in the section kubernetes = balance"),
+          "services[].balance.",
+          table(
+              "remove it: the section turns balance on, and balance: false turns it off = enable enabled",
+              "hash = algorithm algo lbalgo scheduler method mode",
+              "give hash: client = affinity sessionaffinity sticky persistence persistencetimeout",
+              "give it in each entry of ports, as in udp/53 = protocol",
+              "give the service nodes, or weights here = nodes servers backends realservers"),
+          "kubernetes.",
+          table("pools = ipaddresspools addresspools ippools", "assign = ipam allocate controller"),
+          "kubernetes.pools[].",
+          table("addresses = cidr cidrs range ranges blocks ips", "announce = protocol"),
+          "services[].",
+          table(
+              "announce = protocol mode advertise advertisement",
+              "balance = balanced balancing loadbalance loadbalancing lb"),
+          "options",
+          table("localPref = localpreference", "communities = community largecommunities"));
+
+  private ForeignKeys() {}
+
+  /** Returns the advice for an unknown key in the section {@code prefix}; null if there is none. */
+  public static @Nullable Advice advice(String prefix, String key) {
+    boolean options = OPTIONS.matcher(prefix).matches();
+    boolean ofBgp = options || prefix.startsWith("bgp.");
+    // The key is not shown: without a space after the colon, the password is a part of it.
+    boolean slip =
+        prefix.startsWith("bgp.autodiscovery")
+            && Nearest.to(key, List.of("passwordSecret")) != null;
+    if (ofBgp && !slip && SECRET.matcher(key).matches()) {
+      return PASSWORD;
+    }
+    String letters = key.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
+    String problem = "unknown key " + Faults.shown(key);
+    if (ofBgp && letters.equals("vrf")) {
+      return new Advice("VRFs are not supported", "remove vrf, and peer in the default VRF");
+    }
+    String meant = MEANT.getOrDefault(options ? "options" : prefix, Map.of()).get(letters);
+    if (meant == null) {
+      return null;
+    }
+    return new Advice(problem, meant.contains(" ") ? meant : "did you mean " + meant + "?");
+  }
+
+  private static Map<String, String> table(String... rows) {
+    Map<String, String> table = new HashMap<>();
+    for (String row : rows) {
+      String[] sides = row.split(" = ", 2);
+      Stream.of(sides[1].split(" ", -1)).forEach(foreign -> table.put(foreign, sides[0]));
+    }
+    return Map.copyOf(table);
+  }
+}

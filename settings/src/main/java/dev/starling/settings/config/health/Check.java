@@ -1,0 +1,47 @@
+package dev.starling.settings.config.health;
+
+import dev.starling.core.health.Penalty;
+import dev.starling.core.health.Thresholds;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One health check of a service.
+ *
+ * @param name unique within the service
+ * @param onFailure the node's health while the check fails
+ * @param weight orders the nodes that are demoted
+ */
+public record Check(String name, Test test, ServiceHealth onFailure, int weight) {
+  /** A check that has no weight. */
+  public Check(String name, Test test, ServiceHealth onFailure) {
+    this(name, test, onFailure, ServiceHealth.FULL_WEIGHT);
+  }
+
+  /** Returns what a failure costs the node. */
+  public Penalty penalty() {
+    return Penalty.of(onFailure, weight);
+  }
+
+  /**
+   * What runs, and how its results count. Checks with equal tests share their runs.
+   *
+   * @param role whether it tells the primary from the replicas
+   */
+  public record Test(
+      Probe probe,
+      Duration interval,
+      Duration timeout,
+      Thresholds thresholds,
+      @Nullable Owner owner,
+      boolean role) {
+    /** A test that every node runs. */
+    public Test(Probe probe, Duration interval, Duration timeout, Thresholds thresholds) {
+      this(probe, interval, timeout, thresholds, null, false);
+    }
+  }
+
+  /** Limits a test to the owner of a service. */
+  public record Owner(String service, Duration startup, Duration backoff) {}
+}

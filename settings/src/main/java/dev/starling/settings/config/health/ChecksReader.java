@@ -1,0 +1,138 @@
+package dev.starling.settings.config.health;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.starling.core.health.Thresholds;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.settings.config.Section;
+import dev.starling.settings.config.Value;
+import dev.starling.settings.config.yaml.Faults;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the health checks of all services of one file. */
+public final class ChecksReader {
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(3);
+
+  private final Set<Check.Test> tests = new HashSet<>();
+
+  /** Returns the checks of a service. */
+  public List<Check> read(Section service, String name, boolean hasOwner) {
+    List<Check> checks = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (Value item : service.get(HealthSettings.CHECKS).items()) {
+      Check check = check(service, item, names, name);
+      if (check == null) {
+        continue;
+      }
+      checks.add(check);
+      if (!hasOwner && check.test().owner() != null) {
+        item.fault(
+            "when: owner needs an owner, but every healthy node announces this service",
+            "remove it, or give the service bgp: {ownerOnly: true}");
+      }
+      if (tests.add(check.test()) && tests.size() == HealthSettings.TESTS_MAX + 1) {
+        String remedy =
+            "at most "
+                + HealthSettings.TESTS_MAX
+                + "; equal checks count once, unless they have when: owner";
+        item.fault("the file has too many different checks", remedy);
+      }
+    }
+    return List.copyOf(checks);
+  }
+
+  private static @Nullable Check check(
+      Section parent, Value item, Set<String> names, String service) {
+    int before = parent.faultCount();
+    Section fields = item.section();
+    Probe probe = new ProbeReader(fields).read();
+    if (probe == null && fields.faultCount() == before) {
+      item.fault("has nothing to check", "give tcp, http, dns or exec, such as {tcp: 80}");
+    }
+    Duration interval = fields.duration(HealthSettings.INTERVAL);
+    Duration timeout =
+        requireNonNullElse(
+            fields.get(HealthSettings.TIMEOUT).duration(),
+            probe instanceof Probe.Exec ? EXEC_TIMEOUT : TIMEOUT);
+    Thresholds thresholds = thresholds(fields);
+    String action = fields.get(HealthSettings.ON_FAILURE).choice("demote", "exclude");
+    Integer weight = fields.get(HealthSettings.WEIGHT).integer();
+    if (weight != null && "exclude".equals(action)) {
+      fields.refuse(HealthSettings.WEIGHT, "has no effect with onFailure: exclude", "remove it");
+    }
+    Check.Owner owner = owner(fields, service);
+    boolean role = isRole(fields, probe);
+    String given = fields.get(HealthSettings.NAME).label();
+    if (given != null && !names.add(given)) {
+      fields.refuse(HealthSettings.NAME, "is given twice", "give each check its own name");
+    }
+    if (probe == null) {
+      return null;
+    }
+    return new Check(
+        given == null ? unusedName(probe, names) : given,
+        new Check.Test(probe, interval, timeout, thresholds, owner, role),
+        role || "exclude".equals(action) ? ServiceHealth.EXCLUDED : ServiceHealth.DEMOTED,
+        requireNonNullElse(weight, ServiceHealth.FULL_WEIGHT));
+  }
+
+  private static boolean isRole(Section fields, @Nullable Probe probe) {
+    if (!Boolean.TRUE.equals(fields.get(HealthSettings.ROLE).flag())) {
+      return false;
+    }
+    if (probe instanceof Probe.Tcp || probe instanceof Probe.Dns) {
+      fields.refuse(
+          HealthSettings.ROLE, "needs an answer that tells the role", "give http or exec");
+    }
+    for (var other :
+        List.of(HealthSettings.ON_FAILURE, HealthSettings.WEIGHT, HealthSettings.WHEN)) {
+      if (fields.has(other)) {
+        fields.refuse(
+            other, "does not go with role, which lets only the primary own the IPs", "remove it");
+      }
+    }
+    return true;
+  }
+
+  private static Check.@Nullable Owner owner(Section fields, String service) {
+    String when = fields.get(HealthSettings.WHEN).choice("always", "owner");
+    if ("always".equals(when) || !fields.has(HealthSettings.WHEN)) {
+      fields.refuseWithout("when: owner", HealthSettings.STARTUP, HealthSettings.BACKOFF);
+      return null;
+    }
+    return new Check.Owner(
+        service, fields.duration(HealthSettings.STARTUP), fields.duration(HealthSettings.BACKOFF));
+  }
+
+  private static Thresholds thresholds(Section fields) {
+    int rise =
+        requireNonNullElse(fields.get(HealthSettings.RISE).integer(), Thresholds.DEFAULT.rise());
+    Integer fall = fields.get(HealthSettings.FALL).integer();
+    return fall == null
+        ? new Thresholds(rise, Thresholds.DEFAULT.fall(), Thresholds.DEFAULT.fallWhenDown())
+        : new Thresholds(rise, fall, fall);
+  }
+
+  /** The name has no path and no argument: they may hold secrets, and the status is public. */
+  private static String unusedName(Probe probe, Set<String> names) {
+    String base =
+        switch (probe) {
+          case Probe.Tcp tcp -> "tcp " + tcp.endpoint();
+          case Probe.Http http -> (http.tls() == null ? "http://" : "https://") + http.endpoint();
+          case Probe.Dns dns -> "dns " + Faults.visible(dns.name(), 60) + " " + dns.type();
+          case Probe.Exec exec ->
+              "exec " + Faults.visible(exec.program().file().replaceFirst(".*/", ""), 60);
+        };
+    String name = base;
+    for (int n = 2; !names.add(name); n++) {
+      name = base + " #" + n;
+    }
+    return name;
+  }
+}

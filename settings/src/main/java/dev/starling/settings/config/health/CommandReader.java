@@ -1,0 +1,121 @@
+package dev.starling.settings.config.health;
+
+import dev.starling.settings.config.Section;
+import dev.starling.settings.config.Setting;
+import dev.starling.settings.config.Value;
+import dev.starling.settings.config.yaml.YamlNode.Items;
+import dev.starling.settings.config.yaml.YamlNode.Scalar;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads argument lists: a service's commands, and a check's {@code exec}. */
+public final class CommandReader {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int ARGUMENT_MAX = 4_096;
+  private static final Pattern SHELL_SYNTAX = Pattern.compile("[\\s|&;<>,`]");
+  private static final Pattern USER = Pattern.compile("\\w[\\w.@-]*(:\\w[\\w.@-]*)?");
+  private static final Pattern VARIABLE = Pattern.compile("\\$[{(]?STARLING_[A-Z_]+[})]?");
+  private static final String AS_LIST =
+      "give each argument as an element, such as [/usr/bin/pgrep, -x, haproxy], or name a shell:"
+          + " [/bin/sh, -c, \"...\"]";
+
+  private CommandReader() {}
+
+  /** Returns the commands of a service. */
+  public static Hooks hooks(Section fields) {
+    if (!fields.has(HealthSettings.ON_CLAIM)
+        && !fields.has(HealthSettings.ON_RELEASE)
+        && !fields.has(HealthSettings.ON_STATE_CHANGE)
+        && !fields.has(HealthSettings.ROUTE_COMMAND)) {
+      fields.refuseWithout(
+          "onClaim, onRelease, onStateChange or routeCommand",
+          HealthSettings.COMMAND_TIMEOUT,
+          HealthSettings.COMMAND_USER);
+      return new Hooks(null, null, null, null, TIMEOUT, webhookFile(fields));
+    }
+    String user = user(fields.get(HealthSettings.COMMAND_USER));
+    return new Hooks(
+        program(fields, HealthSettings.ON_CLAIM, user),
+        program(fields, HealthSettings.ON_RELEASE, user),
+        program(fields, HealthSettings.ON_STATE_CHANGE, user),
+        program(fields, HealthSettings.ROUTE_COMMAND, user),
+        fields.duration(HealthSettings.COMMAND_TIMEOUT),
+        webhookFile(fields));
+  }
+
+  private static @Nullable String webhookFile(Section fields) {
+    Value value = fields.get(HealthSettings.WEBHOOK_FILE);
+    String file = value.text("a path");
+    if (file != null && !file.startsWith("/")) {
+      // The value may be the secret URL itself, so the fault does not quote it.
+      value.fault("is no absolute path", "write the URL into a file, and give its path from /");
+      return null;
+    }
+    return file;
+  }
+
+  static @Nullable String user(Value value) {
+    String user = value.text("a user");
+    if (user != null && !USER.matcher(user).matches()) {
+      value.refuse("is not a valid user", "give user or user:group, by name or number");
+      return null;
+    }
+    return user;
+  }
+
+  static @Nullable Program program(Section fields, Setting setting, @Nullable String user) {
+    Value value = fields.get(setting);
+    if (SHELL_SYNTAX.matcher(value.raw()).find()) {
+      value.refuse("is a shell string, and Starling starts no shell", AS_LIST);
+      return null;
+    }
+    int before = fields.faultCount();
+    List<String> argv = new ArrayList<>();
+    for (Value item : value.node() instanceof Scalar ? List.of(value) : value.items()) {
+      argv.add(argv.isEmpty() ? file(item) : argument(item));
+    }
+    return value.isPresent() && fields.faultCount() == before ? new Program(argv, user) : null;
+  }
+
+  private static String file(Value value) {
+    if (value.node() instanceof Items) {
+      value.fault("is a list", "give one program; a script can run several");
+      return "";
+    }
+    String file = value.text("a program", ARGUMENT_MAX);
+    if (file == null) {
+      return "";
+    }
+    if (file.contains(" -") || (!file.startsWith("/") && SHELL_SYNTAX.matcher(file).find())) {
+      value.refuse("has a program and arguments in one element", AS_LIST);
+    } else if (file.indexOf('/') > 0 || file.startsWith("-")) {
+      value.refuse("is a relative path", "give the whole path");
+    }
+    return file;
+  }
+
+  /** An argument is taken literally: a script for a shell has dollar signs and line breaks. */
+  private static String argument(Value value) {
+    if (!(value.node() instanceof Scalar scalar)) {
+      value.fault("is " + value.what(), "put the argument in quotes");
+      return "";
+    }
+    String text = scalar.text();
+    if (scalar.plain() && text.isEmpty()) {
+      value.fault("has no value", "write \"\" for an empty argument");
+    } else if (text.length() > ARGUMENT_MAX) {
+      value.refuse("is too long", "at most 4096 characters");
+    } else if (text.indexOf(0) >= 0) {
+      value.refuse("has a NUL character", "remove it");
+    } else if (text.startsWith("<FILL-IN-interface")) {
+      value.refuse("is a placeholder of 'starling import'", "replace it");
+    } else if (VARIABLE.matcher(text).matches()) {
+      String remedy = "read the variable in the program, or name a shell: [/bin/sh, -c, \"...\"]";
+      value.refuse("is a variable, which only a shell expands", remedy);
+    }
+    return text;
+  }
+}

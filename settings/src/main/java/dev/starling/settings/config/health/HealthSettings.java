@@ -1,0 +1,181 @@
+package dev.starling.settings.config.health;
+
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.settings.config.Setting;
+import dev.starling.settings.config.Setting.Kind;
+import dev.starling.settings.config.Table;
+import java.util.List;
+
+/** The rows of the settings table for health checks and commands. */
+public final class HealthSettings {
+  /** The most distinct tests in one file. Each takes a thread while it runs. */
+  public static final int TESTS_MAX = 1_000;
+
+  /** The most checks of one service. */
+  public static final int CHECKS_MAX = 16;
+
+  private static final int PATH_MAX = 4_096;
+  private static final int ARGUMENTS_MAX = 64;
+  private static final int COUNT_MAX = 1_000;
+  private static final long HOUR_MILLIS = 3_600_000;
+  private static final long TIMEOUT_MILLIS_MAX = 600_000;
+
+  private static final Table ROWS = new Table("services[].");
+
+  static final Setting CHECKS =
+      ROWS.row("checks", Kind.SECTIONS, 0, CHECKS_MAX)
+          .doc(
+              "[Health checks](../guides/health-checks.md) that each node runs."
+                  + " A check has one of `tcp`,"
+                  + " `http`, `dns` and `exec`. At most "
+                  + TESTS_MAX
+                  + " different checks in all.");
+  static final Setting TCP =
+      ROWS.row("checks[].tcp", Kind.TEXT, 1, 64)
+          .doc(
+              "Port on loopback, or `host:port`, that must accept a connection. The host is an IP"
+                  + " address, `localhost`, or `bind` for this node's address.");
+  static final Setting HTTP =
+      ROWS.row("checks[].http", Kind.TEXT, 1, 2_048)
+          .doc("`http` or `https` URL that must answer a GET request. Hosts as for `tcp`.");
+  static final Setting DNS =
+      ROWS.row("checks[].dns", Kind.TEXT, 1, 254)
+          .doc("Name for which a DNS server must return a record.");
+  static final Setting EXEC =
+      ROWS.row("checks[].exec", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
+          .doc("Program that must exit with code 0, and its arguments.");
+  static final Setting NAME =
+      ROWS.row("checks[].name", Kind.NAME, 1, 100)
+          .otherwise("the kind and the target")
+          .doc("Name in status, metrics and log.");
+  static final Setting INTERVAL =
+      ROWS.row("checks[].interval", Kind.DURATION, 50, HOUR_MILLIS)
+          .byDefault("500ms")
+          .doc("Time between the starts of two runs, which never overlap.");
+  static final Setting TIMEOUT =
+      ROWS.row("checks[].timeout", Kind.DURATION, 10, TIMEOUT_MILLIS_MAX)
+          .byDefault("1s", "`1s`, or `3s` for `exec`")
+          .doc("Time after which a run fails.");
+  static final Setting RISE =
+      ROWS.row("checks[].rise", Kind.INTEGER, 1, COUNT_MAX)
+          .otherwise("`2`")
+          .doc("Consecutive passes that make a failing check pass.");
+  static final Setting FALL =
+      ROWS.row("checks[].fall", Kind.INTEGER, 1, COUNT_MAX)
+          .otherwise("`1` for a refused connection or an exit code, else `3`")
+          .doc("Consecutive failures that make a passing check fail.");
+  static final Setting ON_FAILURE =
+      ROWS.row("checks[].onFailure", Kind.FAILURE_ACTION)
+          .otherwise("`demote`")
+          .doc(
+              "`demote` ranks the node after all healthy nodes. `exclude` never lets it own the"
+                  + " IPs.");
+  static final Setting WEIGHT =
+      ROWS.row("checks[].weight", Kind.INTEGER, 1, ServiceHealth.FULL_WEIGHT)
+          .otherwise("`255`")
+          .doc(
+              "For `demote`: the node whose failing checks [weigh"
+                  + " least](../guides/health-checks.md#weights) comes first.");
+  static final Setting WHEN =
+      ROWS.row("checks[].when", Kind.CHECK_SCOPE)
+          .otherwise("`always`")
+          .doc(
+              "`owner` runs the check [only on the"
+                  + " owner](../guides/health-checks.md#only-on-the-owner), after `onClaim`.");
+  static final Setting ROLE =
+      ROWS.flag("checks[].role")
+          .doc(
+              "For `http` and `exec`: the check [tells the"
+                  + " primary](../guides/health-checks.md#follow-a-primary), which alone may own"
+                  + " the IPs. Status 503 or exit code 1 means a replica, which is no fault.");
+  static final Setting STARTUP =
+      ROWS.row("checks[].startup", Kind.DURATION, 100, HOUR_MILLIS)
+          .byDefault("30s")
+          .doc("For `when: owner`: time after the end of `onClaim` for the first pass.");
+  static final Setting BACKOFF =
+      ROWS.row("checks[].backoff", Kind.DURATION, 1_000, HOUR_MILLIS)
+          .byDefault("30s")
+          .doc(
+              "For `when: owner`: how long a failure counts after the node has lost the IPs. It"
+                  + " doubles with each repeat, at most five times.");
+  static final Setting STATUS =
+      ROWS.row("checks[].status", Kind.STATUS_CODES, 1, 16)
+          .otherwise("`200-399`")
+          .doc("For `http`: the codes that pass, such as `[200-299, 401]`.");
+  static final Setting HOST =
+      ROWS.row("checks[].host", Kind.TEXT, 1, 260)
+          .otherwise("the host of the URL")
+          .doc("For `http`: the Host header, and the server name for TLS.");
+  static final Setting VERIFY =
+      ROWS.row("checks[].verify", Kind.FLAG)
+          .otherwise("`true` with `caFile`, else `false`")
+          .doc("For `https`: verifies the server's certificate and name.");
+  static final Setting CA_FILE =
+      ROWS.row("checks[].caFile", Kind.TEXT, 1, PATH_MAX)
+          .otherwise("the Java runtime's CAs")
+          .doc("For `https`: PEM file of the trusted CAs.");
+  static final Setting CERT_FILE =
+      ROWS.row("checks[].certFile", Kind.TEXT, 1, PATH_MAX)
+          .doc("For `https`: PEM file of the client certificate and its chain.");
+  static final Setting KEY_FILE =
+      ROWS.row("checks[].keyFile", Kind.TEXT, 1, PATH_MAX)
+          .otherwise("`certFile`")
+          .doc("For `https`: PEM file of the client's key.");
+  static final Setting SERVER =
+      ROWS.row("checks[].server", Kind.TEXT, 1, 64)
+          .otherwise("`127.0.0.1:53`")
+          .doc("For `dns`: the server's host, UDP port or `host:port`. Hosts as for `tcp`.");
+  static final Setting TYPE =
+      ROWS.row("checks[].type", Kind.TEXT, 1, 16)
+          .otherwise("`A`")
+          .doc("For `dns`: the record type, one of " + String.join(", ", Probe.Dns.TYPES) + ".");
+  static final Setting USER =
+      ROWS.row("checks[].user", Kind.NAME, 1, 65)
+          .otherwise("the speaker's user")
+          .doc("For `exec`: `user` or `user:group` to run as. The speaker must run as root.");
+  public static final Setting ON_CLAIM =
+      ROWS.row("onClaim", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
+          .doc("[Command](../guides/commands.md) that runs after a claim.");
+  public static final Setting ON_RELEASE =
+      ROWS.row("onRelease", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
+          .doc("Command that runs after a release, or a start as a standby.");
+  public static final Setting PROMOTES =
+      ROWS.row("promotes", Kind.FLAG)
+          .otherwise("`true` with `onClaim` and without `balance`")
+          .doc(
+              "`onClaim` makes [the one primary](../guides/commands.md#one-primary): it follows the"
+                  + " old one's `onRelease`, and needs a quorum.");
+  public static final Setting TAKEOVER_DELAY =
+      ROWS.row("takeoverDelay", Kind.DURATION, 0, TIMEOUT_MILLIS_MAX)
+          .otherwise("`3s` with `promotes`, else `0s`")
+          .doc(
+              "How long the IPs wait for an owner that falls silent. At least `2s` with `promotes`.");
+  public static final Setting ON_STATE_CHANGE =
+      ROWS.row("onStateChange", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
+          .doc(
+              "Command that [reports each"
+                  + " change](../guides/commands.md#report-each-change-of-state) between `owner`,"
+                  + " `standby`, `faulty` and `stopped`.");
+  public static final Setting WEBHOOK_FILE =
+      ROWS.row("webhookFile", Kind.TEXT, 1, PATH_MAX)
+          .doc(
+              "Absolute path of a file with the URL of a"
+                  + " [webhook](../guides/commands.md#call-a-webhook), which gets each change of state.");
+  public static final Setting ROUTE_COMMAND =
+      ROWS.row("routeCommand", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
+          .doc(
+              "For `announce: [provider]`: command that has [the provider](../guides/provider.md) route an IP to this node.");
+  static final Setting COMMAND_TIMEOUT =
+      ROWS.row("commandTimeout", Kind.DURATION, 100, TIMEOUT_MILLIS_MAX)
+          .byDefault("30s")
+          .doc("Time after which a command is killed.");
+  static final Setting COMMAND_USER =
+      ROWS.row("commandUser", Kind.NAME, 1, 65)
+          .otherwise("the speaker's user")
+          .doc("`user` or `user:group` that runs the commands. The speaker must run as root.");
+
+  /** The rows, in the order of the table. */
+  public static final List<Setting> ALL = ROWS.all();
+
+  private HealthSettings() {}
+}

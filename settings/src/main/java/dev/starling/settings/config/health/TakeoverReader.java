@@ -1,0 +1,42 @@
+package dev.starling.settings.config.health;
+
+import dev.starling.settings.config.Section;
+import java.time.Duration;
+
+/** Reads {@code promotes} and {@code takeoverDelay}. */
+public final class TakeoverReader {
+  private static final Duration DELAY = Duration.ofSeconds(3);
+
+  /** A cut-off primary needs about a second to notice that, and the rest to demote itself. */
+  private static final Duration DELAY_MIN = Duration.ofSeconds(2);
+
+  private TakeoverReader() {}
+
+  /** Returns whether the service's {@code onClaim} makes a primary. */
+  public static boolean promotes(Section fields, boolean balanced) {
+    boolean claims = fields.has(HealthSettings.ON_CLAIM);
+    Boolean given = fields.get(HealthSettings.PROMOTES).flag();
+    if (Boolean.TRUE.equals(given) && (!claims || balanced)) {
+      fields.fault(
+          HealthSettings.PROMOTES,
+          balanced ? "cannot apply, because all nodes serve a balanced IP" : "needs onClaim",
+          balanced ? "remove one of the two" : "add onClaim, or remove promotes");
+    }
+    return claims && !balanced && !Boolean.FALSE.equals(given);
+  }
+
+  /** Returns how long the service's IPs wait for a silent owner. */
+  public static Duration delay(Section fields, boolean promotes) {
+    Duration given = fields.get(HealthSettings.TAKEOVER_DELAY).duration();
+    if (given == null) {
+      return promotes ? DELAY : Duration.ZERO;
+    }
+    if (promotes && given.compareTo(DELAY_MIN) < 0) {
+      fields.fault(
+          HealthSettings.TAKEOVER_DELAY,
+          "leaves a cut-off primary no time to demote itself",
+          "give 2s or more, or promotes: false if onClaim makes no primary");
+    }
+    return given;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.starling.settings.host;
+
+import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SpeakerSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Reads the URL of a webhook. The URL is a secret, so no error quotes the file. */
+public final class WebhookFile {
+  private static final int BYTES_MAX = 8_192;
+  private static final int PORT_MAX = 65_535;
+
+  private WebhookFile() {}
+
+  /** Returns the URL in {@code file}, or throws what is wrong with the file. */
+  public static URI read(String file) throws IOException {
+    String text;
+    try (InputStream in = open(Path.of(file))) {
+      text = new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8).strip();
+    } catch (InvalidPathException e) {
+      throw new IOException(SettingsFiles.fault(e), e);
+    } catch (IOException e) {
+      throw new IOException("cannot read webhookFile: " + SettingsFiles.reason(e), e);
+    }
+    try {
+      URI url = new URI(text);
+      if (text.matches("https?://.*") && url.getHost() != null && url.getPort() <= PORT_MAX) {
+        return url;
+      }
+    } catch (URISyntaxException _) {
+      // Reported below, without the text.
+    }
+    throw new IOException("webhookFile must have one line, an http or https URL");
+  }
+
+  /** Opening a FIFO would block. */
+  private static InputStream open(Path path) throws IOException {
+    if (Files.exists(path) && !Files.isRegularFile(path)) {
+      throw new IOException("it is no regular file");
+    }
+    return Files.newInputStream(path);
+  }
+
+  /** Warns of each file that has no URL on this host. */
+  static List<String> warnings(SpeakerSettings config) {
+    List<String> warnings = new ArrayList<>();
+    Set<String> seen = new HashSet<>();
+    for (ServiceSettings service : config.services()) {
+      String file = service.hooks().webhookFile();
+      if (file != null && seen.add(file)) {
+        try {
+          var _ = read(file);
+        } catch (IOException e) {
+          warnings.add("the service " + service.name() + ": " + e.getMessage());
+        }
+      }
+    }
+    return warnings;
+  }
+}

@@ -1,9 +1,0 @@
-package dev.starling.speaker.config;
-
-/** What is wrong with a setting, and what would be right. Both are clauses. */
-public record Advice(String problem, String remedy) {
-  @Override
-  public String toString() {
-    return problem + "; " + remedy;
-  }
-}

@@ -1,8 +1,0 @@
-package dev.starling.speaker.config;
-
-/** The setting {@code kubernetes.deadNodes}. */
-public enum DeadNodeMode {
-  IGNORE,
-  LOG,
-  MARK
-}

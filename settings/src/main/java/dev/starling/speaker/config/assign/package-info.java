@@ -1,5 +1,0 @@
-/** The settings for assigning IPs to Services on Kubernetes, and for generating the key. */
-@NullMarked
-package dev.starling.speaker.config.assign;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The YAML tree of a settings file, and the faults that point into it. */
-@NullMarked
-package dev.starling.speaker.config.yaml;
-
-import org.jspecify.annotations.NullMarked;

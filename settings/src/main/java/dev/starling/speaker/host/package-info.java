@@ -1,8 +1,0 @@
-/**
- * Reads the settings' files, and checks the settings against this machine. The speaker and {@code
- * starling check} both use it.
- */
-@NullMarked
-package dev.starling.speaker.host;
-
-import org.jspecify.annotations.NullMarked;

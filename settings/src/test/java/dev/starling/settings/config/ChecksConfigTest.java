@@ -1,0 +1,303 @@
+package dev.starling.settings.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.health.Thresholds;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.settings.ServiceFiles;
+import dev.starling.settings.config.health.Check;
+import dev.starling.settings.config.health.Hooks;
+import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.Probe.Endpoint;
+import dev.starling.settings.config.health.Probe.StatusRange;
+import dev.starling.settings.config.health.Program;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ChecksConfigTest {
+  static final String ROLE = "checks: [{exec: [is-primary], role: true}]";
+  static final String FULL =
+      """
+      checks:
+      - {tcp: 80, name: front, interval: 2s, timeout: 4s, rise: 5, fall: 6, onFailure: exclude}
+      - http: "https://[::1]:6443/readyz?token=s3cret#top"
+        status: [200, 3xx, 401-403]
+        host: kubernetes
+        verify: true
+        caFile: ca.crt
+        certFile: /pki/client.crt
+        keyFile: /pki/client.key
+      - {exec: [pgrep, -x, haproxy], user: nobody, weight: 15, when: owner, startup: 1m,
+         backoff: 5s}
+      - {dns: _ldap._tcp.Example.com., server: "bind:5353", type: srv}
+      onClaim: [/bin/sh, -c, "echo ${STARLING_IP} {{.State}}", "", 007]
+      onRelease: /etc/starling/demote
+      onStateChange: [/etc/starling/report]
+      promotes: true
+      takeoverDelay: 5s
+      webhookFile: /etc/starling/webhook
+      commandTimeout: 1m
+      commandUser: postgres:adm
+      """;
+
+  private static final String HEAD =
+      """
+      bind: 10.0.0.1
+      keyFile: key
+      oneNodeCluster: true
+      services:
+      """;
+
+  @Test
+  void aRoleCheckExcludesItsNode() {
+    Check check = good(ROLE).checks().getFirst();
+
+    assertThat(check.test().role()).isTrue();
+    assertThat(check.onFailure()).isEqualTo(ServiceHealth.EXCLUDED);
+  }
+
+  @Test
+  void everySettingIsRead() {
+    ServiceSettings options = good(FULL);
+    Duration half = Duration.ofMillis(500);
+    var tcp = new Probe.Tcp(new Endpoint("localhost", 80));
+    var http =
+        new Probe.Http(
+            new Endpoint("::1", 6443),
+            "/readyz?token=s3cret",
+            "kubernetes",
+            List.of(
+                new StatusRange(200, 200), new StatusRange(300, 399), new StatusRange(401, 403)),
+            new Probe.Tls(true, "ca.crt", "/pki/client.crt", "/pki/client.key"));
+    var dns = new Probe.Dns(new Endpoint("bind", 5353), "_ldap._tcp.example.com", "SRV");
+    var exec = new Probe.Exec(new Program(List.of("pgrep", "-x", "haproxy"), "nobody"));
+    assertThat(options.checks())
+        .containsExactly(
+            new Check(
+                "front",
+                new Check.Test(
+                    tcp, Duration.ofSeconds(2), Duration.ofSeconds(4), new Thresholds(5, 6, 6)),
+                ServiceHealth.EXCLUDED),
+            new Check(
+                "https://[::1]:6443",
+                new Check.Test(http, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
+                ServiceHealth.DEMOTED),
+            new Check(
+                "exec pgrep",
+                new Check.Test(
+                    exec,
+                    half,
+                    Duration.ofSeconds(3),
+                    new Thresholds(2, 3, 1),
+                    new Check.Owner("web", Duration.ofMinutes(1), Duration.ofSeconds(5)),
+                    false),
+                ServiceHealth.DEMOTED,
+                15),
+            new Check(
+                "dns _ldap._tcp.example.com SRV",
+                new Check.Test(dns, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
+                ServiceHealth.DEMOTED));
+    List<String> claim = List.of("/bin/sh", "-c", "echo ${STARLING_IP} {{.State}}", "", "007");
+    assertThat(options.hooks())
+        .isEqualTo(
+            new Hooks(
+                new Program(claim, "postgres:adm"),
+                new Program(List.of("/etc/starling/demote"), "postgres:adm"),
+                new Program(List.of("/etc/starling/report"), "postgres:adm"),
+                null,
+                Duration.ofMinutes(1),
+                "/etc/starling/webhook"));
+  }
+
+  @Test
+  void aUrlInThePlaceOfItsFileIsRefusedAndNotQuoted() {
+    String text = ServiceFiles.text(ServiceFiles.web("webhookFile: 'https://example.com/s3cr'"));
+    assertThat(ConfigFile.read(text, Surroundings.named("n1")).faults())
+        .singleElement()
+        .asString()
+        .contains("write the URL into a file")
+        .doesNotContain("s3cr");
+  }
+
+  @Test
+  void onStateChangeRestrictsNothing() {
+    String text =
+        ServiceFiles.text(ServiceFiles.web("onStateChange: [/bin/tell], probePorts: [80]"))
+            + "connections: {drain: 1m}\n";
+    var config = Objects.requireNonNull(ConfigFile.read(text, Surroundings.named("n1")).config());
+    ServiceSettings service = config.services().getFirst();
+
+    assertThat(service.hooks().onStateChange()).isEqualTo(new Program(List.of("/bin/tell"), null));
+    assertThat(service.hooks().isEmpty()).isTrue();
+    assertThat(service.runsAlike()).isTrue();
+    assertThat(service.connections().drains()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {tcp: "80"}                            | tcp localhost:80
+          {tcp: ":80"}                           | tcp localhost:80
+          {tcp: "0.0.0.0:80"}                    | tcp localhost:80
+          {tcp: "[2001:DB8::1]:80"}              | tcp [2001:db8::1]:80
+          {tcp: "bind:80"}                       | tcp bind:80
+          {http: "HTTP://LocalHost"}             | http://localhost:80
+          {http: "https://127.0.0.1?a=b"}        | https://127.0.0.1:443
+          {dns: example.com}                     | dns example.com A
+          {dns: ., type: NS}                     | dns . NS
+          {exec: [/opt/my app/check, secret]}    | exec check
+          [{exec: [a, x]}, {exec: [a, y]}]       | exec a #2
+          """)
+  void aCheckIsNamedAfterItsTarget(String checks, String name) {
+    assertThat(good("checks: " + checks).checks().getLast().name()).isEqualTo(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {dns: a}                       | 127.0.0.1:53
+          {dns: a, server: 5353}         | localhost:5353
+          {dns: a, server: bind}         | bind:53
+          {dns: a, server: 127.0.0.53}   | 127.0.0.53:53
+          {dns: a, server: "::1"}        | [::1]:53
+          {dns: a, server: "[::1]:5353"} | [::1]:5353
+          """)
+  void aDnsServerIsAHostOrAPortOrBoth(String check, String server) {
+    Probe probe = good("checks: " + check).checks().getFirst().test().probe();
+    assertThat(((Probe.Dns) probe).server()).hasToString(server);
+  }
+
+  @Test
+  void aDnsNameHasTheLimitsOfTheProtocol() {
+    String labels = ("a".repeat(63) + ".").repeat(3);
+    assertThat(good("checks: {dns: " + labels + "a".repeat(61) + ".}").checks()).hasSize(1);
+    for (String name : List.of(labels + "a".repeat(62), "a".repeat(64))) {
+      assertThat(faults(service("checks: {dns: " + name + "}")))
+          .singleElement()
+          .asString()
+          .contains("is not a DNS name");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', false",
+    "'caFile: ca', true",
+    "'verify: true', true",
+    "'caFile: ca, verify: false', false"
+  })
+  void aCertificateIsVerifiedOnRequestOrWithACa(String options, boolean verify) {
+    Check check = good("checks: {http: 'https://localhost', " + options + "}").checks().getFirst();
+    Probe.Tls tls = Objects.requireNonNull(((Probe.Http) check.test().probe()).tls());
+    assertThat(tls.verify()).isEqualTo(verify);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          checks: [{}]                                      | has nothing to check
+          checks: [{tpc: 80}]                               | did you mean
+          checks: [{tcp: 80, exec: [a]}]                    | make it a check of its own
+          checks: [{tcp: 0}]                                | has no valid port
+          checks: [{tcp: 65536}]                            | has no valid port
+          checks: [{tcp: 10.0.0.1}]                         | names no host and port
+          checks: [{tcp: "::1:80"}]                         | "[::1]:80"
+          checks: [{tcp: "db:5432"}]                        | resolves no names
+          checks: [{tcp: 80, status: 200}]                  | no effect without http
+          checks: [{tcp: 80, user: root}]                   | no effect without exec
+          checks: [{tcp: 80, interval: 2}]                  | has no unit
+          checks: [{tcp: 80, weight: -20}]                  | 1 to 255
+          checks: [{tcp: 1, weight: 5, onFailure: exclude}] | no effect with onFailure
+          checks: [{tcp: 80, when: master, startup: 5s}]    | give always or owner
+          checks: [{tcp: 80, startup: 5s}]                  | no effect without when: owner
+          checks: [{tcp: 80, when: always, backoff: 5s}]    | no effect without when: owner
+          checks: [{tcp: 80, role: true}]                   | give http or exec
+          checks: [{exec: [a], role: true, weight: 5}]      | does not go with role
+          checks: [{tcp: 80, fall: 0}]                      | out of range
+          checks: [{tcp: 80, onFailure: fault}]             | give demote or exclude
+          checks: [{tcp: 1, name: a}, {tcp: 2, name: a}]    | is given twice
+          checks: [{http: /healthz}]                        | is not an http or https URL
+          checks: [{http: "http://www.example.com/"}]       | the server's name as host
+          checks: [{http: "http://a:b@localhost/"}]         | http: has a user or a password
+          checks: [{http: "http://localhost/a b"}]          | percent-encode it
+          checks: [{http: "http://localhost", caFile: a}]   | no effect without an https URL
+          checks: [{http: "https://localhost", keyFile: a}] | give certFile too
+          checks: [{http: "http://localhost", status: 99}]  | is not an HTTP status
+          checks: [{http: "http://localhost", host: a b}]   | is not a host name
+          checks: [{dns: 53}]                               | is an address or a port
+          checks: [{dns: 127.0.0.1}]                        | address or port as server
+          checks: [{dns: a..b}]                             | is not a DNS name
+          checks: [{dns: bücher.example}]                   | in ASCII
+          checks: [{dns: a, type: AXFR}]                    | give one of A, AAAA
+          checks: [{dns: a, server: ns1}]                   | resolves no names
+          checks: [{dns: a, server: 0}]                     | has no valid port
+          checks: [{dns: a, tcp: 53}]                       | make it a check of its own
+          checks: [{tcp: 53, type: A}]                      | no effect without dns
+          checks: [{exec: pgrep haproxy}]                   | is a shell string
+          checks: [{exec: [pgrep haproxy]}]                 | arguments in one element
+          checks: [{exec: [/usr/bin/pgrep -x a]}]           | arguments in one element
+          checks: [{exec: []}]                              | is an empty list
+          checks: [{exec: [a], user: "--root"}]             | is not a valid user
+          onClaim: systemctl start nginx                    | [/bin/sh, -c,
+          onClaim: [./promote]                              | give the whole path
+          onClaim: [[a]]                                    | give one program
+          onClaim: [a, $STARLING_IP]                        | only a shell expands
+          onClaim: [a, {b: c}]                              | put the argument in quotes
+          onClaim: [a, "\\0"]                               | NUL
+          commandTimeout: 5s                                | no effect without onClaim
+          """)
+  void aMistakeHasOneFaultWithItsRemedy(String settings, String expected) {
+    assertThat(faults(service(settings))).singleElement().asString().contains(expected);
+  }
+
+  @Test
+  void equalChecksCountOnceTowardsTheLimit() {
+    assertThat(read(services(1_100, 1_000)).config()).isNotNull();
+    assertThat(faults(services(1_100, 1_010))).singleElement().asString().contains("at most 1000");
+  }
+
+  private static String services(int count, int ports) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(
+            i ->
+                "- {name: s"
+                    + i
+                    + ", ips: 10.0.%s.%s".formatted(1 + i / 250, 1 + i % 250)
+                    + ", checks: {tcp: "
+                    + (1 + i % ports)
+                    + "}}\n")
+        .collect(Collectors.joining());
+  }
+
+  private static String service(String settings) {
+    return "- name: web\n  ips: [10.0.0.80]\n" + settings.indent(2);
+  }
+
+  private static ConfigFile.Reading read(String services) {
+    byte[] bytes = (HEAD + services).getBytes(StandardCharsets.UTF_8);
+    return ConfigFile.read(bytes, Surroundings.named("n1"));
+  }
+
+  private static List<String> faults(String services) {
+    return read(services).faults().stream().map(fault -> fault.text("f")).toList();
+  }
+
+  private static ServiceSettings good(String settings) {
+    assertThat(faults(service(settings))).isEmpty();
+    SpeakerSettings config = Objects.requireNonNull(read(service(settings)).config());
+    return config.services().getFirst();
+  }
+}

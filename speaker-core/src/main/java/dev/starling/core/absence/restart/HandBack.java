@@ -1,0 +1,69 @@
+package dev.starling.core.absence.restart;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.step.time.Instants;
+import dev.starling.core.step.time.PeerWait;
+import dev.starling.election.ServiceIp;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+
+/**
+ * The answers that a proxy keeps after a grace. The restarted speaker claims its IPs only when it
+ * has read all acknowledgements, so the proxy answers until it hears that speaker announce them.
+ */
+final class HandBack {
+  private record Answer(String owner, Map<String, MacAddress> byLink) {}
+
+  private final Map<ServiceIp, Answer> answers = new HashMap<>();
+  private final Set<ServiceIp> unannounced = new HashSet<>();
+  private long endNanos = Instants.NEVER;
+
+  /** Keeps the published answers for an IP. */
+  void begin(
+      ServiceIp ip,
+      String owner,
+      Map<String, Map<ServiceIp, MacAddress>> published,
+      long nowNanos) {
+    Map<String, MacAddress> byLink = new HashMap<>();
+    published.forEach((link, ips) -> byLink.compute(link, (_, _) -> ips.get(ip)));
+    answers.put(ip, new Answer(owner, byLink));
+    unannounced.add(ip);
+    endNanos = nowNanos + PeerWait.LIMIT_NANOS;
+  }
+
+  /** The last announcement ends all answers, because some claims may wait for the kernel. */
+  boolean announced(ServiceIp ip) {
+    return unannounced.remove(ip) && unannounced.isEmpty() && retain((_, _) -> false);
+  }
+
+  /** Keeps the answers whose IP and owner pass the test, and returns whether that is a change. */
+  boolean retain(BiPredicate<ServiceIp, String> test) {
+    int before = answers.size();
+    answers.entrySet().removeIf(each -> !test.test(each.getKey(), each.getValue().owner));
+    unannounced.retainAll(answers.keySet());
+    if (unannounced.isEmpty()) {
+      answers.clear();
+    }
+    return answers.size() < before;
+  }
+
+  boolean expire(long nowNanos) {
+    return Instants.hasCome(deadlineNanos(), nowNanos) && retain((_, _) -> false);
+  }
+
+  void addTo(SortedMap<String, Map<ServiceIp, MacAddress>> table) {
+    answers.forEach(
+        (ip, answer) ->
+            answer.byLink.forEach(
+                (link, mac) -> table.computeIfAbsent(link, _ -> new TreeMap<>()).put(ip, mac)));
+  }
+
+  long deadlineNanos() {
+    return answers.isEmpty() ? Instants.NEVER : endNanos;
+  }
+}

@@ -1,0 +1,286 @@
+package dev.starling.core.absence.restart;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.ServicePlan;
+import dev.starling.core.announce.l2.LinkTable;
+import dev.starling.core.cluster.UniqueGuard;
+import dev.starling.core.cluster.nodes.InGrace;
+import dev.starling.core.ownership.Assignment;
+import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.ElectionPart;
+import dev.starling.core.ownership.IpRanking;
+import dev.starling.core.ownership.ProxyRule;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.bgpplan.RoutedService;
+import dev.starling.core.step.time.ListeningClock;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Acts as the proxy of an absent node: answers ARP and NDP for its IPs with its MAC address, and
+ * probes its kernel. The proxy of an IP is the node that the election would give it to, so the
+ * rules that allow one owner also allow one proxy, and each proxy decides alone when the grace
+ * ends. The proxy sends from its own MAC address, so that no switch learns the absent node on the
+ * wrong port.
+ */
+public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
+  private final String node;
+  private final StepContext step;
+  private final RestartGrace grace;
+  private final LinkTable links;
+  private final ListeningClock listening;
+  private final UniqueGuard guard;
+  private final HandBack handBack = new HandBack();
+
+  /** The answers for stalled peers in and outside the view, which share the table of each link. */
+  private final Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled;
+
+  private final Supplier<Set<String>> stalledNodes;
+  private Set<String> silentProxies = Set.of();
+
+  /** Only a running speaker can announce the one route of such an IP. */
+  private Set<ServiceIp> routedByOwner = Set.of();
+
+  private Map<ServiceIp, List<String>> answered = Map.of();
+  private SortedMap<String, SortedSet<String>> usable = Collections.emptySortedMap();
+  private SortedMap<String, Map<ServiceIp, MacAddress>> published = Collections.emptySortedMap();
+  private List<Map<String, Map<ServiceIp, MacAddress>>> lastStalled = List.of();
+  private Map<ServiceIp, Assignment.Proxy> lastProxies = Map.of();
+  private long election;
+  private long revision;
+  private boolean stale;
+
+  public ProxyAdvertiser(
+      StepContext step,
+      RestartGrace grace,
+      LinkTable links,
+      UniqueGuard guard,
+      Supplier<List<Map<String, Map<ServiceIp, MacAddress>>>> stalled,
+      Supplier<Set<String>> stalledNodes) {
+    this.stalledNodes = stalledNodes;
+    this.stalled = stalled;
+    this.guard = guard;
+    this.step = step;
+    node = step.node();
+    this.grace = grace;
+    this.links = links;
+    listening = step.listening();
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    if (event instanceof Event.PlanChanged changed) {
+      routedByOwner =
+          changed.bgp().services().stream()
+              .filter(RoutedService::ownerOnly)
+              .flatMap(each -> each.ips().stream())
+              .collect(Collectors.toSet());
+    } else if (event instanceof Event.ForeignClaim claim && claim.states()) {
+      stale |= handBack.announced(claim.ip());
+    }
+    for (InGrace each : grace.absent.all()) {
+      if (event instanceof Event.ProbeAnswered reply) {
+        boolean first = each.probes.macOn(reply.link()) == null;
+        if (each.probes.answered(
+            reply, step.listeningAtArrival(nowNanos), listening.at(nowNanos))) {
+          each.lastHeardNanos = step.arrivedNanos();
+          stale |= first;
+        }
+      } else if (event instanceof Event.HostAnswered(String peer) && peer.equals(each.node())) {
+        each.probes.echoed();
+        each.lastHeardNanos = step.arrivedNanos();
+      } else if (event instanceof Event.ForeignClaim claim
+          && claim.states()
+          && each.proxies().containsKey(claim.ip())
+          && !each.departure().hasMac(claim.mac())
+          && each.moved.add(claim.ip())) {
+        // The clients have followed that announcement.
+        revision++;
+      }
+    }
+  }
+
+  @Override
+  public void prepare(ElectionInputs inputs, long nowNanos, StepEffects out) {
+    if (!grace.absent.all().isEmpty()) {
+      var next = links.resolve(inputs.usableLinks());
+      Set<String> silent = stalledNodes.get();
+      revision += next.equals(usable) && silent.equals(silentProxies) ? 0 : 1;
+      silentProxies = silent;
+      usable = next;
+    }
+  }
+
+  @Override
+  public long revision() {
+    return revision + grace.revision();
+  }
+
+  @Override
+  public @Nullable String proxyFor(
+      IpRanking ranking,
+      String owner,
+      @Nullable String winner,
+      SortedMap<String, NodeFacts> facts) {
+    InGrace absent = grace.absent.get(owner);
+    ServicePlan service = ranking.service();
+    if (absent == null
+        || routedByOwner.contains(ranking.ip())
+        || service.eligibility().of(owner) == null
+        || absent.moved.contains(ranking.ip())) {
+      return null;
+    }
+    String proxy = winner == null ? fallbackProxy(ranking, owner, facts) : winner;
+    if (proxy == null) {
+      return null;
+    }
+    boolean able =
+        proxy.equals(node)
+            ? service.isProvided() || !sharedLinks(absent, service).isEmpty()
+            : absent.restored
+                || absent.declarations.isRunning()
+                || grace.absent.honours(proxy, absent);
+    return able ? proxy : null;
+  }
+
+  /* No other node may own the IP, as with one endpoint and the traffic policy Local. */
+  private static @Nullable String fallbackProxy(
+      IpRanking ranking, String owner, SortedMap<String, NodeFacts> members) {
+    SortedSet<String> names = ranking.service().linksOf(owner);
+    for (String name : ranking.hashed()) {
+      NodeFacts facts = members.get(name);
+      if (facts != null && facts.settled() && !Collections.disjoint(facts.usableLinks(), names)) {
+        return name;
+      }
+    }
+    return null;
+  }
+
+  private List<String> sharedLinks(InGrace absent, ServicePlan service) {
+    SortedSet<String> names = service.linksOf(node);
+    return (names.isEmpty() ? service.linksOf(absent.node()) : names)
+        .stream()
+            .flatMap(name -> usable.getOrDefault(name, Collections.emptySortedSet()).stream())
+            .filter(link -> absent.departure().addresses().containsKey(link))
+            .distinct()
+            .toList();
+  }
+
+  @Override
+  public void emit(Assignment assignment, long nowNanos, StepEffects out) {
+    if (assignment.election() != election) {
+      election = assignment.election();
+      handBack(assignment, nowNanos);
+      adopt(assignment, listening.at(nowNanos));
+    }
+    stale |= handBack.expire(nowNanos);
+    if (stale || !stalled.get().equals(lastStalled)) {
+      stale = false;
+      publish(out);
+    }
+    lastStalled = stalled.get();
+    for (InGrace each : grace.absent.all()) {
+      each.probes.probe(each.node(), listening.at(nowNanos), out);
+    }
+  }
+
+  private void handBack(Assignment next, long nowNanos) {
+    for (ServiceIp ip : answered.keySet()) {
+      ServicePlan service = next.services().apply(ip);
+      // In a large cluster, an answer for a unique IP would need the quorum lease.
+      if (!next.proxies().containsKey(ip)
+          && service != null
+          && !(service.unique() && guard.isSparse())) {
+        handBack.begin(
+            ip, Objects.requireNonNull(lastProxies.get(ip)).owner(), published, nowNanos);
+      }
+    }
+    lastProxies = next.proxies();
+    stale |=
+        handBack.retain(
+            (ip, owner) -> owner.equals(next.owners().get(ip)) && !lastProxies.containsKey(ip));
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return handBack.deadlineNanos();
+  }
+
+  private void adopt(Assignment assignment, long listeningNanos) {
+    Map<String, SortedMap<ServiceIp, String>> proxies = new HashMap<>();
+    Map<ServiceIp, List<String>> elected = new HashMap<>();
+    Set<String> pinged = new HashSet<>();
+    assignment
+        .proxies()
+        .forEach(
+            (ip, proxy) -> {
+              proxies.computeIfAbsent(proxy.owner(), _ -> new TreeMap<>()).put(ip, proxy.node());
+              if (proxy.node().equals(node) || standsIn(proxy, assignment.services().apply(ip))) {
+                InGrace absent = Objects.requireNonNull(grace.absent.get(proxy.owner()));
+                ServicePlan service = Objects.requireNonNull(assignment.services().apply(ip));
+                if (service.isProvided()) {
+                  pinged.add(proxy.owner());
+                } else {
+                  boolean answers = proxy.mayAnswer() && !grace.absent.isDisputed(absent);
+                  elected.put(ip, answers ? sharedLinks(absent, service) : List.of());
+                }
+              }
+            });
+    stale |= !elected.isEmpty() || !answered.isEmpty();
+    answered = Map.copyOf(elected);
+    for (InGrace each : grace.absent.all()) {
+      each.elected(proxies.getOrDefault(each.node(), Collections.emptySortedMap()), node);
+      Set<String> used = new HashSet<>();
+      each.proxies().keySet().forEach(ip -> used.addAll(answered.getOrDefault(ip, List.of())));
+      each.probes.use(each.departure(), used, pinged.contains(each.node()), listeningNanos);
+    }
+  }
+
+  /** The observers of a stalled proxy answer in its place, as they do for a stalled owner. */
+  private boolean standsIn(Assignment.Proxy proxy, @Nullable ServicePlan service) {
+    return silentProxies.contains(proxy.node())
+        && service != null
+        && !service.unique()
+        && !service.isProvided();
+  }
+
+  private void publish(StepEffects out) {
+    SortedMap<String, Map<ServiceIp, MacAddress>> next = new TreeMap<>();
+    for (var answers : stalled.get()) {
+      answers.forEach((link, ips) -> next.computeIfAbsent(link, _ -> new TreeMap<>()).putAll(ips));
+    }
+    handBack.addTo(next);
+    for (InGrace each : grace.absent.all()) {
+      each.answered = new HashSet<>();
+      for (ServiceIp ip : each.proxies().keySet()) {
+        for (String link : answered.getOrDefault(ip, List.of())) {
+          MacAddress mac = each.probes.macOn(link);
+          if (mac != null && each.isKnownToServe.test(ip)) {
+            next.computeIfAbsent(link, _ -> new TreeMap<>()).put(ip, mac);
+            each.answered.add(ip);
+          }
+        }
+      }
+    }
+    if (!next.equals(published)) {
+      published = next;
+      out.frame(new Effect.PublishProxies(next));
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package dev.starling.core.absence.stall;
+
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.health.linkcheck.LinkEvidence;
+import dev.starling.core.health.linkcheck.Reach;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * Probes the witnesses when the peers fall silent. If those are silent too, this host is cut off or
+ * its switch pauses. Times are those of the listening clock.
+ */
+final class OutageCheck {
+  private static final int ROUNDS_PER_TIMEOUT = 8;
+  private static final int ROUNDS_MAX = 3 * ROUNDS_PER_TIMEOUT;
+
+  private final long gapNanos;
+  private final Map<String, LinkEvidence> links;
+  private int rounds;
+  private long firstProbeNanos;
+  private long dueNanos;
+  private long answeredNanos = Instants.NEVER;
+
+  /**
+   * Starts a check, unless a link has no answering witness. A speaker that is alone may claim on
+   * such a link, so waiting would delay a failover.
+   *
+   * @param startNanos when the first probe is due
+   */
+  OutageCheck(SortedMap<String, LinkEvidence> links, long timeoutNanos, long startNanos) {
+    this.links = links;
+    gapNanos = timeoutNanos / ROUNDS_PER_TIMEOUT;
+    boolean witnessed =
+        !links.isEmpty() && links.values().stream().allMatch(it -> it.reach() == Reach.WITNESS);
+    dueNanos = witnessed ? startNanos : Instants.NEVER;
+  }
+
+  /** The first reply of a witness ends the check. Returns whether this reply did. */
+  boolean answered(Event.ProbeAnswered reply, long arrivedNanos) {
+    LinkEvidence link = links.get(reply.link());
+    boolean asked = rounds > 0 && arrivedNanos - firstProbeNanos >= 0;
+    boolean ends = asked && link != null && link.witnesses().contains(reply.target()) && end();
+    answeredNanos = ends ? arrivedNanos : answeredNanos;
+    return ends;
+  }
+
+  /** Whether a witness has ended the check before {@code nanos}. */
+  boolean wasAnsweredBefore(long nanos) {
+    return answeredNanos != Instants.NEVER && answeredNanos - nanos < 0;
+  }
+
+  boolean awaitsReply() {
+    return rounds > 0 && dueNanos != Instants.NEVER;
+  }
+
+  /** Ends the check, and returns whether it was running. */
+  boolean end() {
+    boolean running = dueNanos != Instants.NEVER;
+    dueNanos = Instants.NEVER;
+    return running;
+  }
+
+  /** Sends the probes that are due, and returns whether it did. */
+  boolean probe(long nowNanos, StepEffects out) {
+    if (!Instants.hasCome(dueNanos, nowNanos)) {
+      return false;
+    }
+    links.forEach(
+        (name, link) ->
+            link.witnesses().forEach(ip -> out.frame(new Effect.ProbeLink(name, ip, null))));
+    firstProbeNanos = rounds == 0 ? nowNanos : firstProbeNanos;
+    rounds++;
+    dueNanos = rounds < ROUNDS_MAX ? nowNanos + gapNanos : Instants.NEVER;
+    return true;
+  }
+
+  long deadlineNanos() {
+    return dueNanos;
+  }
+}

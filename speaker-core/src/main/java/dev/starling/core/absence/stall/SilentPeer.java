@@ -1,0 +1,149 @@
+package dev.starling.core.absence.stall;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.cluster.nodes.HostFacts;
+import dev.starling.core.cluster.nodes.HostMonitor;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** An observed member whose speaker is silent. */
+final class SilentPeer {
+  /** What this speaker has told the detector about its grace. */
+  enum Grace {
+    RUNNING,
+    /** An IP needs a running speaker, or a service link of its host is silent. */
+    REVOKED,
+    /** Revoked too: it runs, and is silent only because it has evicted this speaker. */
+    IN_OTHER_VIEW
+  }
+
+  /** How the silence has ended, while {@link ServingPeers} goes on answering for it. */
+  enum Outcome {
+    OPEN,
+    /** Its speaker runs again, and {@link #lastAnswered} is set. */
+    RESUMED,
+    /** It has left the view, and its IPs are reserved. */
+    EVICTED
+  }
+
+  final MemberId member;
+  final String node;
+
+  /** The owners when it was last heard. It cannot know of an IP that it has won since. */
+  final SortedMap<ServiceIp, String> knownOwners;
+
+  /** The probes of its kernel, by link. */
+  final SortedMap<String, HostMonitor> monitors = new TreeMap<>();
+
+  /** The links on which it owns an IP. */
+  final Set<String> servedLinks = new HashSet<>();
+
+  /** The IPs that it has won but not claimed, so that its host does not serve them. */
+  final Set<ServiceIp> unclaimed = new HashSet<>();
+
+  /** Whether the silence has lasted for the timeout. */
+  boolean stalled;
+
+  Grace grace = Grace.RUNNING;
+  Outcome outcome = Outcome.OPEN;
+
+  /** The IPs for which this speaker was a proxy when it resumed. */
+  final Set<ServiceIp> lastAnswered = new HashSet<>();
+
+  /** The MAC address that has answered on each link. It outlasts the monitors. */
+  final Map<String, MacAddress> macs = new HashMap<>();
+
+  /** Whether the detector knows that its host answers on no link. */
+  boolean linksSilent;
+
+  /** Whether its host has answered during this silence. */
+  boolean hostAnswered;
+
+  /** When it was last heard. */
+  long sinceNanos;
+
+  /** When its grace expires. */
+  long endNanos = Instants.NEVER;
+
+  /** One timeout before its grace expires; never once that time has come. */
+  long lastTimeoutNanos = Instants.NEVER;
+
+  /** Whether the other observers may evict it at any moment. */
+  boolean nearEviction;
+
+  /** When its grace ends because an IP needs a running speaker. */
+  long neededNanos = Instants.NEVER;
+
+  private long excusedUntilNanos = Instants.NEVER;
+
+  SilentPeer(MemberId member, String node, SortedMap<ServiceIp, String> knownOwners) {
+    this.member = member;
+    this.node = node;
+    this.knownOwners = knownOwners;
+  }
+
+  /** Begins to probe its kernel. Without a known MAC address its links would only seem silent. */
+  void monitor(HostFacts host, long gapNanos, long listeningNanos) {
+    if (!host.macs().isEmpty()) {
+      host.addresses()
+          .forEach(
+              (link, ip) ->
+                  monitors.put(
+                      link, new HostMonitor(link, ip, host.macs(), gapNanos, listeningNanos)));
+    }
+  }
+
+  /** Returns a new set of the IPs that its host serves. */
+  Set<ServiceIp> servedIps() {
+    Set<ServiceIp> ips =
+        new HashSet<>(outcome == Outcome.RESUMED ? lastAnswered : knownOwners.keySet());
+    ips.removeIf(ip -> !node.equals(knownOwners.get(ip)) || unclaimed.contains(ip));
+    return ips;
+  }
+
+  /** Ends its grace and its probes. */
+  void revoke(Grace why) {
+    grace = why;
+    neededNanos = Instants.NEVER;
+    monitors.clear();
+  }
+
+  /** Updates {@link #nearEviction}, and returns whether it has changed. */
+  boolean foreseeEviction(int misses, boolean suspected, long nowNanos) {
+    if (Instants.hasCome(lastTimeoutNanos, nowNanos)) {
+      lastTimeoutNanos = Instants.NEVER;
+    }
+    boolean before = nearEviction;
+    nearEviction = suspected || lastTimeoutNanos == Instants.NEVER || hasFailingLink(misses);
+    return nearEviction != before;
+  }
+
+  /** Whether a link has missed so many probes that other observers may find it silent already. */
+  boolean hasFailingLink(int misses) {
+    return monitors.entrySet().stream()
+        .anyMatch(
+            on -> servedLinks.contains(on.getKey()) && on.getValue().unanswered() > misses / 2);
+  }
+
+  /** Until that time, a pause of the switch may explain its missed probes. */
+  void excuseMisses(long untilNanos) {
+    excusedUntilNanos = untilNanos;
+  }
+
+  boolean hasSilentLink(int misses, long listeningNanos) {
+    return (excusedUntilNanos == Instants.NEVER
+            || Instants.hasCome(excusedUntilNanos, listeningNanos))
+        && monitors.entrySet().stream()
+            .anyMatch(
+                on ->
+                    servedLinks.contains(on.getKey())
+                        && on.getValue().isSilent(misses, listeningNanos));
+  }
+}

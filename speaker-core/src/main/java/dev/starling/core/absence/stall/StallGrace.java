@@ -1,0 +1,349 @@
+package dev.starling.core.absence.stall;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.Note;
+import dev.starling.core.absence.restart.RestartGrace;
+import dev.starling.core.absence.stall.SilentPeer.Grace;
+import dev.starling.core.announce.l2.LinkTable;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.cluster.UniqueGuard;
+import dev.starling.core.cluster.nodes.HostFacts;
+import dev.starling.core.cluster.nodes.HostMonitor;
+import dev.starling.core.cluster.nodes.NodeRecords;
+import dev.starling.core.health.linkcheck.LinkChecks;
+import dev.starling.core.ownership.Assignment;
+import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.ElectionPart;
+import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.ownership.ledger.Evidence;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import dev.starling.core.step.wire.FieldCodec;
+import dev.starling.core.step.wire.FieldSource;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
+import dev.starling.membership.View;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The speaker's part of the stall grace. The detector keeps a stalled peer in the view, so the
+ * election does not change. This class follows each silent peer and probes its host. It revokes a
+ * grace that would leave an IP unserved. {@link StallTerms} sets the detector's policy, and {@link
+ * StallProxies} answers ARP and NDP with the peer's MAC address.
+ */
+public final class StallGrace implements ElectionPart, FieldSource {
+
+  private final StepContext step;
+  private final MemberTable members;
+  private final LinkChecks linkChecks;
+  private final OwnerTable table;
+  private final UniqueGuard guard;
+  private final NodeRecords nodes;
+  private final OwnerHistory history;
+  private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
+
+  private final ServingPeers serving;
+  private final EvictionSigns eviction;
+  private final StallTerms terms;
+  private final StallProxies proxies;
+
+  private @Nullable OutageCheck outage;
+  private @Nullable ElectionInputs conditions;
+  private StallStatus status = StallStatus.NONE;
+
+  public StallGrace(
+      StepContext step,
+      MemberTable members,
+      OwnerTable table,
+      LinkTable links,
+      LinkChecks linkChecks,
+      UniqueGuard guard,
+      RestartGrace restarts,
+      NodeRecords nodes) {
+    this.nodes = nodes;
+    this.step = step;
+    this.members = members;
+    this.linkChecks = linkChecks;
+
+    this.table = table;
+    this.guard = guard;
+    serving = new ServingPeers(table);
+    eviction = new EvictionSigns(step, members, table, silent);
+    terms = new StallTerms(step, members, linkChecks, guard);
+    proxies = new StallProxies(step, members, table, links, restarts, terms, silent, serving);
+    history = new OwnerHistory(2 * step.leaseNanos());
+  }
+
+  /** Whether a speaker may lose its lease and stay a member. */
+  public boolean isActive() {
+    return terms.policy().graceNanos() > 0;
+  }
+
+  /** Returns, by link, the MAC address to answer with; the same map until that may have changed. */
+  public Map<String, Map<ServiceIp, MacAddress>> proxiedIps() {
+    return proxies.answers();
+  }
+
+  @Override
+  public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
+    sink.accept(FieldCodec.STALL, terms.field());
+  }
+
+  /** Whether a peer is stalled. A late heartbeat does not count. */
+  public boolean isAnyPeerSilent() {
+    return !silent.isEmpty() && silent.values().stream().anyMatch(peer -> peer.stalled);
+  }
+
+  public Set<String> stalledNodes() {
+    return silent.values().stream()
+        .filter(it -> it.stalled)
+        .map(it -> it.node)
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether the peers have just fallen silent together, as in a pause of the switch. */
+  public boolean arePeersLate() {
+    return !silent.isEmpty()
+        && silent.size() >= Math.min(members.others().size(), 2)
+        && silent.values().stream().noneMatch(peer -> peer.stalled);
+  }
+
+  /** See {@link ServingPeers}. */
+  public void reserveForEvicted(View view, long nowNanos) {
+    serving.viewInstalled(view, terms.uniqueRoutes(), missLimit(), nowNanos);
+  }
+
+  private int missLimit() {
+    return HostMonitor.missesWithin(step.leaseNanos(), step.probeGapNanos());
+  }
+
+  public StallStatus stalls() {
+    return status;
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    terms.record(event);
+    switch (event) {
+      case Event.ViewInstalled(View view) when view.isMerge() -> eviction.merged();
+
+      case Event.PortClosed(MemberId member) -> serving.remove(member);
+      case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
+      case Event.ProbeAnswered reply -> answered(reply, nowNanos, out);
+      case Event.ForeignClaim claim when claim.states() && isActive() -> {
+        serving.announced(claim.ip(), claim.mac());
+        MemberId member = members.memberWithMac(claim.mac());
+        if (member != null && eviction.announced(member, claim.ip(), nowNanos)) {
+          stopAnswering(claim.ip());
+        } else if (member == null && isAnyPeerSilent() && isPeerMac(claim.mac())) {
+          eviction.announcedOutside(claim.ip(), nowNanos);
+        }
+      }
+      default -> {}
+    }
+  }
+
+  /* If several peers are silent, this speaker may be deaf, and no view tells it of the move. */
+  private void stopAnswering(ServiceIp ip) {
+    for (SilentPeer peer : silent.values()) {
+      if (silent.size() > 1 && peer.node.equals(table.owners().get(ip)) && peer.unclaimed.add(ip)) {
+        proxies.invalidate();
+      }
+    }
+  }
+
+  private void changed(Stall stall, long nowNanos, StepEffects out) {
+    long sinceNanos = nowNanos - stall.silentNanos();
+    SilentPeer peer;
+    if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
+      peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
+      peer.stalled = stall.phase() == Stall.Phase.STALLED;
+      peer.unclaimed.addAll(peer.stalled ? table.unclaimedBy(peer.node, nowNanos) : Set.of());
+      peer.sinceNanos = sinceNanos;
+      peer.endNanos = sinceNanos + terms.policy().graceNanos();
+      peer.lastTimeoutNanos = peer.endNanos - step.leaseNanos();
+    } else {
+      peer = silent.remove(stall.member());
+    }
+    if (peer != null
+        && stall.phase() == Stall.Phase.STALLED
+        && !step.crashHints().hasCrashed(stall.member(), nowNanos)) {
+      serving.put(peer);
+    } else if (stall.phase() == Stall.Phase.RESUMED) {
+      serving.resumed(stall.member(), proxies.answers().values(), nowNanos + step.leaseNanos());
+    } else if (stall.phase() != Stall.Phase.REVOKED) {
+      serving.remove(stall.member());
+    }
+    if (peer != null && peer.stalled && peer.grace != Grace.IN_OTHER_VIEW) {
+      var entry = new StallStatus.Entry(peer.node, stall.phase(), sinceNanos, stall.silentNanos());
+      status = status.with(entry);
+      proxies.invalidate();
+      out.note(
+          stall.phase() == Stall.Phase.STALLED
+              ? new Note.StallBegan(peer.node, terms.policy().graceNanos() / 1_000_000)
+              : new Note.StallEnded(peer.node, entry.outcome(), entry.millis(nowNanos)));
+    }
+  }
+
+  private SilentPeer watch(MemberId member, long sinceNanos, long nowNanos) {
+    // The speaker may have run for up to an interval after its last heartbeat.
+    var peer =
+        new SilentPeer(
+            member, members.nameOf(member), history.at(sinceNanos + step.leaseNanos() / 3));
+    // A merge discards the descriptions. Of several links, that of the heartbeats is then unknown.
+    HostFacts host = nodes.host(peer.node);
+    if (host == null || members.hasFields(member) || host.addresses().size() != 1) {
+      Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
+      host = new HostFacts(peer.node, macs, linkChecks.addressesOf(peer.node));
+    }
+    peer.monitor(host, step.probeGapNanos(), step.listening().at(nowNanos));
+    return peer;
+  }
+
+  private boolean isPeerMac(String mac) {
+    return nodes.hosts().stream()
+        .anyMatch(host -> !host.node().equals(step.node()) && host.hasMac(mac));
+  }
+
+  private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
+    long arrivedNanos = step.listeningAtArrival(nowNanos);
+    if (outage != null && outage.answered(reply, arrivedNanos) && !silent.isEmpty()) {
+      out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
+    }
+    for (SilentPeer peer : silent.values()) {
+      HostMonitor monitor = peer.monitors.get(reply.link());
+      boolean first = monitor != null && monitor.mac() == null;
+      if (monitor == null || !monitor.answered(reply, step.listening().at(nowNanos))) {
+        continue;
+      }
+      if (first) {
+        peer.macs.put(reply.link(), reply.mac());
+        // A switch with ARP suppression answers a broadcast for a dead host.
+        proxies.invalidate();
+        out.frame(new Effect.ProbeLink(reply.link(), reply.target(), reply.mac()));
+      } else if (!linkChecks.heartbeatsUseOtherLink(peer.node, reply.link())) {
+        // A reply on a second link must not hide that the cable of the heartbeats is cut.
+        out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.HOST_ANSWERS));
+        peer.hostAnswered = true;
+      }
+    }
+  }
+
+  @Override
+  public void prepare(ElectionInputs now, long nowNanos, StepEffects out) {
+    conditions = now;
+  }
+
+  @Override
+  public void emit(Assignment assignment, long nowNanos, StepEffects out) {
+    terms.update(out);
+    status = terms.describe(status, assignment.owned().keySet());
+    history.update(assignment.owners(), nowNanos);
+    checkOutage(nowNanos, out);
+    ElectionInputs now = conditions;
+    serving.expire(nowNanos);
+    if ((silent.isEmpty() && serving.all().isEmpty()) || now == null) {
+      proxies.clear();
+      return;
+    }
+    review(now.draining(), nowNanos, out);
+    proxies.update(assignment, now, guard.isSparse(), nowNanos);
+  }
+
+  /* One late peer of several is no outage, and must not cost the gateway a probe. */
+  private void checkOutage(long nowNanos, StepEffects out) {
+    if (silent.isEmpty() || (silent.size() == 1 && members.members().size() > 2)) {
+      outage = null;
+      return;
+    }
+    // A short silence may be jitter, so an earlier reply cannot rule out that an outage follows.
+    long shortestNanos =
+        silent.values().stream().mapToLong(it -> nowNanos - it.sinceNanos).min().orElseThrow();
+    long startNanos = step.listening().at(nowNanos) - shortestNanos + step.leaseNanos() / 4;
+    if (outage == null || outage.wasAnsweredBefore(startNanos)) {
+      startNanos = Instants.later(startNanos, step.listening().at(nowNanos));
+      outage = new OutageCheck(linkChecks.evidence(), step.leaseNanos(), startNanos);
+    }
+    // A lost carrier is evident without a probe.
+    if (linkChecks.evidence().isEmpty() && outage.end()) {
+      out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
+    } else if (outage.probe(step.listening().at(nowNanos), out)) {
+      out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_SILENT));
+    }
+  }
+
+  private void review(boolean draining, long nowNanos, StepEffects out) {
+    boolean evicted =
+        eviction.review(linkChecks.isUnheard(), guard.isSparse() && !draining, nowNanos);
+    int misses = missLimit();
+    long listeningNanos = step.listening().at(nowNanos);
+    for (SilentPeer peer : silent.values()) {
+      if (outage != null && outage.awaitsReply()) {
+        peer.excuseMisses(listeningNanos + step.leaseNanos() / 4);
+      }
+      if (evicted || peer.hasSilentLink(misses, listeningNanos)) {
+        serving.remove(peer.member);
+      }
+      if (peer.grace == Grace.RUNNING
+          && (evicted
+              || Instants.hasCome(peer.neededNanos, nowNanos)
+              || peer.hasSilentLink(misses, listeningNanos))) {
+        peer.revoke(evicted ? Grace.IN_OTHER_VIEW : Grace.REVOKED);
+        status = evicted ? status.without(peer.node) : status;
+
+        proxies.invalidate();
+        out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.REVOKE));
+      }
+      reportSilentLinks(peer, nowNanos, out);
+      peer.monitors.values().forEach(monitor -> monitor.probe(listeningNanos, out));
+      // A late view leaves a crashed member here, although its successor may have claimed.
+      boolean suspected = nodes.speaker(peer.member).isSuspected();
+      if (peer.foreseeEviction(misses, suspected, nowNanos)) {
+        proxies.invalidate();
+      }
+    }
+  }
+
+  /* The detector waits for this, because a firewall may drop its pings. */
+  private void reportSilentLinks(SilentPeer peer, long nowNanos, StepEffects out) {
+    boolean before = peer.linksSilent;
+    peer.linksSilent =
+        !terms.policy().hasGrace()
+            || peer.monitors.entrySet().stream()
+                .filter(on -> !linkChecks.heartbeatsUseOtherLink(peer.node, on.getKey()))
+                .allMatch(on -> on.getValue().hasMissed(2, step.listening().at(nowNanos)));
+    if (peer.linksSilent && !before) {
+      out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.LINKS_SILENT));
+      if (peer.hostAnswered && !peer.stalled && members.others().size() == 1) {
+        // A power cut silences both at once, so this may be a pause of the switch.
+        table.tenures.apply(new Evidence.HostAlive(peer.node, nowNanos));
+      }
+    }
+  }
+
+  @Override
+  public long deadlineNanos() {
+    long next = outage == null ? Instants.NEVER : step.listening().when(outage.deadlineNanos());
+    next = Instants.earlier(next, serving.deadlineNanos());
+    for (SilentPeer peer : silent.values()) {
+      next = Instants.earlier(next, peer.neededNanos);
+      next = Instants.earlier(next, peer.lastTimeoutNanos);
+      for (HostMonitor monitor : peer.monitors.values()) {
+        next = Instants.earlier(next, step.listening().when(monitor.deadlineNanos()));
+      }
+    }
+    return next;
+  }
+}

@@ -1,0 +1,323 @@
+package dev.starling.core.announce.address;
+
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.ServicePlan;
+import dev.starling.core.announce.bgp.BgpStatus;
+import dev.starling.core.ownership.Assignment;
+import dev.starling.core.ownership.placement.LocalHealth;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.step.KernelWait;
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.bgpplan.RoutedService;
+import dev.starling.core.step.links.LinkPolicy;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the addresses that belong on the host from the plan, the election, the health and the
+ * lease. The kernel removes an address that is not renewed, and only a step renews it.
+ */
+public final class HostAddresses implements Part {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+  private static final long RENEW_NANOS = SECOND_NANOS;
+  private static final int LIFETIME_MIN_SECONDS = 5;
+
+  /** The speaker recognises its addresses by a lifetime of at most this. */
+  private static final int LIFETIME_MAX_SECONDS = 300;
+
+  /** Observers wait for up to four timeouts before they evict a slow owner. */
+  private static final int SLOW_TIMEOUTS = 4;
+
+  private record Managed(String service, AddressMode mode, boolean candidate) {}
+
+  private final String node;
+  private final StepContext step;
+  private final int lifetimeSeconds;
+  private final LocalHealth health;
+  private final Predicate<ServiceIp> hasLostCard;
+  private final AddressOverlap overlap = new AddressOverlap();
+  private final KernelWait gate = new KernelWait();
+  private final ReleaseGrace grace = new ReleaseGrace();
+  private final OwnerRoutes ownerRoutes = new OwnerRoutes();
+  private final SortedMap<ServiceIp, Managed> managed = new TreeMap<>();
+
+  private final Set<ServiceIp> retired = new HashSet<>();
+  private Assignment assignment = Assignment.NONE;
+  private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
+  private List<BgpStatus.Route> routes = List.of();
+  private Effect.@Nullable SetAddresses last;
+  private Set<ServiceIp> draining = Set.of();
+  private Set<ServiceIp> unforwarded = Set.of();
+  private boolean stale;
+  private Map<ServiceIp, CardAddress> cards = Map.of();
+  private long renewNanos = Instants.NEVER;
+
+  public HostAddresses(StepContext step, LocalHealth health, Predicate<ServiceIp> hasLostCard) {
+    this.hasLostCard = hasLostCard;
+    this.step = step;
+    node = step.node();
+    this.health = health;
+    long slowSeconds = Math.ceilDiv(SLOW_TIMEOUTS * step.leaseNanos() + RENEW_NANOS, SECOND_NANOS);
+    lifetimeSeconds = (int) Math.max(LIFETIME_MIN_SECONDS, slowSeconds + 1);
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.PlanChanged changed -> plan(changed);
+      case Event.HealthChanged _, Event.Paused _, Event.AddressesRefused _, Event.PermitChanged _ ->
+          stale = true;
+      case Event.LinkSeen _ -> stale |= !cards.isEmpty();
+      case Event.AddressesSet(long request) -> gate.confirmed(request);
+      case Event.ForeignClaim claim when claim.states() -> {
+        grace.claimed(claim.ip(), nowNanos);
+        ownerRoutes.claimed(claim.ip(), nowNanos);
+      }
+      default -> {}
+    }
+    gate.expire(nowNanos);
+  }
+
+  private void plan(Event.PlanChanged changed) {
+    Map<ServiceIp, Managed> dropped = dropped(changed);
+    managed.clear();
+    managed.putAll(dropped);
+    retired.clear();
+    retired.addAll(dropped.keySet());
+    cards = cardsOf(changed);
+    grace.onCards(cards.keySet());
+    ownerRoutes.plan(changed, cards.keySet());
+    stale = true;
+    for (ServicePlan service : changed.plan().services()) {
+      AddressMode mode = changed.addresses().getOrDefault(service.name(), AddressMode.NONE);
+      if (mode != AddressMode.NONE) {
+        var entry = new Managed(service.name(), mode, !service.linksOf(node).isEmpty());
+        service.ips().forEach(ip -> managed.put(ip, entry));
+      }
+    }
+    for (RoutedService service : changed.bgp().services()) {
+      AddressMode mode = changed.addresses().getOrDefault(service.name(), AddressMode.NONE);
+      if (mode != AddressMode.NONE) {
+        var entry = new Managed(service.name(), mode, service.isEligible());
+        service.ips().forEach(ip -> managed.putIfAbsent(ip, entry));
+      }
+    }
+  }
+
+  private Map<ServiceIp, CardAddress> cardsOf(Event.PlanChanged changed) {
+    LinkPolicy policy = changed.linkPolicy();
+    Map<ServiceIp, CardAddress> found = new HashMap<>();
+    for (ServicePlan service : changed.plan().services()) {
+      if (changed.addresses().get(service.name()) == AddressMode.LINK) {
+        for (ServiceIp ip : service.ips()) {
+          int length = policy.cardPrefixes().getOrDefault(ip, ip.isIpv6() ? 128 : 32);
+          found.put(
+              ip,
+              new CardAddress(
+                  length,
+                  service.linksOf(node, ip, policy.ipLinks()),
+                  new ServiceIp(policy.bind())));
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Returns the addresses that routers may still send to, although the plan has dropped them. */
+  private Map<ServiceIp, Managed> dropped(Event.PlanChanged changed) {
+    Map<ServiceIp, Managed> dropped = new HashMap<>();
+    Stream.concat(retired.stream(), routes.stream().map(BgpStatus.Route::ip))
+        .forEach(
+            ip -> {
+              Managed entry = managed.get(ip);
+              if (entry != null) {
+                dropped.put(ip, new Managed(entry.service, AddressMode.OWNER, false));
+              }
+            });
+    if (!dropped.isEmpty()) {
+      changed.plan().services().forEach(each -> each.ips().forEach(dropped::remove));
+      changed.bgp().services().forEach(each -> each.ips().forEach(dropped::remove));
+    }
+    return dropped;
+  }
+
+  /** Keeps the addresses of the IPs that this node serves beside their owner. */
+  public void keep(Set<ServiceIp> forConnections, Set<ServiceIp> forProvider) {
+    Set<ServiceIp> ips =
+        forProvider.isEmpty()
+            ? forConnections
+            : Stream.concat(forConnections.stream(), forProvider.stream())
+                .collect(Collectors.toSet());
+    stale |= !ips.equals(draining);
+    draining = ips;
+  }
+
+  /**
+   * Records an election, and returns the owned IPs that must wait for their addresses.
+   *
+   * @param awaitingRules these get no new address yet: without the forwarding rule, the kernel
+   *     would reset this host's own connections to the old owner
+   */
+  public Set<ServiceIp> elected(Assignment next, Set<ServiceIp> awaitingRules) {
+    stale |= !awaitingRules.equals(unforwarded);
+    unforwarded = awaitingRules;
+    if (next.election() != assignment.election()) {
+      SortedSet<ServiceIp> owned = new TreeSet<>(managed.keySet());
+      owned.removeIf(ip -> !next.owned().containsKey(ip));
+      gate.retain(owned);
+      owned.removeIf(ip -> assignment.owned().containsKey(ip) || isAnswered(ip));
+      gate.claim(owned);
+      assignment = next;
+      stale = true;
+    }
+    return gate.waiting();
+  }
+
+  /** Takes the answer tables that this step publishes. */
+  public void answered(SortedMap<String, SortedSet<ServiceIp>> next) {
+    answers = next;
+    stale = true;
+  }
+
+  /** Takes the routes that this step proposes. */
+  public void routed(List<BgpStatus.Route> next) {
+    routes = next;
+    stale = true;
+  }
+
+  /**
+   * Ends a step: requests the addresses ahead of its frames, and delays messages behind a claim.
+   */
+  public void complete(boolean handingOver, long nowNanos, StepEffects out) {
+    if (managed.isEmpty() && last == null && overlap.deadlineNanos() == Instants.NEVER) {
+      return;
+    }
+    Effect.SetAddresses request =
+        stale || Instants.hasCome(updateNanos(), nowNanos) ? update(nowNanos) : null;
+    if (request != null) {
+      out.first(List.of(request));
+    }
+    gate.delayMessages(out);
+    out.last(overlap.due(handingOver ? Map.of() : answers, lifetime(), nowNanos));
+  }
+
+  private Effect.@Nullable SetAddresses update(long nowNanos) {
+    stale = false;
+    SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
+    served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
+    RouteWish wish =
+        ownerRoutes.update(
+            served, draining, assignment.owners().keySet(), step.hasLease(), nowNanos);
+    Set<ServiceIp> routed = routed();
+    served.addAll(routed);
+    served.addAll(draining);
+    served.retainAll(managed.keySet());
+    grace.update(served, managed.keySet(), nowNanos);
+    overlap.owned(ownedOnCards(), nowNanos);
+    managed.keySet().removeIf(ip -> !grace.covers(ip) && retired.remove(ip));
+    SortedMap<ServiceIp, String> services = new TreeMap<>();
+    SortedSet<ServiceIp> wanted = new TreeSet<>();
+    SortedSet<ServiceIp> fading = new TreeSet<>();
+    managed.forEach(
+        (ip, each) -> {
+          if ((served.contains(ip) && step.hasLease())
+              || routed.contains(ip)
+              || draining.contains(ip)
+              || isWantedByHealth(each)) {
+            wanted.add(ip);
+          } else if (grace.covers(ip) && !blocksSuccessor(ip)) {
+            fading.add(ip);
+          }
+          if (each.candidate || grace.covers(ip)) {
+            services.put(ip, each.service);
+          }
+        });
+    Effect.SetAddresses before = last;
+    wanted.removeIf(ip -> unforwarded.contains(ip) && !isOnHost(ip));
+    boolean unchanged =
+        before == null
+            ? services.isEmpty()
+            : before.services().equals(services)
+                && before.wanted().equals(wanted)
+                && before.fading().equals(fading)
+                && before.cards().equals(cards)
+                && before.routes().equals(wish);
+    Effect.SetAddresses request = null;
+    if (!unchanged || Instants.hasCome(renewNanos, nowNanos)) {
+      request =
+          new Effect.SetAddresses(
+              gate.request(wanted), services, wanted, fading, lifetime(), cards, wish);
+      last = services.isEmpty() ? null : request;
+      renewNanos = wanted.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
+    }
+    gate.startWaiting(nowNanos);
+    return request;
+  }
+
+  private boolean isOnHost(ServiceIp ip) {
+    return last != null && (last.wanted().contains(ip) || last.fading().contains(ip));
+  }
+
+  private Set<ServiceIp> routed() {
+    return routes.stream()
+        .filter(route -> route.isAnnounced() && managed.containsKey(route.ip()))
+        .map(BgpStatus.Route::ip)
+        .collect(Collectors.toSet());
+  }
+
+  private int lifetime() {
+    int stallSeconds = (int) Math.ceilDiv(step.stallGraceNanos() + RENEW_NANOS, SECOND_NANOS) + 1;
+    // A crash gives no chance to prolong the lifetime.
+    int graceSeconds = (int) Math.ceilDiv(step.restartGraceNanos(), SECOND_NANOS);
+    return Math.min(Math.max(lifetimeSeconds, stallSeconds) + graceSeconds, LIFETIME_MAX_SECONDS);
+  }
+
+  private Set<ServiceIp> ownedOnCards() {
+    return cards.keySet().stream()
+        .filter(ip -> step.hasLease() && assignment.owned().containsKey(ip))
+        .collect(Collectors.toSet());
+  }
+
+  /* A successor outside the view waits while the kernel answers on the other cards. */
+  private boolean blocksSuccessor(ServiceIp ip) {
+    return cards.containsKey(ip) && hasLostCard.test(ip);
+  }
+
+  private boolean isWantedByHealth(Managed entry) {
+    return entry.mode == AddressMode.HEALTHY
+        && entry.candidate
+        && health.of(entry.service) == ServiceHealth.HEALTHY;
+  }
+
+  private boolean isAnswered(ServiceIp ip) {
+    return answers.values().stream().anyMatch(ips -> ips.contains(ip));
+  }
+
+  private long updateNanos() {
+    return Instants.earlier(
+        renewNanos, Instants.earlier(grace.deadlineNanos(), ownerRoutes.deadlineNanos()));
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Instants.earlier(
+        Instants.earlier(updateNanos(), gate.deadlineNanos()), overlap.deadlineNanos());
+  }
+}

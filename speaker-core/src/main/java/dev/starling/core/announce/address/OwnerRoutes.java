@@ -1,0 +1,130 @@
+package dev.starling.core.announce.address;
+
+import dev.starling.core.Event;
+import dev.starling.core.ServicePlan;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when this node has the routes of a service. They follow the owner's address. A draining
+ * node keeps them for its connections, but without the source, whose replies go to the owner.
+ */
+final class OwnerRoutes {
+  private final ReleaseGrace grace = new ReleaseGrace();
+
+  /**
+   * Runs after an inherited drain while the service has no owner, because a starting speaker may
+   * end that drain just before it claims the IP.
+   */
+  private final ReleaseGrace drainGrace = new ReleaseGrace();
+
+  /** The IPs that this speaker has served, so that their drains are not inherited. */
+  private final Set<ServiceIp> everOwned = new HashSet<>();
+
+  private List<ServiceRoute> routes = List.of();
+
+  /** The IPs of each service that has routes. */
+  private final Map<String, SortedSet<ServiceIp>> ipsByService = new HashMap<>();
+
+  private final Set<ServiceIp> ips = new HashSet<>();
+
+  void plan(Event.PlanChanged changed, Set<ServiceIp> onCards) {
+    routes = changed.serviceRoutes();
+    Set<String> names = routes.stream().map(ServiceRoute::service).collect(Collectors.toSet());
+    ipsByService.clear();
+    ips.clear();
+    for (ServicePlan service : changed.plan().services()) {
+      if (names.contains(service.name())) {
+        ipsByService.put(service.name(), service.ips());
+        ips.addAll(service.ips());
+      }
+    }
+    // A connection that starts with a source which has moved gets no reply, so those end sooner.
+    Set<ServiceIp> brief = new HashSet<>(onCards);
+    routes.stream().filter(route -> route.source() != null).forEach(route -> brief.add(route.ip()));
+    grace.onCards(brief);
+  }
+
+  /** Another host has announced the IP. */
+  void claimed(ServiceIp ip, long nowNanos) {
+    grace.claimed(ip, nowNanos);
+  }
+
+  /**
+   * Returns the routes of a node that owns or answers for the IPs {@code served}.
+   *
+   * @param draining the IPs whose connections it drains
+   * @param withOwner the IPs that have an owner
+   */
+  RouteWish update(
+      Set<ServiceIp> served,
+      Set<ServiceIp> draining,
+      Set<ServiceIp> withOwner,
+      boolean hasLease,
+      long nowNanos) {
+    Set<ServiceIp> owned = new HashSet<>(ips);
+    owned.retainAll(served);
+    grace.update(owned, ips, nowNanos);
+    everOwned.retainAll(ips);
+    everOwned.addAll(owned);
+    Set<ServiceIp> graced = new HashSet<>(draining);
+    ipsByService.values().stream()
+        .filter(
+            each -> each.stream().noneMatch(ip -> withOwner.contains(ip) || everOwned.contains(ip)))
+        .forEach(graced::addAll);
+    drainGrace.update(draining, graced, nowNanos);
+    List<ServiceRoute> all = new ArrayList<>();
+    List<ServiceRoute> wanted = new ArrayList<>();
+    List<ServiceRoute> fading = new ArrayList<>();
+    for (ServiceRoute planned : routes) {
+      ServiceRoute route = anchored(planned, owned);
+      ServiceIp drained = owned.contains(route.ip()) ? null : drainedIp(route, draining);
+      route = drained == null ? route : route.withoutSource().following(drained);
+      all.add(route);
+      if (drained == null ? hasLease && owned.contains(route.ip()) : draining.contains(drained)) {
+        wanted.add(route);
+      } else if (drained != null || grace.covers(route.ip())) {
+        fading.add(route);
+      }
+    }
+    return new RouteWish(all, wanted, fading);
+  }
+
+  private @Nullable ServiceIp drainedIp(ServiceRoute route, Set<ServiceIp> draining) {
+    SortedSet<ServiceIp> choice = ipsByService.get(route.service());
+    return choice == null
+        ? null
+        : choice.stream()
+            .filter(draining::contains)
+            .findFirst()
+            .or(() -> choice.stream().filter(drainGrace::covers).findFirst())
+            .orElse(null);
+  }
+
+  /** Without a source any IP of the service will do, since one that a reload adds comes late. */
+  private ServiceRoute anchored(ServiceRoute route, Set<ServiceIp> owned) {
+    SortedSet<ServiceIp> choice = ipsByService.get(route.service());
+    if (route.source() != null || choice == null) {
+      return route;
+    }
+    return choice.stream()
+        .filter(owned::contains)
+        .findFirst()
+        .or(() -> choice.stream().filter(grace::covers).findFirst())
+        .map(route::following)
+        .orElse(route);
+  }
+
+  long deadlineNanos() {
+    return Instants.earlier(grace.deadlineNanos(), drainGrace.deadlineNanos());
+  }
+}

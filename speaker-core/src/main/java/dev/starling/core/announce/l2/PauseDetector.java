@@ -1,0 +1,44 @@
+package dev.starling.core.announce.l2;
+
+import dev.starling.core.step.time.Instants;
+
+/**
+ * Detects a process pause in a speaker that is alone, where no observer can let its lease expire.
+ */
+final class PauseDetector {
+  /**
+   * The gap between two steps that counts as a pause, not counting the time that the loop was busy.
+   * A lone speaker steps ten times a second.
+   */
+  static final long IDLE_NANOS = 300_000_000L;
+
+  /**
+   * The gap between two steps that counts as a pause even if the loop was busy: the captures have
+   * stopped answering by then.
+   */
+  static final long REAL_GAP_NANOS = 500_000_000L;
+
+  private long lastListenedNanos = Instants.NEVER;
+  private long lastNanos;
+
+  /** Whether a pause that ends now has stopped the answers. Call it before {@link #hasPaused}. */
+  boolean isLong(long nowNanos) {
+    return nowNanos - lastNanos >= REAL_GAP_NANOS;
+  }
+
+  /**
+   * Whether the process has paused since the last call, and the speaker was alone at both calls.
+   *
+   * @param listenedNanos the current time of the {@code ListeningClock}
+   */
+  boolean hasPaused(boolean alone, long listenedNanos, long nowNanos) {
+    boolean paused =
+        alone
+            && lastListenedNanos != Instants.NEVER
+            && (listenedNanos - lastListenedNanos > IDLE_NANOS
+                || nowNanos - lastNanos >= REAL_GAP_NANOS);
+    lastListenedNanos = alone ? listenedNanos : Instants.NEVER;
+    lastNanos = nowNanos;
+    return paused;
+  }
+}

@@ -1,0 +1,272 @@
+package dev.starling.core.announce.provider;
+
+import dev.starling.core.Event;
+import dev.starling.core.ServicePlan;
+import dev.starling.core.cluster.LocalNode;
+import dev.starling.core.cluster.PeerField;
+import dev.starling.core.ownership.Advertiser;
+import dev.starling.core.ownership.Assignment;
+import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.ledger.Evidence;
+import dev.starling.core.ownership.ledger.Tenures;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.time.Instants;
+import dev.starling.core.step.wire.FieldCodec;
+import dev.starling.core.step.wire.FieldSource;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the provider route each owned IP to this node. The provider obeys the last call, so the
+ * members declare their calls, and the owner calls again after every other node's. A node that
+ * loses an IP lets a running call end, because killing the command would not recall its request.
+ */
+public final class ProviderRoutes implements Advertiser, FieldSource {
+  /** No probe can find the quorum's owner, so a minority first waits for the partition to heal. */
+  private static final long MINORITY_NANOS = 3_000_000_000L;
+
+  private static final int RUNNING_MAX = 8;
+
+  private final StepContext step;
+  private final LocalNode local;
+  private final Tenures tenures;
+  private final Predicate<String> isInGrace;
+  private final PeerField<SortedMap<ServiceIp, CallReport>> peers =
+      new PeerField<>(FieldCodec.PROVIDER_CALLS, CallReport::parse, null);
+  private final SortedMap<ServiceIp, ProvidedIp> ips = new TreeMap<>();
+  private final Set<ServiceIp> running = new HashSet<>();
+
+  /** The nodes that were drained when they last left the view. */
+  private final Set<String> drained = new HashSet<>();
+
+  private SortedMap<ServiceIp, CallReport> reports = Collections.emptySortedMap();
+  private @Nullable List<Byte> field;
+  private List<PendingRoute> pending = List.of();
+  private List<Problem> problems = List.of();
+  private @Nullable List<ServiceIp> ownedBefore;
+  private Duration stopLimit = Duration.ZERO;
+  private boolean hasSettled;
+  private boolean minority;
+  private long stopNanos = Instants.NEVER;
+  private long deadlineNanos = Instants.NEVER;
+
+  /** {@code isInGrace} tests whether a node's speaker restarts. */
+  public ProviderRoutes(
+      StepContext step, LocalNode local, Tenures tenures, Predicate<String> isInGrace) {
+    this.step = step;
+    this.local = local;
+    this.tenures = tenures;
+    this.isInGrace = isInGrace;
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.ProviderConfigured(var commands) -> {
+        stopLimit = stopLimit(commands.values());
+        ips.keySet().retainAll(commands.keySet());
+        commands.forEach(
+            (ip, command) ->
+                ips.computeIfAbsent(ip, _ -> new ProvidedIp(ip, step.node(), command, nowNanos))
+                    .configure(command, nowNanos));
+      }
+      case Event.Restored(var state) when !state.isExpired(nowNanos) -> ownedBefore = state.owned();
+      case Event.RouteCommandEnded(ServiceIp ip, String error) -> {
+        running.remove(ip);
+        Optional.ofNullable(ips.get(ip)).ifPresent(it -> it.ended(error, nowNanos));
+      }
+      case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos);
+      case Event.PermitChanged _ when step.hasRegainedLease() ->
+          ips.values().forEach(it -> it.schedule.doubt(nowNanos));
+      default -> {}
+    }
+  }
+
+  private void viewInstalled(View view, long nowNanos) {
+    drained.retainAll(step.expected());
+    step.viewChange()
+        .leavers()
+        .forEach(
+            (node, last) -> {
+              if (last.draining()) {
+                drained.add(node);
+              } else {
+                drained.remove(node);
+              }
+            });
+    if (view.isMerge()
+        || (!ips.isEmpty() && !local.members().previous().members().containsAll(view.members()))) {
+      ips.values().forEach(it -> it.peerJoined(view.isMerge(), nowNanos));
+    }
+  }
+
+  /** Returns how long a stopping speaker serves on while the next owner's commands are pending. */
+  public static Duration stopLimit(Collection<RouteCommand> commands) {
+    return commands.stream()
+        .map(it -> it.timeout().multipliedBy(Math.ceilDiv(commands.size(), RUNNING_MAX)))
+        .map(it -> Duration.ofSeconds(Math.clamp(it.toSeconds(), 20, 600) + 5))
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  /** Records an election, and returns the lost IPs whose traffic may still arrive here. */
+  public Set<ServiceIp> elected(Assignment assignment, ElectionInputs inputs, long nowNanos) {
+    boolean settled = local.own().effective().settled();
+    hasSettled |= settled;
+    List<ServiceIp> restored = ownedBefore;
+    if (hasSettled && restored != null) {
+      ips.values().forEach(it -> it.restore(restored.contains(it.ip)));
+      ownedBefore = null;
+    }
+
+    // Until a new speaker has settled, its election gives its own IPs to other nodes.
+    if (ips.isEmpty() || !hasSettled) {
+      return Set.of();
+    }
+    peers.update(local.members());
+    minority = inputs.quorum().missingNodesAreQuorum();
+    for (ProvidedIp each : ips.values()) {
+      ServicePlan service = assignment.services().apply(each.ip);
+      if (service == null || !service.isProvided()) {
+        each.elected(null, nowNanos);
+        each.updateAddress(false, nowNanos);
+        continue;
+      }
+      each.elected(assignment.owners().get(each.ip), nowNanos);
+      each.follow(reportsOf(each.ip), nowNanos);
+      if (each.isOwned() && inputs.resuming()) {
+        each.inherit();
+      }
+      each.miss(missing(service, inputs), drained, service.unique(), nowNanos);
+      boolean merges = !settled || inputs.quorum().yields();
+      boolean filesDiffer = assignment.refused().test(each.ip) && !inputs.draining();
+      each.updateAddress(!service.unique() && (merges || filesDiffer), nowNanos);
+    }
+    return where(ProvidedIp::isKept);
+  }
+
+  private Map<String, CallReport> reportsOf(ServiceIp ip) {
+    Map<String, CallReport> found = new TreeMap<>();
+    peers.byNode().forEach((peer, all) -> found.compute(peer, (_, _) -> all.get(ip)));
+    return found;
+  }
+
+  private Set<String> missing(ServicePlan service, ElectionInputs inputs) {
+    return step.expected().stream()
+        .filter(node -> !inputs.facts().containsKey(node) && !isInGrace.test(node))
+        .filter(node -> service.eligibility().of(node) != null)
+        .collect(Collectors.toSet());
+  }
+
+  private Set<ServiceIp> where(Predicate<ProvidedIp> test) {
+    return ips.values().stream().filter(test).map(it -> it.ip).collect(Collectors.toSet());
+  }
+
+  @Override
+  public void emit(Assignment assignment, long nowNanos, StepEffects out) {
+    if (ips.isEmpty() && reports.isEmpty()) {
+      return;
+    }
+    if (local.drain().isLeaving()) {
+      stopNanos = Instants.earlier(stopNanos, nowNanos + stopLimit.toNanos());
+    }
+    deadlineNanos = delaysDrain(nowNanos) ? stopNanos : Instants.NEVER;
+    SortedMap<ServiceIp, CallReport> next = new TreeMap<>();
+    for (ProvidedIp each : ips.values()) {
+      callIfDue(each, nowNanos, out);
+      deadlineNanos = Instants.earlier(deadlineNanos, each.releaseNanos());
+      next.put(each.ip, each.report());
+    }
+    if (!next.equals(reports)) {
+      reports = next;
+      field = CallReport.encode(next);
+    }
+    review(assignment);
+  }
+
+  private void callIfDue(ProvidedIp each, long nowNanos, StepEffects out) {
+    long dueNanos = each.dueNanos(minority, ips.size());
+    boolean entitled = each.isOwned() && step.hasLease() && !local.drain().isDraining();
+    if (!entitled || dueNanos == Instants.NEVER || running.contains(each.ip)) {
+      return;
+    }
+    dueNanos = minority ? Instants.later(dueNanos, step.viewNanos() + MINORITY_NANOS) : dueNanos;
+    if (!Instants.hasCome(dueNanos, nowNanos)) {
+      deadlineNanos = Instants.earlier(deadlineNanos, dueNanos);
+    } else if (running.size() < RUNNING_MAX) {
+      running.add(each.ip);
+      out.send(each.call(nowNanos));
+    }
+  }
+
+  private void review(Assignment assignment) {
+    pending = new ArrayList<>();
+    problems = new ArrayList<>();
+    for (ProvidedIp each : ips.values()) {
+      String owner = assignment.owners().get(each.ip);
+      CallReport report = each.ofOwner();
+      if (report.has(CallReport.SERVES)) {
+        // The graces cover only the IPs that their owner has announced.
+        tenures.apply(new Evidence.Announced(each.ip, owner));
+      }
+      if (hasSettled
+          && owner != null
+          && !isInGrace.test(owner)
+          && !report.has(CallReport.CONFIRMED)) {
+        pending.add(new PendingRoute(each.ip, owner, report.has(CallReport.UNSERVED)));
+        if (each.isOwned()) {
+          problems.add(pending.getLast().problem(each.obstacle()));
+        }
+      }
+    }
+  }
+
+  /** Whether a drain is unfinished, because the provider may still send traffic here. */
+  public boolean delaysDrain(long nowNanos) {
+    return !Instants.hasCome(stopNanos, nowNanos)
+        && ips.values().stream().anyMatch(ProvidedIp::isKept);
+  }
+
+  /** Returns the unconfirmed routes of all members. The list does not change. */
+  public List<PendingRoute> pending() {
+    return pending;
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return problems;
+  }
+
+  @Override
+  public Predicate<ServiceIp> advertised() {
+    return where(it -> it.report().has(CallReport.OWNS | CallReport.SERVES))::contains;
+  }
+
+  @Override
+  public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
+    sink.accept(FieldCodec.PROVIDER_CALLS, field);
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+}

@@ -1,0 +1,153 @@
+package dev.starling.core.cluster;
+
+import dev.starling.core.Event;
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.time.Instants;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the {@link QuorumStatus} from the current view, its age and the way it came about. */
+public final class QuorumTracker implements Part {
+  /**
+   * How long a new view may count as a quorum without its members' descriptions. A view that forms
+   * during a partition may list unreachable members, whose IPs another view serves.
+   */
+  private static final long ASSUME_NANOS = 100_000_000L;
+
+  private final StepContext step;
+  private final MemberTable members;
+  private final LocalMemberState own;
+  private final IsolationDetector isolation;
+  private final MergeHoldDown holdDown = new MergeHoldDown();
+  private final long keepNanos;
+  private boolean viewIsTrusted;
+  private boolean hadQuorum;
+
+  /**
+   * The nodes that count for no quorum, on the operator's word, until they or enough others join.
+   */
+  private final Set<String> dismissed = new TreeSet<>();
+
+  /** The most members that have confirmed a view. */
+  private record Peak(@Nullable View view, Set<String> expected, int confirmed) {}
+
+  private Peak peak = new Peak(null, Set.of(), 0);
+  private long peakEndNanos = Instants.NEVER;
+
+  public QuorumTracker(StepContext step, LocalNode local) {
+    this.step = step;
+    members = local.members();
+    own = local.own();
+    isolation = local.isolation();
+    // Keep unique IPs in an unacknowledged view for at most half a lease. Another side that reaches
+    // a quorum waits a whole lease before it claims them.
+    keepNanos = Math.min(ASSUME_NANOS, step.leaseNanos() / 2);
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    if (event instanceof Event.ViewInstalled(View view)) {
+      hadQuorum = step.viewChange().hadQuorum();
+      viewIsTrusted = step.hasLease() && (!view.isMerge() || (hadQuorum && bringsQuorum(view)));
+      holdDown.viewInstalled();
+    } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
+      View view = step.viewChange().view();
+      holdDown.outsiderHeard(outsider, view, at(nowNanos).hasQuorum(), nowNanos);
+    } else if (event instanceof Event.MissingNodesDismissed) {
+      dismissed.addAll(step.expected());
+    }
+    if (!dismissed.isEmpty()) {
+      dismissed.retainAll(isQuorum(members.members()) ? Set.of() : step.expected());
+      dismissed.remove(step.node());
+      members.names(members.members()).forEach(dismissed::remove);
+    }
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return dismissed.isEmpty()
+        ? List.of()
+        : List.of(
+            ProblemCode.QUORUM_FORCED.of(
+                "After `starling promote`, this node acts as a quorum without %s."
+                    .formatted(String.join(", ", dismissed)),
+                "Start those nodes only when they can reach this one. That ends the exception."));
+  }
+
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
+    holdDown.update(nowNanos);
+    int confirmed = members.confirmedMembers();
+    if (confirmed(nowNanos) == confirmed) {
+      peak = new Peak(members.view(), step.expected(), confirmed);
+      peakEndNanos = Instants.NEVER;
+    } else {
+      peakEndNanos = Instants.earlier(peakEndNanos, nowNanos + keepNanos);
+    }
+  }
+
+  /*
+   * The peers' descriptions for the next view may overtake that view. Their confirmations of this
+   * one count a little longer, as if the descriptions were still on their way.
+   */
+  private int confirmed(long nowNanos) {
+    int confirmed = members.confirmedMembers();
+    boolean overtaken =
+        confirmed < peak.confirmed
+            && !Instants.hasCome(peakEndNanos, nowNanos)
+            && Objects.equals(peak.view, members.view())
+            && peak.expected.equals(step.expected());
+    return overtaken ? peak.confirmed : confirmed;
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Instants.earlier(holdDown.deadlineNanos(), peakEndNanos);
+  }
+
+  /** Whether the view has more than half of the expected nodes. */
+  public boolean isQuorum(View view) {
+    return isQuorum(view.members());
+  }
+
+  /** Whether this speaker's side of a merge has more than half of the expected nodes. */
+  public boolean bringsQuorum(View merged) {
+    return merged.subgroups().stream()
+        .filter(group -> group.stream().anyMatch(members::isSelf))
+        .anyMatch(this::isQuorum);
+  }
+
+  private boolean isQuorum(List<MemberId> group) {
+    long known = group.stream().filter(it -> members.nodeOf(it) != null).count();
+    return 2 * known > step.expected().size();
+  }
+
+  /** Returns when {@code status} next changes the election without an event, or NEVER. */
+  public long expiryNanos(QuorumStatus status) {
+    return Instants.earlier(
+        status.keeps(true) ? step.viewNanos() + keepNanos : Instants.NEVER,
+        status.mustProbeSoon() ? step.viewNanos() + ASSUME_NANOS : Instants.NEVER);
+  }
+
+  public QuorumStatus at(long nowNanos) {
+    long ageNanos = nowNanos - step.viewNanos();
+    return new QuorumStatus(
+        members.expectedMembers(),
+        confirmed(nowNanos),
+        step.expected().size() - dismissed.size(),
+        isolation.mayClaimAlone(),
+        holdDown.isActive(nowNanos),
+        viewIsTrusted && ageNanos < keepNanos,
+        (viewIsTrusted || hadQuorum) && ageNanos < ASSUME_NANOS,
+        own.isAckOverdue());
+  }
+}

@@ -1,0 +1,302 @@
+package dev.starling.core.cluster;
+
+import static dev.starling.core.step.time.Instants.NEVER;
+
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.PeerMessage;
+import dev.starling.core.Plan;
+import dev.starling.core.ServicePlan;
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
+import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.View;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Protects unique IPs in a cluster whose members do not all observe one another
+ * (docs/explanation/design-ownership.md). An owner then needs a quorum lease besides the lease from
+ * its observers, and no unique IP moves while a speaker outside the view may have both. Where all
+ * expected nodes observe one another, the guard allows everything.
+ */
+public final class UniqueGuard implements Part {
+  private static final int REPORTS_MAX = 4096;
+
+  /** What the election may do with unique IPs. */
+  public enum Verdict {
+    /** They may move. */
+    FREE,
+    /** They stay with their owners, and none gets a new one. */
+    FROZEN,
+    /** They have no owner until a quorum has confirmed the view, and earlier leases have ended. */
+    UNCONFIRMED,
+    /** They have no owner, because too few observers rule out a quorum lease. */
+    UNSUPPORTED
+  }
+
+  private record Report(long view, MemberId subject, MemberId observer) {}
+
+  private final MemberTable members;
+  private final long timeoutNanos;
+  private final Observers observers;
+  private final int fewestObservers;
+  private final ViewChain chain;
+  private final List<Departure> departures = new ArrayList<>();
+  private final Map<Report, Long> heardNanos = new LinkedHashMap<>();
+
+  private SortedSet<String> expected = new TreeSet<>();
+  private Set<Long> voters = Set.of();
+  private boolean hasUnique;
+
+  /** Since when the {@link ViewChain} has ended before the current view; NEVER if it has not. */
+  private long openSinceNanos = NEVER;
+
+  /** Since when a quorum has confirmed the current view, while the {@link ViewChain} has a gap. */
+  private long quorumSinceNanos = NEVER;
+
+  /** When the quorum leases granted before the {@link ViewChain} restarted have all ended. */
+  private long outsidersEndNanos = NEVER;
+
+  private long deadlineNanos = NEVER;
+  private Verdict verdict = Verdict.FREE;
+  private QuorumDemand demand = QuorumDemand.NONE;
+  private boolean ownedUnique;
+
+  public UniqueGuard(MemberId self, MemberTable members, long timeoutNanos, Observers observers) {
+    this.members = members;
+    this.timeoutNanos = timeoutNanos;
+    this.observers = observers;
+    fewestObservers = observers.limit(List.of(self));
+    chain = new ViewChain(self, observers);
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.Configured configured -> plan(configured.plan());
+      case Event.PlanChanged changed -> plan(changed.plan());
+      case Event.ViewInstalled(View view) -> install(view, nowNanos);
+      case Event.MessageReceived(MemberId from, PeerMessage message) ->
+          received(from, message, nowNanos);
+      case Event.Dropped(MemberId subject, MemberId observer, long view, long nanos) -> {
+        heardNanos.putIfAbsent(new Report(view, subject, observer), nanos);
+        if (heardNanos.size() > REPORTS_MAX) {
+          heardNanos.remove(heardNanos.keySet().iterator().next());
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private void plan(Plan plan) {
+    hasUnique = plan.services().stream().anyMatch(ServicePlan::unique);
+    if (!plan.expected().equals(expected)) {
+      expected = plan.expected();
+      voters = expected.stream().map(MemberId::hash).collect(Collectors.toUnmodifiableSet());
+    }
+  }
+
+  private void install(View view, long nowNanos) {
+    Set<MemberId> staying = new HashSet<>(view.members());
+    chain.install(view, nowNanos);
+    MemberTable before = members.previous();
+    for (MemberId member : before.members()) {
+      if (isActive() && !staying.contains(member) && !before.descriptionOf(member).draining()) {
+        Departure departure = new Departure(member, chain.links(), timeoutNanos);
+        if (departure.mayBeIn(this::isSparse)) {
+          departures.add(departure);
+        }
+      }
+    }
+    if (chain.confirmed() == null) {
+      // Without a chain of confirmed views, single departures need no tracking: the next chain
+      // waits for the leases of all speakers outside the view.
+      departures.clear();
+    }
+    openSinceNanos = openSinceNanos == NEVER ? nowNanos : openSinceNanos;
+    quorumSinceNanos = NEVER;
+  }
+
+  private void received(MemberId from, @Nullable PeerMessage message, long nowNanos) {
+    switch (message) {
+      case PeerMessage.Described description -> chain.described(from, description.view(), nowNanos);
+      case PeerMessage.Extended description -> received(from, description.described(), nowNanos);
+      case PeerMessage.Relayed relayed -> received(relayed.origin(), relayed.message(), nowNanos);
+      case null, default -> {}
+    }
+  }
+
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
+    ViewChain.Link current = chain.links().getLast();
+    deadlineNanos = NEVER;
+    chain.advance(voters);
+    if (!chain.isCurrent() || outsidersEndNanos != NEVER || !departures.isEmpty()) {
+      review(current, nowNanos);
+    }
+    if (chain.isCurrent()) {
+      openSinceNanos = NEVER;
+    }
+    verdict = isActive() ? judge(nowNanos) : Verdict.FREE;
+  }
+
+  private void review(ViewChain.Link current, long nowNanos) {
+    int confirmations = current.confirmations(voters);
+    if (confirmations == voters.size()) {
+      // Every expected node has confirmed this view, so there is no outside lease to wait for.
+      restartChain(NEVER);
+    } else if (!chain.isCurrent() && 2 * confirmations > voters.size()) {
+      quorumSinceNanos = quorumSinceNanos == NEVER ? nowNanos : quorumSinceNanos;
+      // If the chain has a gap, restart it only after a timeout: late confirmations of an earlier
+      // view may still close the gap.
+      if (!isActive()) {
+        restartChain(NEVER);
+      } else if (chain.confirmed() == null || hasCome(quorumSinceNanos + timeoutNanos, nowNanos)) {
+        restartChain(quorumSinceNanos + QuorumDemand.TIMEOUTS * timeoutNanos);
+      }
+    }
+    if (outsidersEndNanos != NEVER && hasCome(outsidersEndNanos, nowNanos)) {
+      outsidersEndNanos = NEVER;
+    }
+    departures.removeIf(departure -> isOver(departure, current, nowNanos));
+    if (departures.isEmpty()) {
+      heardNanos.keySet().removeIf(report -> report.view() <= current.sequence());
+    }
+  }
+
+  private void restartChain(long endNanos) {
+    chain.restart();
+    departures.clear();
+    outsidersEndNanos = endNanos;
+  }
+
+  private boolean isOver(Departure departure, ViewChain.Link current, long nowNanos) {
+    ViewChain.Link confirmed = chain.confirmed();
+    long view = departure.without.sequence();
+    if (confirmed == null || confirmed.sequence() < view) {
+      return false;
+    }
+    departure.outvoted(nowNanos);
+    MemberId gone = departure.member;
+    // The wait ends early if the member's node is back in the view: either the member releases its
+    // IPs itself, or a new process has replaced it.
+    return current.confirmedNanos.keySet().stream().anyMatch(each -> each.node() == gone.node())
+        || hasCome(
+            departure.endNanos(by -> heardNanos.getOrDefault(new Report(view, gone, by), NEVER)),
+            nowNanos);
+  }
+
+  private Verdict judge(long nowNanos) {
+    boolean tooFew = fewestObservers < Math.min(peers(), Observers.RELAYING_MIN);
+    if (isSparse() && tooFew) {
+      return Verdict.UNSUPPORTED;
+    }
+    if (chain.confirmed() == null || outsidersEndNanos != NEVER) {
+      return Verdict.UNCONFIRMED;
+    }
+    if (!chain.isCurrent()) {
+      // Release the unique IPs if the view stays unconfirmed for a timeout. Otherwise the expiry of
+      // the quorum lease would silence this node's other IPs too.
+      boolean late = hasCome(openSinceNanos + timeoutNanos, nowNanos);
+      return late ? Verdict.UNCONFIRMED : Verdict.FROZEN;
+    }
+    return departures.isEmpty() ? Verdict.FREE : Verdict.FROZEN;
+  }
+
+  /** Whether {@code nanos} has come; otherwise it becomes a deadline. */
+  private boolean hasCome(long nanos, long nowNanos) {
+    boolean come = Instants.hasCome(nanos, nowNanos);
+    deadlineNanos = come ? deadlineNanos : Instants.earlier(deadlineNanos, nanos);
+    return come;
+  }
+
+  public Verdict verdict() {
+    return verdict;
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** Returns how many members observe this speaker, at most. */
+  public int observerCount() {
+    return Math.min(members.others().size(), observers.limit(members.members()));
+  }
+
+  /** Whether some expected nodes do not observe one another in the current view. */
+  public boolean isSparse() {
+    return !chain.links().isEmpty() && isSparse(chain.links().getLast());
+  }
+
+  private boolean isSparse(ViewChain.@Nullable Link link) {
+    // A member whose node has left the plan still takes an observer's place. It can make the view
+    // sparse (link.relayed) even if the expected nodes alone would all observe one another.
+    return link != null && (link.relayed || (canBeSparse() && link.observerLimit < peers()));
+  }
+
+  /** Whether the expected nodes can be too many to all observe one another. */
+  private boolean canBeSparse() {
+    return fewestObservers < peers();
+  }
+
+  /**
+   * Whether unique IPs need this guard. They still do after the cluster has shrunk so that all
+   * nodes observe one another, until the leases of its last larger view have ended.
+   */
+  private boolean isActive() {
+    return canBeSparse()
+        || isSparse()
+        || isSparse(chain.confirmed())
+        || !departures.isEmpty()
+        || outsidersEndNanos != NEVER;
+  }
+
+  private int peers() {
+    return voters.size() - 1;
+  }
+
+  /**
+   * Whether this speaker must not become a candidate yet. Its peers would release unique IPs to it,
+   * which it cannot claim while earlier quorum leases may be valid.
+   */
+  public boolean delaysCandidacy() {
+    return hasUnique && outsidersEndNanos != NEVER;
+  }
+
+  /**
+   * Requests a quorum lease before this step answers for a unique IP, or cancels the request after
+   * the last such IP is withdrawn. Adds an effect only if the request changes.
+   */
+  public void demandQuorum(boolean ownsUnique, StepEffects out) {
+    ViewChain.Link confirmed = chain.confirmed();
+    QuorumDemand before = demand;
+    boolean demanded = !before.voters().isEmpty();
+    if (!ownsUnique || confirmed == null || !(isSparse() || isSparse(confirmed))) {
+      demand = QuorumDemand.NONE;
+    } else if (before.confirmedView() != confirmed.sequence() || !before.voters().equals(voters)) {
+      demand = new QuorumDemand(voters, confirmed.sequence(), ownedUnique && !demanded);
+    }
+    ownedUnique = ownsUnique;
+    if (!demand.equals(before)) {
+      List<Effect> request = List.of(new Effect.DemandQuorum(demand));
+      if (demand.voters().isEmpty()) {
+        out.last(request);
+      } else {
+        out.first(request);
+      }
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package dev.starling.core.cluster;
+
+import dev.starling.election.ServiceIp;
+import java.util.Collections;
+import java.util.SortedSet;
+
+/**
+ * What a lone speaker may do because a neighbour answers in place of its witness. The neighbour may
+ * be a guest of this host behind a dead uplink, while a peer serves everybody else. Such a claim is
+ * therefore <i>provisional</i>: it yields to every peer, and earns neither a hold nor a head start.
+ *
+ * @param links the links on which only a neighbour answers
+ * @param ips the IPs that need no better evidence; the same object while unchanged
+ */
+public record WeakEvidence(Phase phase, SortedSet<String> links, SortedSet<ServiceIp> ips) {
+  public static final WeakEvidence NONE =
+      new WeakEvidence(Phase.NONE, Collections.emptySortedSet(), Collections.emptySortedSet());
+
+  /** The phases in their usual order. */
+  public enum Phase {
+    NONE,
+    /** A neighbour has begun to answer. The absent owners still have their head start. */
+    HEAD_START,
+    SERVING,
+    /** Better evidence has arrived, or none is left. A peer has time to show that it serves. */
+    ENDING,
+    /** A peer's speaker was heard, so the claims so far are void. */
+    REVOKED
+  }
+
+  /** Returns the IPs that this speaker may claim although it is isolated. */
+  public SortedSet<ServiceIp> claimable() {
+    return ipsIf(!links.isEmpty());
+  }
+
+  /** Returns the IPs that no longer wait for an owner which may be reconnecting. */
+  public SortedSet<ServiceIp> pastHeadStart() {
+    return ipsIf(phase == Phase.SERVING);
+  }
+
+  /** Returns the IPs whose claims are provisional. */
+  public SortedSet<ServiceIp> provisional() {
+    return ipsIf(phase != Phase.NONE);
+  }
+
+  private SortedSet<ServiceIp> ipsIf(boolean applies) {
+    return applies ? ips : Collections.emptySortedSet();
+  }
+}

@@ -1,0 +1,69 @@
+package dev.starling.core.cluster.nodes;
+
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+
+/**
+ * Distinguishes the death of a restarting host from an outage of its proxy, on one link. Missed
+ * probes count only if the witness has answered meanwhile.
+ */
+final class DeadHostCheck {
+  /** One lost probe does not cost the gateway a request. */
+  private static final int MISSES = 2;
+
+  /** A witness that has just fallen silent still counts: the proxy may be cut off unawares. */
+  private static final long WITNESS_NANOS = 1_000_000_000L;
+
+  private long witnessedUntilNanos = Instants.NEVER;
+  private List<ServiceIp> probed = List.of();
+  private long probedNanos;
+  private boolean answered;
+
+  /** The probes that were sent before the witness answered. An outage may have ended just then. */
+  private int doubtful;
+
+  void answered(Event.ProbeAnswered reply, long arrivedNanos) {
+    answered |= probed.contains(reply.target()) && arrivedNanos - probedNanos >= 0;
+  }
+
+  /**
+   * Returns whether the host is dead, and otherwise probes the witness when that is due.
+   *
+   * @param cutOff whether this speaker reaches no neighbour at all
+   */
+  boolean isHostDead(
+      String link,
+      HostMonitor monitor,
+      KernelProbes.Witnesses witnesses,
+      boolean cutOff,
+      int limit,
+      long nowNanos,
+      StepEffects out) {
+    if (cutOff || witnesses.answer()) {
+      witnessedUntilNanos = nowNanos + WITNESS_NANOS;
+    }
+    boolean witnessed =
+        witnessedUntilNanos != Instants.NEVER && !Instants.hasCome(witnessedUntilNanos, nowNanos);
+    if (monitor.unanswered() < MISSES) {
+      probed = List.of();
+      answered = false;
+    } else if (probed.isEmpty() && witnessed) {
+      probed = witnesses.addresses();
+      probedNanos = nowNanos;
+      probed.forEach(ip -> out.frame(new Effect.ProbeLink(link, ip, null)));
+    }
+    doubtful = answered ? doubtful : monitor.unanswered();
+    if (!monitor.isSilent(answered ? Math.max(limit, doubtful + MISSES) : limit, nowNanos)) {
+      return false;
+    }
+    boolean dead = answered || !witnessed;
+    if (!dead) {
+      monitor.resetMisses();
+    }
+    return dead;
+  }
+}

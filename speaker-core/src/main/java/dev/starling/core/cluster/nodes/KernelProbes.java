@@ -1,0 +1,107 @@
+package dev.starling.core.cluster.nodes;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Event;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Delays;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A proxy's probes of the kernel of a restarting node. Times are those of the listening clock. */
+public final class KernelProbes {
+  /** The witnesses of a local link, and whether one of them answers. */
+  public record Witnesses(List<ServiceIp> addresses, boolean answer) {}
+
+  private record OnLink(HostMonitor monitor, DeadHostCheck check) {}
+
+  private final SortedMap<String, OnLink> links = new TreeMap<>();
+
+  /** Replaces the links if this speaker would take over only IPs that a provider routes. */
+  private final EchoMonitor echo = new EchoMonitor();
+
+  KernelProbes() {}
+
+  /**
+   * Probes on exactly these links from now on, or by ICMP echo if there is none and {@code routed}.
+   */
+  public void use(Restart.Departure host, Set<String> names, boolean routed, long nowNanos) {
+    links.keySet().retainAll(names);
+    host.addresses()
+        .forEach(
+            (link, target) -> {
+              if (names.contains(link) && !links.containsKey(link)) {
+                var monitor =
+                    new HostMonitor(link, target, host.macs(), Delays.PROBE_GAP_NANOS, nowNanos);
+                links.put(link, new OnLink(monitor, new DeadHostCheck()));
+              }
+            });
+    echo.enable(names.isEmpty() && routed, nowNanos);
+  }
+
+  /** Sends the probes that are due. */
+  public void probe(String node, long nowNanos, StepEffects out) {
+    links.values().forEach(each -> each.monitor.probe(nowNanos, out));
+    echo.probe(node, nowNanos, out);
+  }
+
+  /** Takes a reply, and returns whether it is the host's. */
+  public boolean answered(Event.ProbeAnswered reply, long arrivedNanos, long nowNanos) {
+    OnLink on = links.get(reply.link());
+    if (on == null) {
+      return false;
+    }
+    on.check.answered(reply, arrivedNanos);
+    return on.monitor.answered(reply, nowNanos);
+  }
+
+  public void echoed() {
+    echo.resetMisses();
+  }
+
+  /** Returns the MAC address that has answered on the link, or null. */
+  public @Nullable MacAddress macOn(String link) {
+    OnLink on = links.get(link);
+    return on == null ? null : on.monitor.mac();
+  }
+
+  /**
+   * Returns whether the host is dead, and otherwise probes the witnesses where that is due.
+   *
+   * @param cutOff whether this speaker reaches no neighbour at all
+   * @param misses how many unanswered probes on a link mean a dead host
+   */
+  public boolean isDead(
+      Function<String, Witnesses> witnesses,
+      boolean cutOff,
+      int misses,
+      long timeoutNanos,
+      long nowNanos,
+      StepEffects out) {
+    if (cutOff) {
+      echo.resetMisses();
+    }
+    boolean dead = echo.isSilent(timeoutNanos);
+    for (var each : links.entrySet()) {
+      String link = each.getKey();
+      OnLink on = each.getValue();
+      dead |=
+          on.check.isHostDead(
+              link, on.monitor, witnesses.apply(link), cutOff, misses, nowNanos, out);
+    }
+    return dead;
+  }
+
+  public long deadlineNanos() {
+    long next = echo.deadlineNanos();
+    for (OnLink each : links.values()) {
+      next = Instants.earlier(next, each.monitor.deadlineNanos());
+    }
+    return next;
+  }
+}

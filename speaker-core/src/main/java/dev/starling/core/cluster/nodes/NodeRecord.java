@@ -1,0 +1,77 @@
+package dev.starling.core.cluster.nodes;
+
+import dev.starling.core.step.time.Delays;
+import dev.starling.core.step.time.Instants;
+import dev.starling.membership.MemberId;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What this speaker knows of one node. It outlasts views and merges. */
+public final class NodeRecord {
+  /** Why the node is outside the view. */
+  enum Absence {
+    /** It is a member, it has never been one, or a quorum has seen it leave. */
+    EXPLAINED,
+    /** It has left, and no quorum has formed since. */
+    UNCONFIRMED,
+    /** A merge has omitted it, although this side did not suspect it. */
+    LEFT_OUT
+  }
+
+  final long hash;
+
+  /** Null until a speaker of the node has described itself, and once the node is not expected. */
+  @Nullable HostFacts lastKnown;
+
+  /** A new speaker may join before a view has dropped the old one. Each view drops the others. */
+  final Map<MemberId, SpeakerRecord> speakers = new TreeMap<>();
+
+  /** A view in which the node is present or not expected resets this and the next. */
+  Absence absence = Absence.EXPLAINED;
+
+  long heardOutsideNanos = Instants.NEVER;
+
+  /** It lasts until the next speaker has settled, so a starting one may be a member meanwhile. */
+  Restart restart = Restart.NONE;
+
+  NodeRecord(long hash) {
+    this.hash = hash;
+  }
+
+  /** Records a hello from outside the view, and returns whether it is the first for a while. */
+  public boolean heardOutside(long nowNanos) {
+    boolean first =
+        heardOutsideNanos == Instants.NEVER || nowNanos - heardOutsideNanos > Delays.REJOIN_NANOS;
+    heardOutsideNanos = nowNanos;
+    return first;
+  }
+
+  /** Whether a speaker of the node is known to run outside the view. */
+  public boolean runsOutside(long nowNanos) {
+    return absence == Absence.LEFT_OUT
+        || (heardOutsideNanos != Instants.NEVER
+            && nowNanos - heardOutsideNanos < Delays.RESUME_NANOS);
+  }
+
+  public void leftWithoutQuorum() {
+    absence = Absence.UNCONFIRMED;
+  }
+
+  public void leftOutOfMerge() {
+    absence = Absence.LEFT_OUT;
+  }
+
+  void forgetAbsence() {
+    absence = Absence.EXPLAINED;
+    heardOutsideNanos = Instants.NEVER;
+  }
+
+  boolean isEmpty() {
+    return lastKnown == null
+        && speakers.isEmpty()
+        && restart instanceof Restart.None
+        && absence == Absence.EXPLAINED
+        && heardOutsideNanos == Instants.NEVER;
+  }
+}

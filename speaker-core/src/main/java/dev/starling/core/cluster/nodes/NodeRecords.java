@@ -1,0 +1,190 @@
+package dev.starling.core.cluster.nodes;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Event;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.step.CrashHints;
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepEffects;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
+import dev.starling.membership.View;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one {@link NodeRecord} of each node. The {@link MemberTable} has only the present view, and a
+ * merge discards its descriptions.
+ */
+public final class NodeRecords implements Part {
+  private final MemberTable members;
+  private final CrashHints crashHints;
+  private final Function<String, Map<String, ServiceIp>> addresses;
+
+  /** By the hash of the name, because a speaker may join before the plan names its node. */
+  private final Map<Long, NodeRecord> byHash = new HashMap<>();
+
+  /** The records that a part has looked up by name. */
+  private final SortedMap<String, NodeRecord> byName = new TreeMap<>();
+
+  // Each step reads these parts of the records, so they are listed when they change.
+  private List<HostFacts> hosts = List.of();
+  private List<InGrace> graces = List.of();
+  private List<MissedGrace> missedGraces = List.of();
+
+  private long membersRevision = -1;
+
+  /** {@code addresses} finds a member's address on each local link. */
+  public NodeRecords(
+      MemberTable members,
+      CrashHints crashHints,
+      Function<String, Map<String, ServiceIp>> addresses) {
+    this.members = members;
+    this.crashHints = crashHints;
+    this.addresses = addresses;
+  }
+
+  public NodeRecord of(MemberId member) {
+    return of(member.node());
+  }
+
+  private NodeRecord of(long hash) {
+    return byHash.computeIfAbsent(hash, _ -> new NodeRecord(hash));
+  }
+
+  public NodeRecord of(String node) {
+    return byName.computeIfAbsent(node, _ -> of(MemberId.hash(node)));
+  }
+
+  public SpeakerRecord speaker(MemberId member) {
+    return of(member).speakers.computeIfAbsent(member, SpeakerRecord::new);
+  }
+
+  /** Returns the members' records. Before {@link #retain}, those of the leavers are among them. */
+  public List<SpeakerRecord> speakers() {
+    List<SpeakerRecord> all = new ArrayList<>();
+    byHash.values().forEach(each -> all.addAll(each.speakers.values()));
+    return all;
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.StallChanged(Stall it) ->
+          speaker(it.member())
+              .stallChanged(it, crashHints.hasCrashed(it.member(), nowNanos), nowNanos);
+      case Event.PortClosed(MemberId member) -> speaker(member).endSilence();
+      // A late suspicion of a former member would outlast the merge that brings it back.
+      case Event.Suspected it when members.members().contains(it.member()) ->
+          speaker(it.member()).suspected = true;
+      case Event.Unsuspected(MemberId member) -> speaker(member).suspected = false;
+      case Event.ForeignClaim claim when claim.states() -> {
+        MemberId member = members.memberWithMac(claim.mac());
+        if (member != null) {
+          speaker(member).answered();
+        }
+      }
+      default -> {}
+    }
+  }
+
+  /** A quorum has formed. Returns the nodes that had left without one. */
+  public List<String> confirmAbsences() {
+    List<String> confirmed = new ArrayList<>();
+    for (NodeRecord each : byHash.values()) {
+      if (each.absence == NodeRecord.Absence.UNCONFIRMED) {
+        each.absence = NodeRecord.Absence.EXPLAINED;
+        confirmed.add(members.nameOf(new MemberId(each.hash, 0)));
+      }
+    }
+    return confirmed;
+  }
+
+  /** Forgets the speakers that are not in the new view, and the absence of its nodes. */
+  public void retain(View view) {
+    Set<MemberId> present = new HashSet<>(view.members());
+    for (NodeRecord each : byHash.values()) {
+      each.speakers.keySet().retainAll(present);
+      if (members.nodeOf(new MemberId(each.hash, 0)) == null) {
+        each.forgetAbsence();
+      }
+    }
+    present.forEach(member -> of(member).forgetAbsence());
+    forgetEmpty();
+  }
+
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
+    if (membersRevision == members.revision()) {
+      return;
+    }
+    membersRevision = members.revision();
+    members.macsByNode().forEach(this::described);
+    Set<String> expected = new HashSet<>(members.knownNodes());
+    byName.forEach((node, it) -> it.lastKnown = expected.contains(node) ? it.lastKnown : null);
+    hosts = byName.values().stream().map(it -> it.lastKnown).filter(Objects::nonNull).toList();
+    forgetEmpty();
+  }
+
+  private void forgetEmpty() {
+    byHash.values().removeIf(NodeRecord::isEmpty);
+    byName.values().removeIf(NodeRecord::isEmpty);
+  }
+
+  private void described(String node, Set<MacAddress> macs) {
+    NodeRecord record = of(node);
+    Map<String, ServiceIp> found = addresses.apply(node);
+    HostFacts before = record.lastKnown;
+    record.lastKnown =
+        new HostFacts(node, macs, found.isEmpty() && before != null ? before.addresses() : found);
+  }
+
+  /** Returns the hosts of the expected nodes that have ever been members, by name. */
+  public List<HostFacts> hosts() {
+    return hosts;
+  }
+
+  public @Nullable HostFacts host(@Nullable String node) {
+    NodeRecord record = node == null ? null : byName.get(node);
+    return record == null ? null : record.lastKnown;
+  }
+
+  public Restart restart(String node) {
+    NodeRecord record = byName.get(node);
+    return record == null ? Restart.NONE : record.restart;
+  }
+
+  public void setRestart(String node, Restart restart) {
+    of(node).restart = restart;
+    graces = restarts(InGrace.class);
+    missedGraces = restarts(MissedGrace.class);
+  }
+
+  private <T> List<T> restarts(Class<T> state) {
+    return byName.values().stream()
+        .map(it -> it.restart)
+        .filter(state::isInstance)
+        .map(state::cast)
+        .toList();
+  }
+
+  /** Returns the running graces by node name. A later change leaves the list as it is. */
+  public List<InGrace> graces() {
+    return graces;
+  }
+
+  /** The same for the missed graces. */
+  public List<MissedGrace> missedGraces() {
+    return missedGraces;
+  }
+}

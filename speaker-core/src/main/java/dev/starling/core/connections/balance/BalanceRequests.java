@@ -1,0 +1,110 @@
+package dev.starling.core.connections.balance;
+
+import dev.starling.core.Effect;
+import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.buckets.BucketTable;
+import dev.starling.core.connections.buckets.BucketTable.Target;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the bucket tables to the kernel, and renews them. No failover waits for them: without a
+ * table the ring still finds every TCP connection.
+ */
+final class BalanceRequests {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+  private static final long RENEW_NANOS = 10 * SECOND_NANOS;
+
+  /** The longest that a new speaker leaves its predecessor's tables in force. */
+  private static final long INHERIT_NANOS = 10 * SECOND_NANOS;
+
+  private Map<BucketTable, Set<Target>> tables = Map.of();
+  private final ShareChanges changes = new ShareChanges();
+  private final Set<ServiceIp> unswept = new HashSet<>();
+  private long sweepNanos = Instants.NEVER;
+  private int ttlMax;
+  private long renewNanos = Instants.NEVER;
+  private long inheritNanos = Instants.NEVER;
+  private boolean begun;
+  private KernelRequest.@Nullable Divide unwritten;
+
+  /**
+   * Replaces the tables. The first ones wait until they are complete, or else a restart would move
+   * the flows of all nodes that this speaker has not probed yet.
+   *
+   * @param awaitsPeers whether a speaker is restarting or settling
+   * @param urgent whether there are no earlier tables, or a node has stopped taking flows since
+   */
+  void set(Division next, int ringTtlMax, boolean awaitsPeers, boolean urgent, long nowNanos) {
+    if (!begun) {
+      inheritNanos = Instants.earlier(inheritNanos, nowNanos + INHERIT_NANOS);
+      if (!urgent && (awaitsPeers || isIncomplete(next)) && inheritNanos - nowNanos > 0) {
+        return;
+      }
+    }
+    if (!begun || ttlMax != ringTtlMax || !tables.equals(next.tables)) {
+      tables = next.tables;
+      ttlMax = ringTtlMax;
+      renewNanos = nowNanos;
+    }
+    begun = true;
+    inheritNanos = Instants.NEVER;
+  }
+
+  private static boolean isIncomplete(Division division) {
+    return division.causes.values().stream()
+        .flatMap(Set::stream)
+        .anyMatch(it -> it == LeftOut.NOT_OFFERED || it == LeftOut.PATH_UNTESTED);
+  }
+
+  /** Whether the kernel has been sent the last tables. */
+  boolean hasBegun() {
+    return begun;
+  }
+
+  void written(KernelRequest.Divide request) {
+    unwritten = request.equals(unwritten) ? null : unwritten;
+  }
+
+  /** Whether the last tables are in force. */
+  boolean isWritten(long nowNanos) {
+    return begun && unwritten == null && !Instants.hasCome(renewNanos, nowNanos);
+  }
+
+  /** Returns when {@link #set} must be called again. */
+  long inheritNanos() {
+    return inheritNanos;
+  }
+
+  /** The tables then last for {@code lifetimeNanos} or more. */
+  void sendIfDue(long lifetimeNanos, long nowNanos, StepEffects out) {
+    if (Instants.hasCome(renewNanos, nowNanos)) {
+      Set<ServiceIp> changed = changes.follow(tables, nowNanos);
+      if (!changed.isEmpty()) {
+        out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(changed)));
+        unswept.addAll(changed);
+        sweepNanos = nowNanos + SECOND_NANOS;
+      }
+      int seconds = (int) Math.ceilDiv(lifetimeNanos + RENEW_NANOS, SECOND_NANOS);
+      unwritten = new KernelRequest.Divide(changes.withSearches(nowNanos), ttlMax, seconds);
+      out.send(new Effect.AskKernel(unwritten));
+      renewNanos = tables.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
+    }
+    // Connections go on closing until the owner has the new shares too.
+    if (Instants.hasCome(sweepNanos, nowNanos)) {
+      out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(Set.copyOf(unswept))));
+      unswept.clear();
+      sweepNanos = Instants.NEVER;
+    }
+  }
+
+  long deadlineNanos() {
+    return Instants.earlier(renewNanos, sweepNanos);
+  }
+}

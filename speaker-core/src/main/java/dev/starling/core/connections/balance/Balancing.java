@@ -1,0 +1,381 @@
+package dev.starling.core.connections.balance;
+
+import dev.starling.core.Event;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.buckets.BalanceStatus.Alone;
+import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.buckets.BucketTable;
+import dev.starling.core.connections.pathtest.PathPlan;
+import dev.starling.core.connections.pathtest.PathStatus;
+import dev.starling.core.connections.pathtest.PathTests;
+import dev.starling.core.connections.requests.HolderReport;
+import dev.starling.core.connections.requests.Hop;
+import dev.starling.core.connections.requests.KeptIp;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.ring.PeerHolders;
+import dev.starling.core.ownership.Assignment;
+import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.ownership.damping.Shares;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds {@code balance} to the ring: it makes this node a holder of the IPs that it can serve, and
+ * has the kernel pass each new flow to one of the holders.
+ */
+public final class Balancing {
+  /** The tables wait for a later step, so that they delay no announcement. */
+  private static final long AFTERWARDS_NANOS = 2_000_000L;
+
+  /** The first announcements of 1,000 IPs take this long. */
+  public static final long ANNOUNCING_NANOS = 120_000_000L;
+
+  private static final int MANY_IPS = 100;
+
+  private final String node;
+  private final MemberTable members;
+  private final OwnerTable table;
+  private final Admission admission;
+  private final PeerHolders peers;
+  private final PathTests tests;
+  private final Graces graces;
+  private final PeerOffers offers;
+  private final OwnOffers own;
+  private final ProvenPaths paths;
+  private final FailingPeers failing;
+  private final BalanceRequests requests = new BalanceRequests();
+  private final BalanceReports reports = new BalanceReports();
+  private final FirstTables firstTables = new FirstTables();
+  private List<KeptIp> ips = List.of();
+  private Map<ServiceIp, KeptIp> byIp = Map.of();
+  private Set<ServiceIp> arriving = Set.of();
+  private Event.@Nullable PlanChanged plan;
+  private KernelReport.Support support = KernelReport.Support.NONE;
+  private KernelReport.ReturnRoutes routes = new KernelReport.ReturnRoutes(false, false);
+  private @Nullable Map<ServiceIp, List<String>> links;
+  private @Nullable Fitness fitness;
+  private List<PathStatus.Path> tested = List.of();
+  private Map<ServiceIp, BalanceStatus> statuses = Map.of();
+  private @Nullable List<Byte> field;
+  private long divideNanos = Instants.NEVER;
+  private long stepNanos = Instants.NEVER;
+  private boolean inherits;
+  private boolean refused;
+  private boolean surveyed;
+  private boolean started;
+  private boolean settled;
+  private boolean hasOwned;
+  private boolean untested;
+
+  public Balancing(
+      String node,
+      MemberTable members,
+      OwnerTable table,
+      Admission admission,
+      PeerHolders peers,
+      PathTests tests,
+      Graces graces) {
+    this.node = node;
+    this.members = members;
+    this.table = table;
+    this.admission = admission;
+    this.peers = peers;
+    this.tests = tests;
+    this.graces = graces;
+    offers = new PeerOffers(members, peers, graces);
+    own = new OwnOffers(node, peers, admission.probes());
+    paths = new ProvenPaths(tests, offers, members);
+    failing = new FailingPeers(node);
+  }
+
+  /** Returns whether the event calls for a new {@link #choose}. */
+  public boolean handle(Event event, long nowNanos) {
+    switch (event) {
+      case Event.KernelReported(KernelReport.Support next) -> {
+        support = next;
+        surveyed = true;
+        links = null;
+      }
+      case Event.KernelReported(KernelReport.ReturnRoutes next) -> routes = next;
+      case Event.KernelReported(KernelReport.Divided(boolean accepted)) -> refused = !accepted;
+      case Event.KernelReported(KernelReport.Inherited(var found)) -> inherits = !found.isEmpty();
+      case Event.KernelReported(KernelReport.TablesWritten(var request)) -> {
+        requests.written(request);
+        return false;
+      }
+      case Event.KernelReported(KernelReport.Handshakes(var sample)) -> {
+        if (failing.record(sample, nowNanos)) {
+          divideSoon(nowNanos);
+        }
+        return false;
+      }
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public void plan(Event.PlanChanged next, Collection<KeptIp> all) {
+    plan = next;
+    links = null;
+    ips = all.stream().filter(KeptIp::isBalanced).toList();
+    byIp = ips.stream().collect(Collectors.toMap(KeptIp::ip, it -> it));
+  }
+
+  /** Returns a value that is equal while the inputs from other parts are. */
+  public Object inputs() {
+    return ips.isEmpty() ? List.of() : List.of(graces.revision().getAsLong(), admission.state());
+  }
+
+  public Shares shares() {
+    return new Shares(
+        own.offered(),
+        offers::hasAny,
+        () -> ips.stream().anyMatch(it -> node.equals(table.owners().get(it.ip()))));
+  }
+
+  /**
+   * Follows an election, and returns the balanced IPs that this node serves.
+   *
+   * @param announced the IPs that this node owns or has a route for
+   * @param holds tests whether this node is in an IP's ring already
+   * @param held tests whether it was so under its previous speaker
+   */
+  public Set<ServiceIp> choose(
+      SortedMap<String, NodeFacts> facts,
+      Set<ServiceIp> announced,
+      Predicate<KeptIp> holds,
+      Predicate<KeptIp> held,
+      long nowNanos) {
+    NodeFacts self = facts.get(node);
+    boolean first = !started && self != null && self.settled();
+    started |= first;
+    hasOwned |= !announced.isEmpty();
+    settled = self != null && self.settled();
+    if (ips.isEmpty() && fitness == null && !first) {
+      return Set.of();
+    }
+    arriving = Set.copyOf(announced);
+    offers.read(facts);
+
+    var now = new Fitness(node, support.forwards(), admission, table, facts, peers, offers);
+    fitness = now;
+    own.choose(
+        ips.stream()
+            .filter(it -> table.rankings().containsKey(it.ip()) || announced.contains(it.ip()))
+            .toList(),
+        now,
+        holds,
+        // A host that has booted needs its tables before it gets flows.
+        ip -> first && inherits && held.test(ip),
+        nowNanos);
+    divideSoon(nowNanos);
+    return own.served();
+  }
+
+  /**
+   * Whether an election only adds IPs that need no new rule. With many balanced IPs, the rules then
+   * follow it only after the announcements.
+   *
+   * @param drained the IPs that need a rule
+   */
+  public boolean gainsOnlyServed(Assignment before, Assignment next, Set<ServiceIp> drained) {
+    Set<ServiceIp> owned = next.owned().keySet();
+    return own.served().size() >= MANY_IPS
+        && owned.size() > before.owned().size()
+        && owned.containsAll(before.owned().keySet())
+        && owned.stream()
+            .allMatch(
+                ip ->
+                    own.served().contains(ip)
+                        || !drained.contains(ip)
+                        || before.owned().containsKey(ip));
+  }
+
+  private void divideSoon(long nowNanos) {
+    if ((started || preparesTables()) && surveyed && fitness != null) {
+      divideNanos = Instants.earlier(divideNanos, nowNanos + AFTERWARDS_NANOS);
+    }
+  }
+
+  /* A former owner must not wait, because its peers may keep its IPs free for it. */
+  private boolean isJoining() {
+    return !settled && !hasOwned && !inherits;
+  }
+
+  private boolean preparesTables() {
+    return isJoining() && support.forwards() && ips.stream().anyMatch(offers::any);
+  }
+
+  /** See {@link FirstTables}. */
+  public boolean delaysCandidacy() {
+    return firstTables.areAwaited();
+  }
+
+  private void followFirstTables(long nowNanos) {
+    boolean awaited = firstTables.areAwaited();
+    // The first offer, or the kernel's first report, may also end every other wait.
+    boolean unknown = isJoining() && !ips.isEmpty() && !(surveyed && members.knowsAll());
+    boolean unwritten =
+        untested
+            || Instants.hasCome(divideNanos, nowNanos + AFTERWARDS_NANOS)
+            || !requests.isWritten(nowNanos);
+    firstTables.setMissing(unknown || (preparesTables() && !refused && unwritten), nowNanos);
+    if (settled) {
+      firstTables.reset();
+    }
+    // The candidacy follows in the next step.
+    stepNanos = awaited && !firstTables.areAwaited() ? nowNanos : Instants.NEVER;
+  }
+
+  /** Encodes the offer for the report that the same description carries. */
+  public void describe(@Nullable HolderReport report) {
+    Set<Integer> keys = own.offered().stream().map(HolderReport::key).collect(Collectors.toSet());
+    field = report == null || ips.isEmpty() ? null : OfferField.of(routes, keys, report).encode();
+  }
+
+  /**
+   * Brings the kernel's tables up to date.
+   *
+   * @param claiming whether a claim waits for the kernel, and so comes first
+   * @param lifetimeNanos how long the tables must outlast the speaker
+   */
+  public void advance(boolean claiming, long lifetimeNanos, long nowNanos, StepEffects out) {
+    if (fitness != null) {
+      divideIfDue(fitness, claiming, nowNanos, out);
+    }
+    requests.sendIfDue(lifetimeNanos, nowNanos, out);
+    followFirstTables(nowNanos);
+  }
+
+  private void divideIfDue(Fitness known, boolean claiming, long nowNanos, StepEffects out) {
+    if (!tested.equals(tests.status().paths())) {
+      divideSoon(nowNanos);
+    }
+    tested = tests.status().paths();
+    if (Instants.hasCome(divideNanos, nowNanos) && claiming) {
+      divideNanos = nowNanos + AFTERWARDS_NANOS;
+    } else if (Instants.hasCome(divideNanos, nowNanos)) {
+      divide(known, nowNanos, out);
+    }
+  }
+
+  private void divide(Fitness known, long nowNanos, StepEffects out) {
+    paths.refresh(support.cards(), admission.probes().awaitsDataPlane());
+    failing.review(this::passesFlows, nowNanos);
+    int groups = ips.stream().mapToInt(it -> it.balance().groups().size()).sum();
+    Alone alone = !support.forwards() ? Alone.CANNOT_FORWARD : null;
+
+    alone =
+        alone == null && admission.probes().dataPlane().keepsNewFlows() ? Alone.FLOWS_TAKEN : alone;
+    var able = new Division.Own(own.offered(), routes, alone, BucketTable.bucketsFor(groups));
+    var division = new Division(able, known, paths, failing);
+    for (KeptIp ip : ips) {
+      division.add(ip, linksOf(ip), table.owners().get(ip.ip()));
+    }
+    requests.set(
+        division,
+        Hop.ttlMax(members.knownNodes().size() > Hop.SIZE_MAX),
+        awaitsPeers(known.facts()),
+        !inherits || alone != null || offers.withdrawals() + own.withdrawals() > 0,
+        nowNanos);
+    untested = division.causes.values().stream().anyMatch(it -> it.contains(LeftOut.PATH_UNTESTED));
+    if (!started) {
+      divideNanos = Instants.NEVER;
+      return;
+    }
+    statuses = division.statuses;
+    if (refused) {
+      statuses.replaceAll((ip, it) -> it.alone() == null ? refusedHere(ip, it) : it);
+    }
+    if (requests.hasBegun()) {
+      reports.log(statuses, out);
+    }
+    reports.diagnose(division, nowNanos);
+    divideNanos = Instants.earlier(requests.inheritNanos(), reports.deadlineNanos());
+    divideNanos = Instants.earlier(divideNanos, failing.deadlineNanos());
+    fitness = ips.isEmpty() ? null : fitness;
+  }
+
+  /* Once the clients arrive at another node, that node's samples decide. */
+  private boolean passesFlows(String peer, ServiceIp ip) {
+    KeptIp kept = byIp.get(ip);
+    return kept != null && arriving.contains(ip) && offers.has(peer, kept);
+  }
+
+  private BalanceStatus refusedHere(ServiceIp ip, BalanceStatus planned) {
+    if (!node.equals(table.owners().getOrDefault(ip, node))) {
+      return planned;
+    }
+    var self = new TreeMap<>(Map.of(node, 1));
+    return new BalanceStatus(
+        planned.groups().stream().map(it -> new BalanceStatus.Shares(it.group(), self)).toList(),
+        planned.leftOut(),
+        Alone.RULES_REFUSED);
+  }
+
+  private boolean awaitsPeers(SortedMap<String, NodeFacts> facts) {
+    return peers.isAnyUnknown()
+        || members.knownNodes().stream().anyMatch(graces.covers())
+        || facts.values().stream().anyMatch(it -> !it.settled());
+  }
+
+  private List<String> linksOf(KeptIp ip) {
+    Map<ServiceIp, List<String>> known = links;
+    if (known == null) {
+      Map<ServiceIp, List<String>> found = new HashMap<>();
+      new PathPlan(node, Objects.requireNonNull(plan), support.cards())
+          .ways.forEach((way, each) -> each.forEach(it -> found.put(it, way.links())));
+      known = found;
+      links = found;
+    }
+    return known.getOrDefault(ip.ip(), List.of());
+  }
+
+  public Set<ServiceIp> served() {
+    return own.served();
+  }
+
+  /** Whether another node takes new flows. */
+  public boolean isOfferedByPeer(KeptIp ip) {
+    return offers.any(ip);
+  }
+
+  public @Nullable List<Byte> field() {
+    return field;
+  }
+
+  public Map<ServiceIp, BalanceStatus> statuses() {
+    return statuses;
+  }
+
+  public List<Problem> problems() {
+    return reports.problems();
+  }
+
+  /** Returns when {@link #choose} must run again. */
+  public long chooseNanos() {
+    return own.deadlineNanos();
+  }
+
+  public long deadlineNanos() {
+    long first = Instants.earlier(stepNanos, firstTables.deadlineNanos());
+    return Instants.earlier(first, Instants.earlier(divideNanos, requests.deadlineNanos()));
+  }
+}

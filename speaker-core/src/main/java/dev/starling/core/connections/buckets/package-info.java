@@ -1,0 +1,8 @@
+/**
+ * The values and the arithmetic of {@code balance}. A kernel hashes each flow to a <i>bucket</i>,
+ * and passes it to the bucket's node. The package {@code connections} decides which nodes serve.
+ */
+@NullMarked
+package dev.starling.core.connections.buckets;
+
+import org.jspecify.annotations.NullMarked;

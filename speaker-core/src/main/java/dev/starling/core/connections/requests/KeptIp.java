@@ -1,0 +1,52 @@
+package dev.starling.core.connections.requests;
+
+import dev.starling.core.connections.buckets.Balance;
+import dev.starling.election.ServiceIp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * An IP with the setting {@code connections}.
+ *
+ * @param key its name in a {@link HolderReport}
+ * @param managed whether the speaker puts the address on the host, so that it expires without one
+ */
+public record KeptIp(ServiceIp ip, int key, ConnectionRule rule, boolean managed) {
+  /** A speaker recognises its addresses by a lifetime of at most this. */
+  private static final long ADDRESS_NANOS_MAX = 300_000_000_000L;
+
+  /**
+   * Returns the IPs in their order. The speaker manages the addresses of {@code managed} services.
+   */
+  public static List<KeptIp> of(Map<ServiceIp, ConnectionRule> rules, Set<String> managed) {
+    List<KeptIp> ips = new ArrayList<>();
+    new TreeMap<>(rules)
+        .forEach(
+            (ip, rule) ->
+                ips.add(
+                    new KeptIp(ip, HolderReport.key(ip), rule, managed.contains(rule.service()))));
+    return ips;
+  }
+
+  public boolean isBalanced() {
+    return rule.balance() != null && rule.drains();
+  }
+
+  /** The IP must be balanced. */
+  public Balance balance() {
+    return Objects.requireNonNull(rule.balance());
+  }
+
+  public long drainNanos() {
+    return rule.drain().toNanos();
+  }
+
+  /** Returns how long a host serves its connections after its speaker has stopped. */
+  public long afterStopNanos() {
+    return managed ? Math.min(drainNanos(), ADDRESS_NANOS_MAX) : drainNanos();
+  }
+}

@@ -1,0 +1,77 @@
+package dev.starling.core.connections.requests;
+
+import dev.starling.core.connections.buckets.Handshake;
+import dev.starling.core.step.links.LinkAddress;
+import dev.starling.election.ServiceIp;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** What the edges that keep connections tell the core. The collections must not be modified. */
+public sealed interface KernelReport {
+  /**
+   * What this host can do; reported once the settings ask for it, and on each change.
+   *
+   * @param cards the host's own addresses on each link where clients' packets may arrive
+   */
+  public record Support(
+      boolean forwards, boolean resets, SortedMap<String, List<LinkAddress>> cards)
+      implements KernelReport {
+    public static final Support NONE = new Support(false, false, Collections.emptySortedMap());
+  }
+
+  /** The kernel has taken or refused the {@link KernelRequest.Forward} with this number. */
+  public record Applied(long number) implements KernelReport {}
+
+  /** Whether the kernel accepts the bucket tables; reported when that changes. */
+  public record Divided(boolean accepted) implements KernelReport {}
+
+  /** The tables of this request are in force. */
+  public record TablesWritten(KernelRequest.Divide request) implements KernelReport {}
+
+  /** A sample of one second's handshakes, in no order; reported while this node divides flows. */
+  public record Handshakes(List<Handshake> sample) implements KernelReport {}
+
+  /**
+   * For each family, whether replies to clients behind a router leave by a link of a balanced IP;
+   * reported on each change.
+   */
+  public record ReturnRoutes(boolean ipv4, boolean ipv6) implements KernelReport {}
+
+  /** The open connections of each counted IP, also where there is none. */
+  public record Counted(Map<ServiceIp, Integer> connections) implements KernelReport {}
+
+  /** The kernel has the rules that forward the path probes with this token; 0 for no rules. */
+  public record ProbeRules(long token) implements KernelReport {}
+
+  /**
+   * The outcome of the {@link KernelRequest.TestPaths} with this number.
+   *
+   * @param reaches lacks the probes that were not sent
+   * @param connections the sum for the counted IPs; null if it is unknown
+   */
+  public record PathsTested(
+      long number, Map<PathProbe, PathProbe.Reach> reaches, @Nullable Integer connections)
+      implements KernelReport {}
+
+  /** A tool prepares a move, and waits for a new {@code PathStatus.Check}. */
+  public record CheckWanted() implements KernelReport {}
+
+  /** Whether each host has answered its last probe. A silent host is probed every 100 ms. */
+  public record Probed(Map<Neighbour, Boolean> answered) implements KernelReport {}
+
+  /**
+   * The balanced IPs for which the kernel still has an earlier speaker's ring, for at least {@link
+   * #LIFETIME}; reported before the first {@link Support}.
+   */
+  public record Inherited(Set<ServiceIp> ips) implements KernelReport {
+    public static final Duration LIFETIME = Duration.ofSeconds(20);
+  }
+
+  /** What the host's previous speaker stored; reported before the first plan. */
+  public record Recalled(RingMemory memory) implements KernelReport {}
+}

@@ -1,0 +1,196 @@
+package dev.starling.core.connections.ring;
+
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.connections.requests.Hop;
+import dev.starling.core.connections.requests.KeptIp;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.step.KernelWait;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the forwarding rules to the kernel, renews them, and holds a claim until they apply. */
+public final class Forwarding {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+  private static final int LIFETIME_SECONDS = 5;
+
+  /** How long a claim waits for its rule if the old owner's host may be dead. */
+  private static final long URGENT_NANOS = 50_000_000L;
+
+  /** A client that has missed an announcement asks again within this time. */
+  private static final long NEIGHBOUR_NANOS = 60 * SECOND_NANOS;
+
+  private final StepContext step;
+  public final KernelWait gate = new KernelWait();
+  private @Nullable Map<Hop, Set<ServiceIp>> rules;
+  private Set<ServiceIp> forwarded = Set.of();
+  private long renewNanos = Instants.NEVER;
+  private boolean urgent;
+  private boolean claiming;
+  private boolean idleAtStop;
+  private boolean balances;
+  private long drainNanos;
+
+  public Forwarding(StepContext step) {
+    this.step = step;
+  }
+
+  public void handle(Event event, long nowNanos) {
+    switch (event) {
+      case Event.KernelReported(KernelReport.Applied(long number)) -> gate.confirmed(number);
+      case Event.DrainRequested _ -> idleAtStop = rules != null && forwarded.isEmpty();
+      default -> {}
+    }
+    gate.expire(nowNanos);
+  }
+
+  /**
+   * Returns how long a rule lasts without renewal: through a stall and a restart of the speaker.
+   */
+  public long lifetimeNanos() {
+    return LIFETIME_SECONDS * SECOND_NANOS + step.stallGraceNanos() + step.restartGraceNanos();
+  }
+
+  /** Sets the IPs whose connections a host without a speaker may keep. */
+  public void outlast(Collection<KeptIp> ips) {
+    balances = ips.stream().anyMatch(KeptIp::isBalanced);
+    drainNanos = ips.stream().mapToLong(KeptIp::afterStopNanos).max().orElse(0);
+  }
+
+  /**
+   * Returns how long the rules of a balanced IP last without renewal. A host that still gets its
+   * packets would otherwise reset the connections of all other nodes.
+   */
+  public long balancedNanos() {
+    return Math.max(drainNanos, lifetimeNanos() + NEIGHBOUR_NANOS);
+  }
+
+  /**
+   * Replaces the rules. The newly {@code claimed} IPs wait for theirs.
+   *
+   * @param lost whether the host that served an IP may be dead
+   */
+  public void set(
+      Map<Hop, Set<ServiceIp>> next,
+      Set<ServiceIp> claimed,
+      Predicate<ServiceIp> lost,
+      long nowNanos) {
+    if (!next.equals(rules)) {
+      // A claim waits for its present rule, even if the kernel has an earlier one.
+      gate.request(unchangedIn(next));
+      rules = next;
+      forwarded = new HashSet<>();
+      next.values().forEach(forwarded::addAll);
+      renewNanos = nowNanos;
+    }
+    gate.retain(forwarded);
+    gate.claim(claimed.stream().filter(forwarded::contains).collect(Collectors.toSet()));
+    urgent = gate.waiting().stream().anyMatch(lost);
+  }
+
+  private Set<ServiceIp> unchangedIn(Map<Hop, Set<ServiceIp>> next) {
+    Map<Hop, Set<ServiceIp>> last = Objects.requireNonNullElse(rules, Map.of());
+    Set<Hop> hops = new HashSet<>(last.keySet());
+    hops.addAll(next.keySet());
+    Set<ServiceIp> unchanged = new HashSet<>(forwarded);
+    for (Hop hop : hops) {
+      Set<ServiceIp> before = last.getOrDefault(hop, Set.of());
+      Set<ServiceIp> after = next.getOrDefault(hop, Set.of());
+      unchanged.removeIf(ip -> before.contains(ip) != after.contains(ip));
+    }
+    return unchanged;
+  }
+
+  public void sendIfDue(long nowNanos, StepEffects out) {
+    if (Instants.hasCome(renewNanos, nowNanos)) {
+      // After a crash or a slow restart, the older holders must stay within reach.
+      out.frame(request(rules, hasTail() || leadsOn() ? drainNanos : 0));
+      renewNanos = forwarded.isEmpty() ? Instants.NEVER : nowNanos + SECOND_NANOS;
+    }
+    // The step that elects 1,000 IPs would use up the short wait, so a later one starts it.
+    if (urgent && claiming) {
+      gate.startWaiting(URGENT_NANOS, nowNanos);
+    } else {
+      gate.startWaiting(nowNanos);
+    }
+    claiming = !gate.waiting().isEmpty();
+  }
+
+  /** Whether a claim waited for its rule at the end of the last step. */
+  public boolean isClaiming() {
+    return claiming;
+  }
+
+  /**
+   * Returns the requests of a stop. The host serves the {@code held} IPs on without its speaker,
+   * and leads to the hosts that stopped before it.
+   */
+  public List<Effect> beforeStop(List<KeptIp> held) {
+    Map<ServiceIp, Integer> seconds = new HashMap<>();
+    for (KeptIp ip : held) {
+      if (ip.managed()) {
+        seconds.put(ip.ip(), (int) Math.ceilDiv(ip.afterStopNanos(), SECOND_NANOS));
+      }
+    }
+    Effect keep = new Effect.AskKernel(new KernelRequest.KeepAddresses(seconds));
+    if (isDispensable()) {
+      Set<ServiceIp> ips = held.stream().map(KeptIp::ip).collect(Collectors.toSet());
+      return List.of(keep, new Effect.AskKernel(new KernelRequest.RemoveTable(ips)));
+    }
+    List<Effect> effects = new ArrayList<>(List.of(keep));
+    if (rules != null && !rules.isEmpty()) {
+      Map<Hop, Set<ServiceIp>> lasting = new HashMap<>();
+      rules.forEach(
+          (hop, ips) -> lasting.computeIfAbsent(hop.lasting(), _ -> new HashSet<>()).addAll(ips));
+      effects.add(request(lasting, leadsOn() ? drainNanos : 0));
+    }
+    return effects;
+  }
+
+  private boolean leadsOn() {
+    return rules != null && rules.keySet().stream().anyMatch(it -> it.onward() != null);
+  }
+
+  /** Returns a request for these rules, which then last for {@code nanos} or more. */
+  private Effect request(@Nullable Map<Hop, Set<ServiceIp>> hops, long nanos) {
+    long least = balances ? balancedNanos() : lifetimeNanos();
+    int seconds = (int) Math.ceilDiv(Math.max(nanos, least), SECOND_NANOS);
+    return new Effect.AskKernel(
+        new KernelRequest.Forward(
+            gate.request(forwarded), Objects.requireNonNullElse(hops, Map.of()), seconds));
+  }
+
+  public boolean covers(ServiceIp ip) {
+    return forwarded.contains(ip);
+  }
+
+  /**
+   * Whether a stop needs no rules. Those of its own handover lead to the successor, whose clients
+   * send there already.
+   */
+  private boolean isDispensable() {
+    return idleAtStop && !hasTail();
+  }
+
+  private boolean hasTail() {
+    return rules != null && rules.keySet().stream().anyMatch(hop -> hop.tail() != null);
+  }
+
+  public long deadlineNanos() {
+    return Instants.earlier(renewNanos, gate.deadlineNanos());
+  }
+}

@@ -1,0 +1,53 @@
+package dev.starling.core.connections.ring;
+
+import dev.starling.core.Event;
+import dev.starling.core.connections.requests.KeptIp;
+import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.Set;
+
+/**
+ * The rings of balanced IPs that an earlier speaker has left in the kernel. After a restart of all
+ * speakers without their files, only those rules know the other holders. They therefore stay until
+ * the peers are back.
+ */
+public final class InheritedRing {
+  /** It ends before the wait of {@code BalanceRequests}, because the path probes need new rules. */
+  private static final long WAIT_NANOS = 8_000_000_000L;
+
+  private Set<ServiceIp> ips = Set.of();
+  private long untilNanos = Instants.NEVER;
+
+  public void handle(Event event) {
+    if (event instanceof Event.KernelReported(KernelReport.Inherited(var found))) {
+      ips = found;
+    }
+  }
+
+  public boolean has(KeptIp ip) {
+    return ips.contains(ip.ip());
+  }
+
+  /**
+   * Whether the old rules stay for now. Once they have been replaced, that is final.
+   *
+   * @param joining the IPs that need a rule from now on
+   * @param awaitsPeers whether this speaker knows nothing of some other node
+   */
+  public boolean stays(Set<ServiceIp> joining, boolean awaitsPeers, long nowNanos) {
+    untilNanos = Instants.earlier(untilNanos, nowNanos + WAIT_NANOS);
+    if (ips.isEmpty()
+        || !awaitsPeers
+        || !ips.containsAll(joining)
+        || Instants.hasCome(untilNanos, nowNanos)) {
+      ips = Set.of();
+      untilNanos = Instants.NEVER;
+    }
+    return !ips.isEmpty();
+  }
+
+  public long deadlineNanos() {
+    return untilNanos;
+  }
+}

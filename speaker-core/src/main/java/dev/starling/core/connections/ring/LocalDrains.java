@@ -1,0 +1,216 @@
+package dev.starling.core.connections.ring;
+
+import dev.starling.core.Note;
+import dev.starling.core.connections.requests.KeptIp;
+import dev.starling.core.connections.ring.ConnectionStatus.Drain;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which IPs this node drains after it has lost them, and when each drain ends. */
+public final class LocalDrains {
+  /** Clients may open connections here until the successor's last gratuitous ARP, at 3.3 s. */
+  private static final long SHORTEST_NANOS = 3_500_000_000L;
+
+  /** The peers take this node out of their rings within this time. */
+  private static final long LINGER_NANOS = 1_500_000_000L;
+
+  /** A node with a stale plan yields within this time. */
+  private static final long PLAN_NANOS = 20_000_000_000L;
+
+  /** Why a drain has ended, with the word for the log. */
+  public enum End {
+    CLOSED("closed"),
+    EXPIRED("expired"),
+    RETURNED("returned"),
+    UNHEALTHY("unhealthy"),
+    UNREACHABLE("unreachable"),
+    DISABLED("disabled");
+
+    final String word;
+
+    End(String word) {
+      this.word = word;
+    }
+  }
+
+  private record Ended(long untilNanos, boolean wakes) {}
+
+  private final SortedMap<ServiceIp, Drain> draining = new TreeMap<>();
+  private final Map<ServiceIp, Ended> lingering = new HashMap<>();
+  private final Map<ServiceIp, Long> cutOffNanos = new HashMap<>();
+  private final Set<ServiceIp> unlogged = new HashSet<>();
+  private final Set<ServiceIp> empty = new HashSet<>();
+
+  private final Set<ServiceIp> prolonged = new HashSet<>();
+  private Map<ServiceIp, Long> recalledNanos = Map.of();
+  private long broken;
+
+  /** Sets when the previous speaker began the drains that this one may inherit. */
+  public void recall(Map<ServiceIp, Long> sinceNanos) {
+    recalledNanos = sinceNanos;
+  }
+
+  /** Returns how many connections were still open when their drains ended. */
+  public long broken() {
+    return broken;
+  }
+
+  public SortedMap<ServiceIp, Drain> all() {
+    return draining;
+  }
+
+  /** Whether the IP drains, and its last count has found no connection. */
+  public boolean isIdle(ServiceIp ip) {
+    Drain drain = draining.get(ip);
+    return drain != null && Objects.equals(drain.connections(), 0);
+  }
+
+  /** Whether peers may send this node packets for the IP, although it does not serve it. */
+  public boolean passesOn(ServiceIp ip) {
+    return draining.containsKey(ip) || lingering.containsKey(ip);
+  }
+
+  /** Begins drains. The {@code inherited} ones are no news, and most end when the IP returns. */
+  public void begin(List<KeptIp> ips, boolean inherited, long nowNanos, StepEffects out) {
+    for (KeptIp ip : ips) {
+      lingering.remove(ip.ip());
+      long since = inherited ? recalledNanos.getOrDefault(ip.ip(), nowNanos) : nowNanos;
+      draining.put(ip.ip(), new Drain(ip.rule().service(), null, since, since + ip.drainNanos()));
+    }
+    if (inherited) {
+      ips.forEach(ip -> unlogged.add(ip.ip()));
+    } else if (!ips.isEmpty()) {
+      out.note(new Note.ConnectionDrainBegan(ips.getFirst().ip().text(), ips.size()));
+    }
+  }
+
+  /** Keeps passing packets on for a moment, without a drain. */
+  public void linger(ServiceIp ip, long nowNanos) {
+    lingering.put(ip, new Ended(nowNanos + LINGER_NANOS, false));
+  }
+
+  /**
+   * Goes on passing packets on for the IPs that may still get some, and for a moment after that.
+   */
+  public void lingerWhile(Predicate<ServiceIp> needed, long nowNanos) {
+    Set<ServiceIp> before = Set.copyOf(prolonged);
+    prolonged.clear();
+    lingering.replaceAll(
+        (ip, ended) -> {
+          if (!ended.wakes && needed.test(ip)) {
+            prolonged.add(ip);
+          }
+          boolean goesOn = prolonged.contains(ip) || before.contains(ip);
+          return goesOn ? new Ended(nowNanos + LINGER_NANOS, ended.wakes) : ended;
+        });
+  }
+
+  /**
+   * Takes the numbers of open connections.
+   *
+   * @param ready false while a starting speaker may yet resume the IPs, whose addresses and routes
+   *     the end of a drain would remove
+   */
+  public void counted(Map<ServiceIp, Integer> connections, boolean ready, long nowNanos) {
+    connections.forEach(
+        (ip, count) -> {
+          Drain drain = draining.get(ip);
+          if (drain != null) {
+            draining.put(
+                ip, new Drain(drain.service(), count, drain.sinceNanos(), drain.untilNanos()));
+            if (ready && count == 0 && nowNanos - drain.sinceNanos() >= SHORTEST_NANOS) {
+              empty.add(ip);
+            }
+          }
+        });
+  }
+
+  /** Whether a drain has been {@code unreachable} for longer than a move of the IP explains. */
+  public boolean isCutOff(ServiceIp ip, boolean unreachable, boolean lateClaim, long nowNanos) {
+    if (!unreachable) {
+      cutOffNanos.remove(ip);
+      return false;
+    }
+    long untilNanos = nowNanos + (lateClaim ? PLAN_NANOS : SHORTEST_NANOS);
+    return Instants.hasCome(cutOffNanos.merge(ip, untilNanos, Instants::earlier), nowNanos);
+  }
+
+  /** Ends the drains that are over, or for which {@code obstacle} has a cause. */
+  public void review(
+      Map<ServiceIp, KeptIp> ips,
+      Function<KeptIp, @Nullable End> obstacle,
+      long nowNanos,
+      StepEffects out) {
+    Map<End, List<ServiceIp>> ended = new TreeMap<>();
+    for (var each : draining.entrySet()) {
+      KeptIp ip = ips.get(each.getKey());
+      End end = End.DISABLED;
+      if (ip != null && ip.rule().drains()) {
+        Drain was = each.getValue();
+        each.setValue(
+            new Drain(
+                was.service(),
+                was.connections(),
+                was.sinceNanos(),
+                was.sinceNanos() + ip.drainNanos()));
+        end = obstacle.apply(ip);
+      }
+      if (end == null && empty.contains(each.getKey())) {
+        end = End.CLOSED;
+      } else if (end == null && Instants.hasCome(each.getValue().untilNanos(), nowNanos)) {
+        end = End.EXPIRED;
+      }
+      if (end != null) {
+        ended.computeIfAbsent(end, _ -> new ArrayList<>()).add(each.getKey());
+        lingering.put(
+            each.getKey(),
+            new Ended(
+                nowNanos + LINGER_NANOS, end == End.EXPIRED && ip != null && ip.rule().reset()));
+      }
+    }
+    empty.clear();
+    ended.forEach(
+        (end, over) -> {
+          int left =
+              over.stream()
+                  .map(ip -> draining.remove(ip))
+                  .mapToInt(it -> Objects.requireNonNullElse(it.connections(), 0))
+                  .sum();
+          broken += end == End.RETURNED ? 0 : left;
+          if (end != End.RETURNED || !unlogged.containsAll(over)) {
+            out.note(
+                new Note.ConnectionDrainEnded(over.getFirst().text(), over.size(), left, end.word));
+          }
+        });
+    unlogged.retainAll(draining.keySet());
+    cutOffNanos.keySet().retainAll(draining.keySet());
+  }
+
+  /** Ends the lingering that is over. */
+  public void expire(long nowNanos) {
+    lingering.values().removeIf(it -> Instants.hasCome(it.untilNanos, nowNanos));
+  }
+
+  public long deadlineNanos() {
+    return Stream.concat(
+            draining.values().stream().map(Drain::untilNanos),
+            lingering.values().stream().map(Ended::untilNanos))
+        .reduce(
+            cutOffNanos.values().stream().reduce(Instants.NEVER, Instants::earlier),
+            Instants::earlier);
+  }
+}

@@ -1,0 +1,50 @@
+package dev.starling.core.connections.ring;
+
+import dev.starling.core.Effect;
+import dev.starling.core.connections.requests.HolderReport;
+import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.connections.requests.RingMemory;
+import dev.starling.election.ServiceIp;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Has the edge store each change of the {@link RingMemory}, because a crash gives no warning. */
+public final class MemoryRequests {
+  private final String node;
+  private final PeerHolders peers;
+  private final LocalDrains drains;
+  private @Nullable RingMemory stored;
+
+  public MemoryRequests(String node, PeerHolders peers, LocalDrains drains) {
+    this.node = node;
+    this.peers = peers;
+    this.drains = drains;
+  }
+
+  /**
+   * Returns the request that is due, if any.
+   *
+   * @param own null if no IP keeps connections
+   * @param leftNanos null while the speaker goes on
+   */
+  public List<Effect> due(@Nullable HolderReport own, @Nullable Long leftNanos) {
+    if (own != null && !own.ready()) {
+      return List.of();
+    }
+    RingMemory next = RingMemory.NONE;
+    if (own != null && own.forwards()) {
+      Map<ServiceIp, Long> since = new HashMap<>();
+      drains.all().forEach((ip, drain) -> since.put(ip, drain.sinceNanos()));
+      var self = new RingMemory.Holder(node, own.encodeAlone(), leftNanos);
+      next = new RingMemory(Stream.concat(Stream.of(self), peers.toRemember()).toList(), since);
+    }
+    if (next.equals(stored)) {
+      return List.of();
+    }
+    stored = next;
+    return List.of(new Effect.AskKernel(new KernelRequest.Remember(next)));
+  }
+}

@@ -1,0 +1,116 @@
+package dev.starling.core.connections.ring;
+
+import dev.starling.core.connections.requests.HolderReport;
+import dev.starling.core.step.time.Delays;
+import dev.starling.core.step.time.Instants;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's place among the holders of each IP, in the order in which they joined. Each holder's
+ * rule leads to the next older one. A new holder goes to the front of that <i>chain</i>, so the
+ * rules of hosts without a speaker skip nobody, although they cannot change.
+ */
+public final class Ranks {
+  static final int RANK_MAX = 255;
+
+  /**
+   * A holder of one IP.
+   *
+   * @param away whether its speaker is leaving or gone
+   */
+  record Place(String node, int rank, boolean away) {
+    static final Comparator<Place> OLDEST_FIRST =
+        Comparator.comparingInt(Place::rank).thenComparing(Place::node);
+
+    boolean isOlderThan(Place other) {
+      return OLDEST_FIRST.compare(this, other) < 0;
+    }
+  }
+
+  private final String node;
+  private Map<Integer, Integer> before = Map.of();
+  private Set<Integer> declaredBefore = Set.of();
+  private Map<Integer, Integer> ranks = new HashMap<>();
+  private Set<Integer> declared = new HashSet<>();
+  private long tailUntilNanos = Instants.NEVER;
+
+  public Ranks(String node) {
+    this.node = node;
+  }
+
+  /** Takes over the places of this node's previous speaker. */
+  public void inherit(HolderReport previous, long nowNanos) {
+    tailUntilNanos = nowNanos + Delays.TAIL_NANOS;
+    if (previous.ranks() != null) {
+      declared.addAll(previous.draining());
+      declared.addAll(previous.serving());
+      declared.forEach(key -> ranks.put(key, previous.rank(key)));
+    }
+  }
+
+  /** Follows the time, and returns when it matters next. */
+  public long expire(long nowNanos) {
+    tailUntilNanos = Instants.hasCome(tailUntilNanos, nowNanos) ? Instants.NEVER : tailUntilNanos;
+    return tailUntilNanos;
+  }
+
+  /** Begins a round, which forgets each IP that it does not {@link #place}. */
+  void begin() {
+    before = ranks;
+    declaredBefore = declared;
+    ranks = new HashMap<>();
+    declared = new HashSet<>();
+  }
+
+  /**
+   * Returns this node's place, or null if it has none.
+   *
+   * @param own whether this node serves or drains the IP
+   * @param others the other holders, youngest first
+   */
+  @Nullable Place place(int key, boolean own, List<Place> others) {
+    Integer last = own && !declaredBefore.contains(key) ? null : before.get(key);
+    if (last == null && !own) {
+      return null;
+    }
+    var was = new Place(node, last == null ? Integer.MAX_VALUE : last, false);
+    Place elder = null;
+    // A tail that lost its place and then went to the front would lead back to the younger holders.
+    boolean needed = tailUntilNanos != Instants.NEVER && others.stream().anyMatch(Place::away);
+    for (Place other : others) {
+      if (other.isOlderThan(was)) {
+        elder = other;
+        break;
+      }
+      needed |= other.away;
+    }
+    // Closing the gaps keeps the order, and keeps the ranks small.
+    int rank = elder == null ? 0 : Math.clamp(elder.rank + 1, 0, Math.min(was.rank, RANK_MAX));
+    ranks.put(key, rank);
+    if (own || (needed && elder != null)) {
+      declared.add(key);
+    }
+    return new Place(node, rank, false);
+  }
+
+  /**
+   * Returns the keys that the peers must count this node a holder of. That includes those for which
+   * it only links a host without a speaker to an older holder.
+   */
+  public Set<Integer> declared() {
+    return declared;
+  }
+
+  /** Returns the ranks for a {@link HolderReport}. */
+  public Map<Integer, Integer> aboveZero() {
+    Map<Integer, Integer> found = new HashMap<>(ranks);
+    found.entrySet().removeIf(it -> it.getValue() == 0 || !declared.contains(it.getKey()));
+    return found;
+  }
+}

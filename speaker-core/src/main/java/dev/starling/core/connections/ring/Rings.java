@@ -1,0 +1,207 @@
+package dev.starling.core.connections.ring;
+
+import dev.starling.core.connections.requests.HolderReport;
+import dev.starling.core.connections.requests.Hop;
+import dev.starling.core.connections.requests.KeptIp;
+import dev.starling.core.connections.ring.Ranks.Place;
+import dev.starling.core.step.links.LinkAddress;
+import dev.starling.election.ServiceIp;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes this node's forwarding rules. A ring is sorted by name, so the members need not agree on
+ * a history, and a new member leaves the path among the others whole.
+ */
+public final class Rings {
+  /** How well this node knows the other holders. A client repeats a packet that is dropped. */
+  public enum Knowledge {
+    COMPLETE,
+    /** A holder may be missing, so a packet whose search ends here is dropped. */
+    PARTIAL,
+    /** The known holders may have removed their rules, so each unknown packet is dropped. */
+    OUTDATED
+  }
+
+  /**
+   * The nodes that may have a connection to an IP.
+   *
+   * @param wide whether the ring may outgrow {@link Hop#SIZE_MAX} at any moment
+   * @param members the other holders in the ring
+   * @param tails the holders whose speakers are leaving or gone, youngest first
+   * @param chain the candidates for {@link Hop#onward}, best first
+   */
+  private record Holders(
+      boolean ipv6,
+      boolean own,
+      boolean wide,
+      List<String> members,
+      List<String> tails,
+      List<String> chain) {}
+
+  public final Map<Hop, Set<ServiceIp>> rules = new HashMap<>();
+
+  /** The holders that no link of this node reaches. */
+  public final SortedSet<String> unreachable = new TreeSet<>();
+
+  public boolean tooLarge;
+
+  private final String node;
+  private final SortedMap<String, List<LinkAddress>> cards;
+  private final PeerHolders peers;
+  private final HostSilence silence;
+  private final Ranks ranks;
+  private final int nodes;
+  private final Knowledge knowledge;
+  private final Map<Holders, List<Set<ServiceIp>>> known = new HashMap<>();
+
+  /** Begins the rules of a node in a cluster of so many {@code nodes}. */
+  public Rings(
+      String node,
+      SortedMap<String, List<LinkAddress>> cards,
+      PeerHolders peers,
+      HostSilence silence,
+      Ranks ranks,
+      int nodes,
+      Knowledge knowledge) {
+    this.knowledge = knowledge;
+    this.ranks = ranks;
+    this.nodes = nodes;
+    ranks.begin();
+    this.node = node;
+    this.cards = cards;
+    this.peers = peers;
+    this.silence = silence;
+  }
+
+  /**
+   * Adds the rules for an IP.
+   *
+   * @param own whether this node is a holder, and does not merely pass packets on
+   */
+  public void add(KeptIp ip, boolean own) {
+    int key = ip.key();
+    List<String> members = new ArrayList<>();
+    List<Place> places = new ArrayList<>();
+    boolean ranked = true;
+    for (var peer : peers.live().entrySet()) {
+      HolderReport theirs = peer.getValue();
+      if (theirs.holds(key)) {
+        members.add(peer.getKey());
+        // Some member may take a leaving node out of the ring before this one does.
+        boolean away = theirs.leaving() || peers.hasJustReturned(peer.getKey());
+        places.add(new Place(peer.getKey(), theirs.rank(key), away));
+        ranked &= theirs.ranks() != null;
+      }
+    }
+    for (AbsentHolder each : peers.absent()) {
+      if (each.held.containsKey(key) && !peers.isReady(each.node)) {
+        places.add(new Place(each.node, each.rank(key), true));
+        ranked &= each.report.ranks() != null;
+        if (each.isInRing(key)) {
+          members.add(each.node);
+        }
+      }
+    }
+    members.removeIf(peers::isRejoining);
+    // Without ranks a rule leads to the host that left last, and the list has that order.
+    List<Place> byRank = places.stream().sorted(Place.OLDEST_FIRST.reversed()).toList();
+    Place self = ranks.place(key, own, byRank);
+    List<String> tails = names((ranked ? byRank : places).stream().filter(Place::away));
+    List<String> chain = names(byRank.stream().filter(it -> self != null && it.isOlderThan(self)));
+    if (!ranked) {
+      chain.clear();
+      chain.addAll(tails);
+    } else if (places.size() >= Hop.TTL_BASE) {
+      // The TTL does not last for the whole chain, and the ring has visited the other holders.
+      chain.sort(Comparator.comparing(name -> !tails.contains(name)));
+    }
+    // A host that may not have served has no rule, so it comes last.
+    for (AbsentHolder each : peers.absent()) {
+      if (each.isAssumed() && !tails.contains(each.node)) {
+        tails.add(each.node);
+        chain.add(each.node);
+      }
+    }
+    // The oldest holder leads back to the front, where a host may have lost its rule.
+    chain.addAll(tails);
+    boolean wide = ip.isBalanced() && nodes > Hop.SIZE_MAX;
+    var holders =
+        new Holders(ip.ip().isIpv6(), ranks.declared().contains(key), wide, members, tails, chain);
+    for (Set<ServiceIp> ips : known.computeIfAbsent(holders, this::rulesOf)) {
+      ips.add(ip.ip());
+    }
+  }
+
+  private static List<String> names(Stream<Place> places) {
+    return places.map(Place::node).collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private List<Set<ServiceIp>> rulesOf(Holders holders) {
+    for (String peer : holders.members) {
+      if (cards.keySet().stream().allMatch(link -> addressOf(peer, link, holders.ipv6) == null)) {
+        unreachable.add(peer);
+      }
+    }
+    List<Set<ServiceIp>> sets = new ArrayList<>();
+    for (String link : cards.keySet()) {
+      Hop hop = hop(link, holders);
+      if (hop.next() != null || hop.tail() != null || hop.drops()) {
+        sets.add(rules.computeIfAbsent(hop, _ -> new HashSet<>()));
+      }
+    }
+    return sets;
+  }
+
+  private Hop hop(String link, Holders holders) {
+    if (knowledge == Knowledge.OUTDATED) {
+      return new Hop(link, 0, null, null, null, false, true);
+    }
+    boolean drops = knowledge == Knowledge.PARTIAL;
+    Predicate<String> usable =
+        peer -> addressOf(peer, link, holders.ipv6) != null && !silence.isSilent(peer, link);
+    ServiceIp tail = firstOf(holders.tails.stream().filter(usable), link, holders);
+    ServiceIp onward = firstOf(holders.chain.stream().filter(usable), link, holders);
+    TreeSet<String> ring =
+        holders.members.stream().filter(usable).collect(Collectors.toCollection(TreeSet::new));
+    if (ring.isEmpty()) {
+      return new Hop(link, 0, null, tail, onward, false, drops);
+    }
+    int size = ring.size() + (holders.own ? 1 : 0);
+    boolean wide = holders.wide || size > Hop.SIZE_MAX;
+    tooLarge |= size > Hop.WIDE_SIZE_MAX;
+    String next = Objects.requireNonNullElse(ring.higher(node), ring.first());
+    return new Hop(
+        link, hops(size, wide), addressOf(next, link, holders.ipv6), tail, onward, wide, drops);
+  }
+
+  /**
+   * Returns enough hops for a ring of all nodes, because others may join before this node hears of
+   * them. Whole rounds bring a packet that nobody knows back to its first node.
+   */
+  private int hops(int size, boolean wide) {
+    int max = Hop.ttlMax(wide) - Hop.TTL_BASE;
+    return Math.min(Math.ceilDiv(Math.max(nodes, size), size) * size, max);
+  }
+
+  private @Nullable ServiceIp firstOf(Stream<String> names, String link, Holders holders) {
+    return names.findFirst().map(peer -> addressOf(peer, link, holders.ipv6)).orElse(null);
+  }
+
+  private @Nullable ServiceIp addressOf(String peer, String link, boolean ipv6) {
+    return peers.reportOf(peer).addressOn(cards.getOrDefault(link, List.of()), ipv6);
+  }
+}

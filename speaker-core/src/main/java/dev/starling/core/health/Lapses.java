@@ -1,0 +1,63 @@
+package dev.starling.core.health;
+
+import dev.starling.core.ownership.placement.Takeover;
+import dev.starling.core.step.time.Delays;
+
+/** Decides when an owner has been out of touch for so long that a peer may take its place. */
+final class Lapses {
+
+  private long leasedNanos;
+  private long backedNanos;
+  private long unsettledWithLease;
+
+  private Mandate mandate = Mandate.NONE;
+  private long stallNanos;
+  private long unleasedForNanos;
+  private long unbackedForNanos;
+
+  /** Counts this moment as one with a lease and backing. */
+  void reset(long nowNanos) {
+    leasedNanos = nowNanos;
+    backedNanos = nowNanos;
+  }
+
+  /** Measures the gaps up to now. That also catches a pause of the whole process. */
+  void update(ElectionState election, boolean leased, long stallGraceNanos, long nowNanos) {
+    mandate = election.mandate();
+    boolean evicted = election.unsettled() != unsettledWithLease;
+    // The lease is read up to a tick before a pause, and up to a tick after its return.
+    stallNanos = evicted ? 0 : stallGraceNanos + 2 * CommandScheduler.TICK_NANOS;
+    unleasedForNanos = nowNanos - leasedNanos;
+    unbackedForNanos = nowNanos - backedNanos;
+    if (leased) {
+      leasedNanos = nowNanos;
+      unsettledWithLease = election.unsettled();
+      backedNanos = mandate.isBacked() ? nowNanos : backedNanos;
+    }
+  }
+
+  /**
+   * Returns how long a service may lack an owner before the last one runs {@code onRelease}. A
+   * member of a quorum may take its time to settle again, because its peers see it and wait.
+   */
+  long patienceNanos(Takeover takeover, boolean linkless) {
+    boolean seen = !linkless && mandate.awaited() && mandate.backing() == Mandate.Backing.QUORUM;
+    return toleranceNanos(takeover) + (seen ? Delays.RECONNECT_NANOS + Delays.REJOIN_NANOS : 0);
+  }
+
+  /** One late heartbeat must release nothing, even if the peers do not wait. */
+  private long toleranceNanos(Takeover takeover) {
+    return Math.max(Delays.RECLAIM_NANOS, mandate.awaited() ? takeover.toleranceNanos() : 0);
+  }
+
+  boolean lostLease(Takeover takeover) {
+    return unleasedForNanos > Math.max(toleranceNanos(takeover), stallNanos);
+  }
+
+  /** The time without a lease counts too, because the peers' delay has run since the cut. */
+  boolean lostBacking(Takeover takeover) {
+    return takeover.promotes()
+        && !mandate.isBacked()
+        && unbackedForNanos > toleranceNanos(takeover);
+  }
+}

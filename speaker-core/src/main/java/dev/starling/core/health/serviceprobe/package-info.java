@@ -1,0 +1,5 @@
+/** Decides from service probes whether this node can serve (docs/explanation/service-probes.md). */
+@NullMarked
+package dev.starling.core.health.serviceprobe;
+
+import org.jspecify.annotations.NullMarked;

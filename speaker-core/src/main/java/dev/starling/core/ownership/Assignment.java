@@ -1,0 +1,51 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.ServicePlan;
+import dev.starling.election.ServiceIp;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of one election. Its maps are not copied, and must not be modified.
+ *
+ * @param election the number of the election; the same number means the same result
+ * @param owned the IPs that this node owns, with their services
+ * @param owners the owner of each IP that has one
+ * @param proxies the IPs whose owners are restarting, with the node that answers for each
+ * @param services finds the service of an IP, or null
+ * @param refused tests whether a node that the plan lists for an IP cannot own it, because that
+ *     node's settings file lacks the IP or its plan is out of date
+ * @param planChanged whether a new plan caused the election
+ */
+public record Assignment(
+    long election,
+    SortedMap<ServiceIp, ServicePlan> owned,
+    SortedMap<ServiceIp, String> owners,
+    Map<ServiceIp, Proxy> proxies,
+    Function<ServiceIp, @Nullable ServicePlan> services,
+    Predicate<ServiceIp> refused,
+    boolean planChanged) {
+
+  /** The state before the first election. */
+  public static final Assignment NONE =
+      new Assignment(
+          0,
+          Collections.emptySortedMap(),
+          Collections.emptySortedMap(),
+          Map.of(),
+          _ -> null,
+          _ -> false,
+          false);
+
+  /**
+   * The node that answers for an IP of a restarting owner.
+   *
+   * @param mayAnswer false while the quorum rules or a lease of the owner forbid this node's
+   *     answers
+   */
+  public record Proxy(String owner, String node, boolean mayAnswer) {}
+}

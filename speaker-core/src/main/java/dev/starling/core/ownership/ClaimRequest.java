@@ -1,0 +1,28 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.ServicePlan;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+
+/**
+ * An IP that this node has won, and for which it may probe the segment.
+ *
+ * @param claimable whether only the probe delays the claim
+ * @param together the IPs that must have the same owner; empty if there are none
+ */
+public record ClaimRequest(
+    ServiceIp ip,
+    ServicePlan service,
+    Previous previous,
+    boolean claimable,
+    List<ServiceIp> together) {
+  /** Which node served an IP before the election. */
+  public enum Previous {
+    /** No member is known to still serve the IP. */
+    UNKNOWN,
+    /** This speaker, without a break. */
+    OWN,
+    /** A draining member, which serves it until this speaker has taken over. */
+    HANDED_OVER
+  }
+}

@@ -1,0 +1,298 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.Event;
+import dev.starling.core.Silence;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.cluster.QuorumStatus;
+import dev.starling.core.cluster.UniqueGuard;
+import dev.starling.core.ownership.ledger.OwnerLedger;
+import dev.starling.core.ownership.ledger.Reservations;
+import dev.starling.core.ownership.placement.Placement;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.ViewChange;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists every condition that can delay a claim. Keeps the timers of the {@link BootstrapBarrier}
+ * and the {@link FencingDelay}.
+ */
+public final class ClaimRules implements ElectionPart {
+  private final StepContext step;
+  private final MemberTable members;
+  private final UniqueGuard guard;
+  private final Placement placement;
+  private final Reservations reservations;
+  private final SegmentProbe segment;
+  private final Supplier<ClaimRule> takeover;
+  private final BootstrapBarrier bootstrap;
+  private final FencingDelay fencing;
+  private SortedSet<String> namedLinks = new TreeSet<>();
+
+  public ClaimRules(
+      StepContext step,
+      MemberTable members,
+      UniqueGuard guard,
+      Placement placement,
+      Reservations reservations,
+      SegmentProbe segment,
+      Supplier<ClaimRule> takeover) {
+    this.takeover = takeover;
+    this.step = step;
+    this.members = members;
+    this.guard = guard;
+    this.placement = placement;
+    this.reservations = reservations;
+    this.segment = segment;
+    bootstrap = new BootstrapBarrier(step.node());
+    fencing = new FencingDelay(step.leaseNanos());
+  }
+
+  /**
+   * Returns the rules of this step. For an IP without an owner, the status shows the quorum rule's
+   * objection, or else that of the first rule that has one.
+   */
+  List<ClaimRule> current(ElectionInputs inputs, long nowNanos) {
+    var quorum = Quorum.of(inputs.quorum(), inputs.keepsOwnIps(), inputs.weak().claimable());
+    return List.of(
+        new Guard(guard.verdict()),
+        new Fencing(fencing.isOpen(nowNanos), fencing.followsMerge(), fencing.leftOut(nowNanos)),
+        new Bootstrap(bootstrap, expectedFacts(inputs)),
+        segment.addressRule(),
+        new PlacementDelay(placement.delayed()),
+        new Spread(inputs.spreading()),
+        new ProxyRules(inputs.awaitingRules()),
+        new Descriptions(inputs.described(), quorum),
+        new LastOwners(reservations.all(), inputs.weak().pastHeadStart()),
+        quorum,
+        takeover.get(),
+        segment.probeRule());
+  }
+
+  /** A unique IP moves only while no speaker outside the view can have a quorum lease. */
+  record Guard(UniqueGuard.Verdict verdict) implements ClaimRule {
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      if (!proposal.service().unique()) {
+        return null;
+      }
+      return switch (verdict) {
+        case FREE -> null;
+        case FROZEN -> proposal.stays() ? null : Silence.SUCCESSION;
+        case UNCONFIRMED -> Silence.SUCCESSION;
+        case UNSUPPORTED -> Silence.UNIQUE_NEEDS_OBSERVERS;
+      };
+    }
+
+    @Override
+    public boolean bindsProxies() {
+      return true;
+    }
+  }
+
+  /**
+   * Delays a claim until the lease of an owner outside the view has ended. An owner in the view
+   * needs no delay, because it releases its IPs itself.
+   *
+   * @param open whether any departed member may still answer for a unique IP
+   * @param merged whether that member may have claimed the IP without this speaker's knowledge
+   * @param leftOut the nodes that a merge has left out, which may still answer for any IP
+   */
+  record Fencing(boolean open, boolean merged, SortedSet<String> leftOut) implements ClaimRule {
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      if (!open && leftOut.isEmpty()) {
+        return null;
+      }
+      String last = proposal.round.table().ledger.lastElected(proposal.ip());
+      boolean known = !merged || !proposal.service().unique() || proposal.stays();
+      if (known && last != null && proposal.round.facts().containsKey(last)) {
+        return null;
+      }
+      boolean fenced = proposal.service().unique() ? open : last != null && leftOut.contains(last);
+      return fenced ? Silence.SUCCESSION : null;
+    }
+
+    @Override
+    public boolean bindsProxies() {
+      return true;
+    }
+  }
+
+  /** While a group forms, an IP waits for the member that will win it when all have settled. */
+  record Bootstrap(BootstrapBarrier barrier, SortedMap<String, NodeFacts> expectedFacts)
+      implements ClaimRule {
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      return proposal.isLocalGain() && barrier.isForAnotherNode(proposal.ranking, expectedFacts)
+          ? Silence.SETTLING
+          : null;
+    }
+  }
+
+  /** Just after this node has lost its peers, it claims no IP that it cannot serve properly. */
+  record PlacementDelay(SortedSet<ServiceIp> ips) implements ClaimRule {
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      return proposal.isLocalGain() && ips.contains(proposal.ip())
+          ? Silence.AWAITING_HEALTHY_NODE
+          : null;
+    }
+  }
+
+  /**
+   * Under {@code spread: even}, this node does not claim a new IP that it wins by hash if the
+   * balancer will give that IP to another node.
+   */
+  record Spread(SortedSet<ServiceIp> ips) implements ClaimRule {
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      return proposal.isLocalGain() && ips.contains(proposal.ip()) ? Silence.SPREADING : null;
+    }
+  }
+
+  /** This node claims a new IP only when its service proxy has the rule, or after a deadline. */
+  record ProxyRules(Set<ServiceIp> awaited) implements ClaimRule {
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      return proposal.isLocalGain() && awaited.contains(proposal.ip())
+          ? Silence.AWAITING_PROXY
+          : null;
+    }
+  }
+
+  /**
+   * Delays this node's new claims until all members have sent their descriptions, because a member
+   * releases its IPs before it sends one. Meanwhile the quorum rule's objection to an IP that this
+   * node already owns also stops the probes for that IP.
+   */
+  record Descriptions(boolean complete, Quorum quorum) implements ClaimRule {
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      if (complete || !proposal.isLocal()) {
+        return null;
+      }
+      return proposal.stays() ? quorum.objection(proposal) : Silence.AWAITING_PEERS;
+    }
+  }
+
+  /**
+   * The policy of the IP must allow an owner on this side; see {@link QuorumStatus}.
+   *
+   * @param available why no IP with the policy {@code available} may be claimed, or null
+   * @param unique the same for unique IPs
+   * @param despiteIsolation the IPs for which a neighbour's reply is enough
+   */
+  record Quorum(
+      @Nullable Silence available,
+      @Nullable Silence unique,
+      boolean keepsAvailable,
+      boolean keepsUnique,
+      Set<ServiceIp> despiteIsolation)
+      implements ClaimRule {
+    static Quorum of(QuorumStatus status, boolean keepsOwnIps, Set<ServiceIp> despiteIsolation) {
+      return new Quorum(
+          status.silence(false),
+          status.silence(true),
+          status.keeps(false) || (keepsOwnIps && !status.yields()),
+          status.keeps(true),
+          despiteIsolation);
+    }
+
+    @Override
+    public @Nullable Silence objection(Proposal proposal) {
+      if (proposal.service().unique()) {
+        return keepsUnique && proposal.stays() ? null : unique;
+      }
+      if (available == Silence.ISOLATED && despiteIsolation.contains(proposal.ip())) {
+        return null;
+      }
+      return keepsAvailable && (proposal.stays() || resumes(proposal)) ? null : available;
+    }
+
+    /*
+     * Whether this node served the IP last. It may then claim the IP again, even while its side
+     * yields to a larger group.
+     */
+    private static boolean resumes(Proposal proposal) {
+      OwnerLedger ledger = proposal.round.table().ledger;
+      return proposal.isLocal()
+          && ledger.isCertain(proposal.ip())
+          && proposal.winner.equals(ledger.lastOwner(proposal.ip()));
+    }
+
+    @Override
+    public boolean allowsProbes() {
+      return true;
+    }
+
+    @Override
+    public boolean bindsProxies() {
+      return true;
+    }
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.Configured configured -> namedLinks = configured.plan().links();
+      case Event.PlanChanged changed -> namedLinks = changed.plan().links();
+      case Event.ViewInstalled(View view) -> {
+        ViewChange change = step.viewChange();
+        members.previous().unconfirmed().forEach(it -> fencing.laggedBehind(members.nameOf(it)));
+        fencing.viewInstalled(
+            view, change.leavers(), members.names(view.members()), change.complete(), nowNanos);
+      }
+      case Event.Suspected it -> fencing.suspected(members.nameOf(it.member()), it);
+      case Event.Unsuspected(MemberId member) -> fencing.unsuspected(members.nameOf(member));
+      default -> {}
+    }
+  }
+
+  @Override
+  public void prepare(ElectionInputs inputs, long nowNanos, StepEffects out) {
+    fencing.leaveDeparturesToGuard(guard.isSparse());
+    fencing.update(inputs.quorum().hasQuorum(), nowNanos);
+    bootstrap.update(inputs.facts(), members.isEstablished(), nowNanos);
+  }
+
+  ClaimRule takeover() {
+    return takeover.get();
+  }
+
+  BootstrapBarrier bootstrap() {
+    return bootstrap;
+  }
+
+  SegmentProbe segment() {
+    return segment;
+  }
+
+  /**
+   * Whether the election may name owners that do not serve: this speaker was cut off recently, or
+   * the winners leave IPs free for a stalled or restarting node.
+   */
+  boolean mayPeersDefer() {
+    return reservations.all().stream().anyMatch(it -> it.reason().bindsPeers());
+  }
+
+  SortedMap<String, NodeFacts> expectedFacts(ElectionInputs inputs) {
+    return bootstrap.expectedFacts(inputs.facts(), namedLinks);
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Instants.earlier(fencing.deadlineNanos(), bootstrap.deadlineNanos());
+  }
+}

@@ -1,0 +1,13 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepEffects;
+
+/** A part that feeds or follows the election. */
+public interface ElectionPart extends Part {
+  /** Runs before the election, when this speaker has described itself. */
+  default void prepare(ElectionInputs inputs, long nowNanos, StepEffects out) {}
+
+  /** Acts on the latest result. Runs in every step, also if the result is unchanged. */
+  default void emit(Assignment assignment, long nowNanos, StepEffects out) {}
+}

@@ -1,0 +1,173 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.FlightRecord;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Records the phases of each failover in which this speaker became the owner. */
+public final class FailoverTracker {
+  /** How many failovers are kept for the status. */
+  static final int KEPT = 20;
+
+  /** The most suspected nodes that are remembered. */
+  private static final int SUSPICIONS_MAX = 1024;
+
+  private static final int NAMED_MAX = 10;
+
+  /** How long a record waits for IPs that were released before their first announcement. */
+  private static final long RECLAIM_NANOS = 5_000_000_000L;
+
+  private record Suspicion(long lastHeardNanos, long nanos, boolean inGrace) {}
+
+  /** A failover that waits for its first announcement, with all of its IPs. */
+  private static final class Open {
+    final FlightRecord flight;
+    final List<ServiceIp> ips;
+    long releasedNanos = Instants.NEVER;
+    boolean reclaimed;
+
+    Open(FlightRecord flight, List<ServiceIp> ips) {
+      this.flight = flight;
+      this.ips = ips;
+    }
+
+    boolean isReleased() {
+      return releasedNanos != Instants.NEVER;
+    }
+  }
+
+  private record Move(
+      FlightRecord.Cause cause, String from, List<ServiceIp> ips, List<String> services) {}
+
+  private final SortedMap<String, Suspicion> suspicions = new TreeMap<>();
+  private final List<Open> open = new ArrayList<>();
+  private final Deque<FlightRecord> last = new ArrayDeque<>();
+
+  public void suspected(String node, long lastHeardNanos, long nowNanos) {
+    remember(node, new Suspicion(lastHeardNanos, nowNanos, false));
+  }
+
+  void unsuspected(String node) {
+    suspicions.remove(node);
+  }
+
+  /**
+   * Records that a node still serves during its restart grace, so that the duration of a later
+   * failover does not include that time.
+   */
+  public void servedInGrace(String node, long lastHeardNanos, long nowNanos) {
+    remember(node, new Suspicion(lastHeardNanos, nowNanos, true));
+  }
+
+  private void remember(String node, Suspicion suspicion) {
+    if (suspicions.size() < SUSPICIONS_MAX || suspicions.containsKey(node)) {
+      suspicions.put(node, suspicion);
+    }
+  }
+
+  /** Forgets the suspicions of the nodes that are in the new view. */
+  void viewInstalled(List<String> nodes) {
+    suspicions.keySet().removeAll(nodes);
+  }
+
+  /**
+   * Opens a record for each cause and previous owner of one step's claims. An IP that returns to an
+   * open record needs no second one.
+   */
+  void claimed(
+      Map<FlightRecord.Cause, SortedMap<String, List<ServiceIp>>> claims,
+      Function<ServiceIp, String> serviceOf,
+      String to,
+      String epoch,
+      long viewNanos,
+      long nowNanos) {
+    if (claims.isEmpty()) {
+      return;
+    }
+    Set<ServiceIp> recorded = new HashSet<>();
+    open.stream().filter(each -> each.reclaimed).forEach(each -> recorded.addAll(each.ips));
+    claims.forEach(
+        (cause, byOwner) ->
+            byOwner.forEach(
+                (from, all) -> {
+                  List<ServiceIp> ips = all.stream().filter(ip -> !recorded.contains(ip)).toList();
+                  if (!ips.isEmpty()) {
+                    var move = new Move(cause, from, ips, named(ips.stream().map(serviceOf)));
+                    open.add(new Open(record(move, to, epoch, viewNanos, nowNanos), ips));
+                  }
+                }));
+    while (open.size() > KEPT) {
+      open.removeFirst();
+    }
+  }
+
+  /** Returns the first different names. */
+  static List<String> named(Stream<String> names) {
+    return names.distinct().limit(NAMED_MAX).toList();
+  }
+
+  /**
+   * Follows an election. A stall between a claim and its first frame releases the IPs for a moment,
+   * so their record waits for them, unless a peer has taken them.
+   */
+  void retain(Predicate<ServiceIp> owned, Predicate<ServiceIp> announcedByPeer, long nowNanos) {
+    open.removeIf(each -> each.isReleased() && nowNanos - each.releasedNanos > RECLAIM_NANOS);
+    for (Open each : open) {
+      boolean kept = each.ips.stream().anyMatch(owned);
+      each.reclaimed |= kept && each.isReleased();
+      each.releasedNanos = kept ? Instants.NEVER : Instants.earlier(each.releasedNanos, nowNanos);
+    }
+    open.removeIf(each -> each.isReleased() && each.ips.stream().anyMatch(announcedByPeer));
+  }
+
+  /** Closes and returns the records whose first announcements were sent at {@code nowNanos}. */
+  List<FlightRecord> announced(long nowNanos) {
+    // Skip the failovers claimed after these frames were sent; the report arrives a step late.
+    Predicate<Open> sent = each -> !each.isReleased() && each.flight.claimedNanos() - nowNanos <= 0;
+    List<FlightRecord> closed =
+        open.stream().filter(sent).map(each -> each.flight.announcedAt(nowNanos)).toList();
+    open.removeIf(sent);
+    closed.forEach(last::addFirst);
+    while (last.size() > KEPT) {
+      last.removeLast();
+    }
+    return closed;
+  }
+
+  /** Returns the latest failovers, newest first. */
+  public List<FlightRecord> last() {
+    return List.copyOf(last);
+  }
+
+  private FlightRecord record(Move move, String to, String epoch, long viewNanos, long nowNanos) {
+    FlightRecord.Cause cause = move.cause;
+    boolean death = cause == FlightRecord.Cause.DEATH;
+    Suspicion suspicion = death ? suspicions.get(move.from) : null;
+    long decidedNanos = (suspicion != null && suspicion.inGrace()) ? suspicion.nanos() : viewNanos;
+    return new FlightRecord(
+        cause,
+        move.from,
+        to,
+        epoch,
+        named(move.ips.stream().map(ServiceIp::text)),
+        move.ips.size(),
+        move.services,
+        suspicion == null ? 0 : suspicion.lastHeardNanos(),
+        suspicion == null ? 0 : suspicion.nanos(),
+        death || cause == FlightRecord.Cause.MERGE ? decidedNanos : 0,
+        nowNanos,
+        0);
+  }
+}

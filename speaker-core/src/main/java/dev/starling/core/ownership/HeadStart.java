@@ -1,0 +1,268 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.Event;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.cluster.PeerField;
+import dev.starling.core.cluster.nodes.NodeRecords;
+import dev.starling.core.cluster.nodes.SpeakerRecord;
+import dev.starling.core.cluster.nodes.SpeakerRecord.Contact;
+import dev.starling.core.cluster.nodes.SpeakerRecord.State;
+import dev.starling.core.ownership.ledger.Evidence;
+import dev.starling.core.ownership.ledger.Reservation.Reason;
+import dev.starling.core.ownership.ledger.Tenures;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.time.Delays;
+import dev.starling.core.step.time.Instants;
+import dev.starling.core.step.time.PeerWait;
+import dev.starling.core.step.wire.FieldCodec;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
+import dev.starling.membership.View;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for which nodes this speaker keeps IPs free, so that the last owner resumes first after a
+ * disturbance. An owner whose host is silent while this speaker is connected gets no head start, so
+ * a power cut costs no time.
+ */
+public final class HeadStart {
+  private static final List<Byte> CUT_OFF = List.of((byte) 1);
+
+  private final StepContext step;
+  private final MemberTable members;
+  private final NodeRecords nodes;
+  private final Tenures tenures;
+  private final PeerField<Boolean> peersCutOff =
+      new PeerField<>(FieldCodec.CUT_OFF, _ -> true, false);
+  private long membersRevision = -1;
+  private long leaseLostNanos = Instants.NEVER;
+  private long leaseRegainedNanos = Instants.NEVER;
+  private long deadlineNanos = Instants.NEVER;
+
+  public HeadStart(StepContext step, MemberTable members, NodeRecords nodes, Tenures tenures) {
+    this.step = step;
+    this.members = members;
+    this.nodes = nodes;
+    this.tenures = tenures;
+  }
+
+  private List<String> namesOf(Predicate<SpeakerRecord> test) {
+    return nodes.speakers().stream().filter(test).map(it -> members.nameOf(it.member)).toList();
+  }
+
+  public void handle(Event event, long nowNanos) {
+    if (event instanceof Event.PermitChanged(boolean hasLease)) {
+      leaseLostNanos = hasLease ? leaseLostNanos : nowNanos;
+      leaseRegainedNanos = nowNanos;
+    } else if (event instanceof Event.StallChanged(Stall it) && it.phase() == Stall.Phase.STALLED) {
+      stalled(it.member(), nowNanos);
+    }
+  }
+
+  /** A member that settles again may have done so unheard, so the wait lasts until its eviction. */
+  private void stalled(MemberId member, long nowNanos) {
+    String node = members.nameOf(member);
+    if (tenures.reservations.has(node::equals, Reason.RESETTLING)) {
+      long endNanos = nowNanos + Delays.stalledResettleNanos(step.stallGraceNanos());
+      long limitNanos = nodes.speaker(member).resettlingNanos() + PeerWait.LIMIT_NANOS;
+      tenures.apply(new Evidence.Resettling(node, Instants.earlier(endNanos, limitNanos)));
+    }
+  }
+
+  /** Records a view, which the member table has installed already. */
+  public void viewInstalled(View view, boolean quorum, long nowNanos) {
+    reserveForLeavers(view, quorum, nowNanos);
+    List<MemberId> before = members.previous().members();
+    Set<String> present = Set.copyOf(members.names(view.members()));
+    // A speaker that resumes after its eviction has the other group's members in its last view.
+    Set<MemberId> ownGroup = new HashSet<>();
+    view.subgroups().stream()
+        .filter(group -> group.stream().anyMatch(members::isSelf))
+        .forEach(ownGroup::addAll);
+    if (!quorum) {
+      before.forEach(member -> nodes.of(member).leftWithoutQuorum());
+    }
+    view.subgroups().stream()
+        .flatMap(List::stream)
+        .filter(it -> !present.contains(members.nameOf(it)))
+        .forEach(it -> reserveForOmitted(it, ownGroup.contains(it), nowNanos));
+    nodes.retain(view);
+    tenures.apply(new Evidence.Present(present, step.viewChange().complete()));
+    for (MemberId member : members.others()) {
+      boolean joins = !before.contains(member);
+      nodes.speaker(member).viewInstalled(view.isMerge(), joins, ownGroup.contains(member));
+      if (joins) {
+        tenures.apply(new Evidence.Joined(members.nameOf(member), nowNanos));
+      }
+    }
+  }
+
+  /**
+   * A merge omits a member whose reply is late, which is no proof that it has failed. Only its own
+   * side can tell, so the other side waits until that side's {@link #field} has arrived.
+   */
+  private void reserveForOmitted(MemberId member, boolean ownSide, long nowNanos) {
+    if (ownSide) {
+      if (!isOnlyLate(member, nowNanos)) {
+        return;
+      }
+      nodes.of(member).leftOutOfMerge();
+    }
+    tenures.apply(new Evidence.SpeakerAlive(members.nameOf(member), nowNanos));
+  }
+
+  private boolean isOnlyLate(MemberId member, long nowNanos) {
+    SpeakerRecord peer = nodes.speaker(member);
+    return members.previous().descriptionOf(member).settled()
+        && !members.previous().descriptionOf(member).draining()
+        && !peer.isSuspected()
+        && !peer.isMissing()
+        && !step.crashHints().hasCrashed(member, nowNanos);
+  }
+
+  private void reserveForLeavers(View view, boolean quorum, long nowNanos) {
+    for (SpeakerRecord peer : nodes.speakers()) {
+      if (peer.isSilent()
+          && !view.members().contains(peer.member)
+          && mayBeLocalFault(peer, quorum, nowNanos)) {
+        String node = members.nameOf(peer.member);
+        // A running speaker regains its lease only when its own stall grace for this one ends.
+        tenures.apply(
+            peer.contact() == Contact.ANSWERING
+                ? new Evidence.SpeakerAlive(node, nowNanos)
+                : new Evidence.HostAlive(node, nowNanos));
+      }
+    }
+    for (String node : quorum ? nodes.confirmAbsences() : List.<String>of()) {
+      tenures.apply(new Evidence.FailureUnproven(node, nowNanos));
+    }
+    if (nodes.speaker(view.id().creator()).mayHaveBeenDeaf(nowNanos)) {
+      // The view may overtake the alerts.
+      List<String> suspected =
+          namesOf(peer -> peer.isSuspected() || peer.isTimingOut(step.leaseNanos(), nowNanos));
+      for (var leaver : step.viewChange().leavers().entrySet()) {
+        if (!leaver.getValue().draining() && !suspected.contains(leaver.getKey())) {
+          tenures.apply(new Evidence.FailureUnproven(leaver.getKey(), nowNanos));
+        }
+      }
+    }
+  }
+
+  /** Whether the silence of a member whose host answers may be this speaker's own fault. */
+  private boolean mayBeLocalFault(SpeakerRecord peer, boolean quorum, long nowNanos) {
+    boolean lostLease =
+        leaseLostNanos != Instants.NEVER
+            && (!step.hasLease()
+                || leaseRegainedNanos + step.leaseNanos() - peer.silentSinceNanos() > 0);
+    if (quorum) {
+      return lostLease;
+    }
+    // Without a quorum, a lease that was lost only just now is no evidence: the remaining speaker
+    // of a pair loses its lease at the end of every stall grace. One that wakes from a pause of its
+    // own evicts its peer about a timeout later.
+    return peer.contact() != Contact.STALLED
+        || (lostLease && nowNanos - leaseLostNanos > 3 * step.leaseNanos() / 4);
+  }
+
+  /** Returns how many members are silent while their hosts answer. */
+  public int stalledPeers() {
+    return namesOf(SpeakerRecord::isSilent).size();
+  }
+
+  /** Returns the silent members whose hosts answer, so that their announcements would arrive. */
+  public List<String> audible() {
+    return namesOf(
+        peer -> peer.contact() == Contact.STALLED || peer.contact() == Contact.ANSWERING);
+  }
+
+  /** Returns the stalled members whose speakers have not been seen to answer on the segment. */
+  public Set<String> unproven() {
+    return Set.copyOf(namesOf(peer -> peer.contact() == Contact.STALLED));
+  }
+
+  /**
+   * Records that the speaker of an expected node was heard outside the view. It gets time to merge
+   * if this side has no quorum, or if it has a reservation already.
+   */
+  public void outsiderHeard(String node, boolean quorum, long nowNanos) {
+    boolean awaited =
+        tenures.reservations.hasReconnected()
+            || tenures.reservations.has(node::equals, Reason.ABSENT, Reason.STALLED);
+    if (nodes.of(node).heardOutside(nowNanos) && (!quorum || awaited)) {
+      tenures.apply(new Evidence.SpeakerAlive(node, nowNanos));
+    }
+  }
+
+  /** Follows the descriptions and the time. */
+  public void update(boolean isCutOff, long nowNanos) {
+    if (isCutOff) {
+      tenures.apply(new Evidence.CutOff(nowNanos));
+      nodes.speakers().forEach(SpeakerRecord::observerCutOff);
+    } else if (tenures.reservations.hasReconnected() && hasHeardAllAgain()) {
+      tenures.apply(new Evidence.AllHeard());
+      nodes.speakers().forEach(SpeakerRecord::forgetStall);
+    }
+    if (membersRevision != members.revision()) {
+      membersRevision = members.revision();
+      peersCutOff.update(members);
+      members.others().forEach(member -> described(nodes.speaker(member), nowNanos));
+    }
+    tenures.apply(new Evidence.TimePassed(nowNanos));
+    deadlineNanos = tenures.reservations.deadlineNanos();
+    for (SpeakerRecord peer : nodes.speakers()) {
+      deadlineNanos = Instants.earlier(deadlineNanos, peer.expire(nowNanos));
+    }
+  }
+
+  /** After an outage that has changed no view, a later silence is the peer's own failure. */
+  private boolean hasHeardAllAgain() {
+    return step.viewChange().complete()
+        && step.hasLease()
+        && members.others().stream().allMatch(it -> nodes.speaker(it).isHeardAgain());
+  }
+
+  private void described(SpeakerRecord peer, long nowNanos) {
+    String node = members.nameOf(peer.member);
+    boolean settled = members.descriptionOf(peer.member).settled();
+    boolean hasFields = members.hasFields(peer.member);
+    if (peer.described(settled, hasFields, nowNanos)) {
+      long endNanos = nowNanos + Delays.resettleNanos(step.stallGraceNanos());
+      tenures.apply(settled ? new Evidence.Settled(node) : new Evidence.Resettling(node, endNanos));
+    }
+    if (peer.state() == State.RESETTLING) {
+      tenures.apply(new Evidence.Arriving(node, arrivalEndNanos(peer)));
+    }
+    // A member that was not cut off knows which nodes have failed, and releases its IPs at once.
+    if (peer.hasJustMerged() && settled && hasFields && !peersCutOff.of(node)) {
+      tenures.apply(new Evidence.Informed(absent -> nodes.of(absent).runsOutside(nowNanos)));
+    }
+  }
+
+  /**
+   * Only its fields tell what it holds, so its time to settle begins with them. A move from a
+   * settled or dead owner must not await them.
+   */
+  private long arrivalEndNanos(SpeakerRecord peer) {
+    if (!step.viewChange().view().isMerge()
+        || members.others().stream().anyMatch(it -> members.descriptionOf(it).settled())) {
+      return peer.resettlingNanos() + Delays.RESUME_NANOS;
+    }
+    long limitNanos = peer.resettlingNanos() + Delays.resettleNanos(step.stallGraceNanos());
+    return peer.fieldsNanos() == Instants.NEVER
+        ? limitNanos
+        : Instants.earlier(limitNanos, peer.fieldsNanos() + Delays.RESUME_NANOS);
+  }
+
+  /** Returns the field that shows the peers that this speaker awaits absent nodes, or null. */
+  public @Nullable List<Byte> field() {
+    return tenures.reservations.has(_ -> true, Reason.RECONNECTED, Reason.ABSENT) ? CUT_OFF : null;
+  }
+
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.Silence;
+import dev.starling.core.ownership.ledger.Reservation;
+import dev.starling.core.ownership.ledger.Reservation.Reason;
+import dev.starling.election.ServiceIp;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The claim rule that reads the {@link Reservations}.
+ *
+ * @param pastHeadStart the IPs for which this speaker has reconnected long enough ago
+ */
+record LastOwners(Set<Reservation> reservations, Set<ServiceIp> pastHeadStart)
+    implements ClaimRule {
+  @Override
+  public @Nullable Silence objection(Proposal proposal) {
+    return !reservations.isEmpty() && proposal.isLocalGain() && find(proposal) != null
+        ? Silence.AWAITING_OWNER
+        : null;
+  }
+
+  /** The segment is probed meanwhile, to learn whether the last owner has resumed. */
+  @Override
+  public boolean allowsProbes() {
+    return true;
+  }
+
+  /** Returns a reservation that covers the IP. */
+  @Nullable Reservation find(Proposal proposal) {
+    for (Reservation each : reservations) {
+      if (covers(each, proposal.round, proposal.ranking) || coversCompanion(each, proposal)) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  private boolean covers(Reservation reservation, Proposal.Round round, IpRanking ranking) {
+    OwnerTable table = round.table();
+    ServiceIp ip = ranking.ip();
+    String peer = reservation.node();
+    String last = table.ledger.lastOwner(ip);
+    boolean away = last == null || !round.facts().containsKey(last);
+    boolean eligible = ranking.demand().eligibility().of(peer) != null;
+    boolean wasOwn = round.node().equals(last);
+    return switch (reservation.reason()) {
+      case RECONNECTED -> away && !pastHeadStart.contains(ip);
+      case ABSENT -> away && (last == null || peer.equals(last));
+      case HIDDEN -> away && peer.equals(last);
+      case STALLED -> away && reservation.ips().contains(ip);
+      // A speaker that has started after a crash knows no last owner.
+      case RESTARTING ->
+          eligible
+              && (peer.equals(last)
+                  || (!table.ledger.isCertain(ip)
+                      && reservations.contains(Reason.STARTING.of(peer))
+                      && (reservation.ips().contains(ip) || ranking.precedes(peer, round.node()))));
+      // If the peer was the last owner, its grace has ended.
+      case STARTING ->
+          eligible && !peer.equals(last) && !wasOwn && table.standings().isHeldBy(peer, ip);
+      case RESETTLING ->
+          eligible
+              && (peer.equals(last) || table.standings().isHeldBy(peer, ip))
+              && ranking.precedes(peer, round.node());
+      case ARRIVING -> eligible && !wasOwn && ranking.precedes(peer, round.node());
+    };
+  }
+
+  /* A returning peer may lack this IP in its file, and own the rest of its `together` service. */
+  private boolean coversCompanion(Reservation reservation, Proposal proposal) {
+    OwnerTable table = proposal.round.table();
+    boolean mayLack =
+        switch (reservation.reason()) {
+          case RESETTLING, ARRIVING -> table.isRefused(proposal.ip());
+          case RESTARTING -> true;
+          case HIDDEN, STALLED -> table.ledger.lastOwner(proposal.ip()) == null;
+          default -> false;
+        };
+    return mayLack
+        && table.standings().together(proposal.ip()).stream()
+            .map(ip -> table.rankings().get(ip))
+            .anyMatch(other -> other != null && covers(reservation, proposal.round, other));
+  }
+}

@@ -1,0 +1,134 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.Description;
+import dev.starling.core.cluster.LocalMemberState;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.ownership.placement.Placement;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Lets a speaker on the smaller side of a merge answer for its IPs while it settles again. Its
+ * probes have just shown that the larger side does not serve them, or that side is a peer that has
+ * woken after its eviction. It releases an IP as soon as it learns of a better candidate, and that
+ * candidate claims only after this speaker's acknowledgement.
+ */
+public final class MergeCarryOver {
+  /**
+   * The longest carry-over with three or more nodes. It ends before the peers stop waiting for this
+   * speaker's acknowledgement, and claim the IPs.
+   */
+  static final long LIMIT_NANOS = 400_000_000L;
+
+  /**
+   * The same in a pair, where one late peer delays the settling, and no third node could serve. If
+   * that peer claims an IP, its announcement ends the carry-over.
+   */
+  private static final long PAIR_LIMIT_NANOS = 3_000_000_000L;
+
+  private final String node;
+  private final MemberTable members;
+  private final LocalMemberState own;
+  private final Placement placement;
+  private final Set<ServiceIp> ips = new HashSet<>();
+  private SortedMap<String, NodeFacts> candidates = new TreeMap<>();
+  private long endNanos = Instants.NEVER;
+  private long membersRevision;
+  private long revision;
+
+  public MergeCarryOver(
+      String node, MemberTable members, LocalMemberState own, Placement placement) {
+    this.node = node;
+    this.members = members;
+    this.own = own;
+    this.placement = placement;
+  }
+
+  /** Starts at a merge, with the IPs that this speaker owns. */
+  public void begin(Set<ServiceIp> owned, long nowNanos) {
+    ips.clear();
+    ips.addAll(owned);
+    long limitNanos = isPair() ? PAIR_LIMIT_NANOS : LIMIT_NANOS;
+    endNanos = ips.isEmpty() ? Instants.NEVER : nowNanos + limitNanos;
+    membersRevision = -1;
+  }
+
+  /**
+   * Refreshes the candidates against which this speaker ranks the IPs that it has kept through a
+   * merge. Ends this carry-over once the speaker has settled or lost its lease, another speaker has
+   * replaced it, or the time limit has passed.
+   */
+  public void update(boolean leased, long nowNanos) {
+    if (endNanos == Instants.NEVER) {
+      return;
+    }
+    if (!leased
+        || own.effective().settled()
+        || members.isReplaced()
+        || Instants.hasCome(endNanos, nowNanos)) {
+      begin(Set.of(), nowNanos);
+      revision++;
+      return;
+    }
+    Description self = own.effective();
+    candidates =
+        members.facts(
+            new Description(true, self.draining(), self.usableLinks(), self.lostSubnets()));
+    for (MemberId member : members.others()) {
+      // Skip a member until it has sent its health and preferences, which its first description in
+      // a view may lack.
+      if (!members.hasFields(member)) {
+        candidates.remove(members.nameOf(member));
+      }
+    }
+    revision += membersRevision == members.revision() ? 0 : 1;
+    membersRevision = members.revision();
+  }
+
+  /** Whether this node keeps a carried-over IP, because it would win the IP if it had settled. */
+  boolean keeps(IpRanking ranking) {
+    // No probe or announcement would reveal a second owner of a routed IP.
+    if (!ips.contains(ranking.ip()) || ranking.service().isRouted()) {
+      return false;
+    }
+    SortedMap<String, NodeFacts> rivals = new TreeMap<>(candidates);
+    rivals.keySet().removeIf(peer -> placement.outranks(peer, ranking.ip()));
+    return node.equals(ranking.winner(rivals));
+  }
+
+  /**
+   * In a pair, releases an IP that a host has announced, because this speaker does not probe for
+   * it.
+   */
+  public void claimedElsewhere(ServiceIp ip) {
+    if (isPair() && ips.remove(ip)) {
+      release(placement.standings().together(ip));
+      revision++;
+    }
+  }
+
+  private boolean isPair() {
+    return members.knownNodes().size() == 2;
+  }
+
+  /** Forgets the IPs that an election has taken from this node. */
+  void release(List<ServiceIp> lost) {
+    lost.forEach(ips::remove);
+  }
+
+  /** Returns a counter that grows whenever the election must run again. */
+  long revision() {
+    return revision;
+  }
+
+  public long deadlineNanos() {
+    return endNanos;
+  }
+}

@@ -1,0 +1,82 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.ServicePlan;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** The winner of an IP, before the {@link ClaimRule}s have accepted it. */
+public final class Proposal {
+  /** What the proposals of one election share: this node, the members and the last result. */
+  record Round(String node, SortedMap<String, NodeFacts> facts, OwnerTable table) {}
+
+  final Round round;
+  final IpRanking ranking;
+  final String winner;
+
+  /** The owner after the last election, or null. */
+  final @Nullable String previous;
+
+  Proposal(Round round, IpRanking ranking, String winner, @Nullable String previous) {
+    this.round = round;
+    this.ranking = ranking;
+    this.winner = winner;
+    this.previous = previous;
+  }
+
+  public ServiceIp ip() {
+    return ranking.ip();
+  }
+
+  public ServicePlan service() {
+    return ranking.service();
+  }
+
+  public String winner() {
+    return winner;
+  }
+
+  /** Whether this node is the winner. */
+  public boolean isLocal() {
+    return winner.equals(round.node);
+  }
+
+  /** Returns the IPs that must have this IP's owner, by any member's file; at least this one. */
+  public List<ServiceIp> together() {
+    List<ServiceIp> all = round.table.standings().together(ip());
+    return all.isEmpty() ? List.of(ip()) : all;
+  }
+
+  /** Whether the winner has lost its address or route in the IP's subnet, and is a last resort. */
+  public boolean isImpaired() {
+    NodeFacts facts = round.facts.get(winner);
+    return facts != null && round.table.hasLostSubnet(facts, ip());
+  }
+
+  /** Whether the winner owns the IP already. */
+  public boolean stays() {
+    return winner.equals(previous);
+  }
+
+  /** Whether this node would claim an IP that it does not own yet. */
+  public boolean isLocalGain() {
+    return isLocal() && !stays();
+  }
+
+  /** Returns the request to probe the segment for this IP. */
+  ClaimRequest toRequest(boolean claimable) {
+    NodeFacts owner = previous == null ? null : round.facts.get(previous);
+    ClaimRequest.Previous kind;
+    if (owner != null && stays()) {
+      kind = ClaimRequest.Previous.OWN;
+    } else if (owner != null && owner.draining()) {
+      kind = ClaimRequest.Previous.HANDED_OVER;
+    } else {
+      kind = ClaimRequest.Previous.UNKNOWN;
+    }
+    return new ClaimRequest(
+        ip(), service(), kind, claimable, round.table.standings().together(ip()));
+  }
+}

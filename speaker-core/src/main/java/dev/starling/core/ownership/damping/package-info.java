@@ -1,0 +1,10 @@
+/**
+ * Delays the failback to a node that keeps failing. It changes only what this node declares, and
+ * never the election.
+ *
+ * <p>Only a failure that moved an IP counts, or a restart of the switch would damp every node.
+ */
+@NullMarked
+package dev.starling.core.ownership.damping;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,108 @@
+package dev.starling.core.ownership.ledger;
+
+import dev.starling.election.ServiceIp;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What a part has learned about the owners of IPs. {@link Tenures} draws the conclusions. */
+public sealed interface Evidence {
+  /** Shows who serves an IP, and so changes the {@link OwnerLedger}. */
+  sealed interface OfService extends Evidence {}
+
+  /** Shows whether a node may come back for its IPs, and so changes the {@link Reservations}. */
+  sealed interface OfReturn extends Evidence {}
+
+  /** The plan has only these IPs. */
+  record Planned(Set<ServiceIp> ips) implements OfService {}
+
+  /** An election has given IPs new owners, and has left others vacant on purpose. */
+  record Elected(String self, Map<ServiceIp, String> gained, List<ServiceIp> vacant)
+      implements OfService {}
+
+  /**
+   * A step has ended with these owners.
+   *
+   * @param undisturbed whether this speaker is connected and settled, so that its election names
+   *     the true owners
+   * @param leased this node if it has a lease
+   * @param provisional the IPs that a peer may serve although this node has claimed them
+   */
+  record Stepped(
+      Map<ServiceIp, String> owners,
+      boolean undisturbed,
+      @Nullable String leased,
+      Set<ServiceIp> provisional)
+      implements OfService {}
+
+  /** Clients follow this member. Null stands for a host that is no member. */
+  record Announced(ServiceIp ip, @Nullable String member) implements OfService {}
+
+  /** A node outside the view has announced the IP. It serves an IP that is {@code vacant} here. */
+  record AnnouncedOutside(ServiceIp ip, String node, boolean vacant) implements OfService {}
+
+  /** The segment contradicts this speaker's election, so the last announcer has served the IP. */
+  record Misjudged(ServiceIp ip) implements OfService {}
+
+  /** The peers have kept these IPs for the node through its restart. */
+  record KeptFor(String node, Collection<ServiceIp> ips) implements OfService {}
+
+  /** The restart file names the node as the owner of these IPs. */
+  record Restored(String node, List<ServiceIp> ips) implements OfService {}
+
+  /** The winners have left these IPs free, so the next election disregards them. */
+  record LeftFree(Set<ServiceIp> ips) implements OfService {}
+
+  /** This speaker is cut off, so any node outside the view may be alive. */
+  record CutOff(long nanos) implements OfReturn {}
+
+  /** This speaker has heard all expected nodes since it was cut off. */
+  record AllHeard() implements OfReturn {}
+
+  /**
+   * A member that was not cut off has merged. It would know of any absent node but the {@code
+   * running} ones.
+   */
+  record Informed(Predicate<String> running) implements OfReturn {}
+
+  /** The host of a node that leaves the view answers. */
+  record HostAlive(String node, long nanos) implements OfReturn {}
+
+  /** The speaker of a node outside the view runs. */
+  record SpeakerAlive(String node, long nanos) implements OfReturn {}
+
+  /** No quorum, or only a speaker that was stalled, has seen the node fail. */
+  record FailureUnproven(String node, long nanos) implements OfReturn {}
+
+  /** The host of a node outside the view answers, and its speaker may stall or restart. */
+  record Hidden(String node, long endNanos) implements OfReturn {}
+
+  /** A view has evicted a node that serves these IPs, before the end of its stall grace. */
+  record EvictedEarly(String node, Set<ServiceIp> ips, long endNanos) implements OfReturn {}
+
+  /** The node's speaker restarts, and not all members honour its grace. */
+  record Restarting(String node, Set<ServiceIp> held, long endNanos) implements OfReturn {}
+
+  /** The restarts that are not reported again end. A {@code starting} speaker is still a member. */
+  record RestartsReviewed(Predicate<String> starting, long nanos) implements OfReturn {}
+
+  /** A view has these nodes. A {@code complete} one has all that are expected. */
+  record Present(Set<String> nodes, boolean complete) implements OfReturn {}
+
+  /** A speaker of the node has entered the view. */
+  record Joined(String node, long nanos) implements OfReturn {}
+
+  /** A member settles again. */
+  record Resettling(String node, long endNanos) implements OfReturn {}
+
+  /** That member may not have declared its IPs yet. */
+  record Arriving(String node, long endNanos) implements OfReturn {}
+
+  /** A member has settled, so the election decides its IPs. */
+  record Settled(String node) implements OfReturn {}
+
+  record TimePassed(long nanos) implements OfReturn {}
+}

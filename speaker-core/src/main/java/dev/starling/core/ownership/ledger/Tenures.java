@@ -1,0 +1,82 @@
+package dev.starling.core.ownership.ledger;
+
+import dev.starling.core.ownership.ledger.Reservation.Reason;
+import dev.starling.core.step.time.Delays;
+import java.util.function.Predicate;
+
+/**
+ * The only writer of the ledger and the reservations. Evidence takes effect at once, because later
+ * parts read the result in the same step.
+ */
+public final class Tenures {
+  /** The head start of an owner whose restarted speaker waits for its first health checks. */
+  private static final long START_NANOS = 20_000_000_000L;
+
+  public final OwnerLedger ledger = new OwnerLedger();
+  public final Reservations reservations = new Reservations();
+
+  public void apply(Evidence evidence) {
+    switch (evidence) {
+      case Evidence.OfService service -> record(service);
+      case Evidence.OfReturn node -> reserve(node);
+    }
+  }
+
+  private void record(Evidence.OfService evidence) {
+    switch (evidence) {
+      case Evidence.Planned it -> ledger.retain(it.ips());
+      case Evidence.Elected it -> ledger.elected(it);
+      case Evidence.Stepped it -> ledger.served(it);
+      case Evidence.Announced it -> ledger.announced(it.ip(), it.member());
+      case Evidence.AnnouncedOutside it -> ledger.announcedOutside(it.ip(), it.node(), it.vacant());
+      case Evidence.Misjudged it -> ledger.servedByAnnouncer(it.ip());
+      case Evidence.KeptFor it -> it.ips().forEach(ip -> ledger.servedBy(ip, it.node()));
+      case Evidence.Restored it -> ledger.restore(it.node(), it.ips());
+      case Evidence.LeftFree it -> ledger.reinstate(it.ips());
+    }
+  }
+
+  private void reserve(Evidence.OfReturn evidence) {
+    switch (evidence) {
+      case Evidence.CutOff it -> put(Reason.RECONNECTED, "", it.nanos() + Delays.RECONNECT_NANOS);
+      case Evidence.AllHeard _ -> reservations.cancel(_ -> true, Reason.RECONNECTED);
+      case Evidence.Informed it -> {
+        reservations.cancel(_ -> true, Reason.RECONNECTED);
+        reservations.cancel(it.running().negate(), Reason.ABSENT);
+      }
+      case Evidence.HostAlive it -> put(Reason.ABSENT, it.node(), it.nanos() + Delays.RESUME_NANOS);
+      case Evidence.SpeakerAlive it ->
+          put(Reason.ABSENT, it.node(), it.nanos() + Delays.REJOIN_NANOS);
+      case Evidence.FailureUnproven it ->
+          reservations.putIfAbsent(Reason.ABSENT.of(it.node()), it.nanos() + Delays.RESUME_NANOS);
+      case Evidence.Hidden it -> put(Reason.HIDDEN, it.node(), it.endNanos());
+      case Evidence.EvictedEarly it ->
+          reservations.put(new Reservation(Reason.STALLED, it.node(), it.ips()), it.endNanos());
+      case Evidence.Restarting it ->
+          reservations.put(new Reservation(Reason.RESTARTING, it.node(), it.held()), it.endNanos());
+      // A peer may learn that a speaker has settled a moment before this one does.
+      case Evidence.RestartsReviewed it ->
+          reservations.limit(
+              Reason.RESTARTING,
+              node -> it.nanos() + (it.starting().test(node) ? Delays.SKEW_NANOS : 0));
+      case Evidence.Present it -> {
+        reservations.cancel(it.nodes()::contains, Reason.ABSENT, Reason.STALLED);
+        reservations.cancel(_ -> it.complete(), Reason.RECONNECTED);
+        endSettling(node -> !it.nodes().contains(node));
+      }
+      case Evidence.Joined it -> put(Reason.STARTING, it.node(), it.nanos() + START_NANOS);
+      case Evidence.Resettling it -> put(Reason.RESETTLING, it.node(), it.endNanos());
+      case Evidence.Arriving it -> put(Reason.ARRIVING, it.node(), it.endNanos());
+      case Evidence.Settled it -> endSettling(it.node()::equals);
+      case Evidence.TimePassed it -> reservations.expire(it.nanos());
+    }
+  }
+
+  private void put(Reason reason, String node, long endNanos) {
+    reservations.put(reason.of(node), endNanos);
+  }
+
+  private void endSettling(Predicate<String> nodes) {
+    reservations.cancel(nodes, Reason.STARTING, Reason.RESETTLING, Reason.ARRIVING);
+  }
+}

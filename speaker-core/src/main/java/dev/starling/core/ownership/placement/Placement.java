@@ -1,0 +1,393 @@
+package dev.starling.core.ownership.placement;
+
+import dev.starling.core.Description;
+import dev.starling.core.Event;
+import dev.starling.core.ServicePlan;
+import dev.starling.core.cluster.DescriptionExchange;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.cluster.PeerField;
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.time.Instants;
+import dev.starling.core.step.wire.FieldCodec;
+import dev.starling.core.step.wire.FieldSource;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Declares this node's standing to its peers, and collects theirs for the election. */
+public final class Placement implements Part, FieldSource {
+
+  private static final Problem TOO_LARGE =
+      ProblemCode.PLACEMENT_TOO_LARGE.of(
+          "This node's placement does not fit into one message, so checks, together, prefer and"
+              + " failback are ignored for some IPs.",
+          "Give these settings to fewer services, or divide the services among several clusters.");
+
+  private final String node;
+  private final MemberTable members;
+  private final DescriptionExchange exchange;
+  private final LocalHealth health = new LocalHealth();
+  private final LocalRank rank = new LocalRank(health);
+  private final Pauses pauses = new Pauses(rank);
+  private final LocalStanding local;
+  private final UnacknowledgedStandings own = new UnacknowledgedStandings();
+  private final ClaimDelays delays = new ClaimDelays();
+  private final RulesComparison comparison = new RulesComparison();
+  private final PeerField<Standing> declared =
+      new PeerField<>(FieldCodec.STANDING, Standing::parse, Standing.NEUTRAL);
+  private final PeerField<Seniority> seniorities =
+      new PeerField<>(FieldCodec.SENIORITY, Seniority::parse, Seniority.UNDECLARED);
+  private SortedMap<String, Standing> peers = new TreeMap<>();
+  private SortedMap<String, ServiceRule> shared = Collections.emptySortedMap();
+  private SortedMap<ServiceIp, String> owners = new TreeMap<>();
+  private final Set<ServiceIp> owned = new HashSet<>();
+  private Map<String, Holds.Peer> holders = Map.of();
+  private Set<ServiceIp> inherited = Set.of();
+  private Standings standings = Standings.NONE;
+  private long membersRevision = -1;
+  private long healthRevision = -1;
+
+  private Standing derived = Standing.NEUTRAL;
+  private @Nullable Share share;
+  private List<ServicePlan> spreadServices = List.of();
+  private boolean shareIsNew;
+  private int bytesMax;
+
+  private boolean used;
+  private boolean candidate;
+  private boolean wasCandidate;
+
+  private boolean managesAddresses;
+  private boolean fromFile;
+  private boolean ownIsStale;
+  private boolean standingsAreStale;
+
+  public Placement(String node, MemberTable members, DescriptionExchange exchange) {
+    this.node = node;
+    this.members = members;
+    this.exchange = exchange;
+    local = new LocalStanding(node, rank);
+  }
+
+  /** Returns the health of this node's services. */
+  public LocalHealth health() {
+    return health;
+  }
+
+  public LocalRank rank() {
+    return rank;
+  }
+
+  /** Returns the exchange of health challenges. */
+  public HealthChallenges challenges() {
+    return health.challenges;
+  }
+
+  /** Advances the health challenges. Runs before the description of a step is made. */
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
+    var role = new HealthChallenges.Role(node, candidate, owners, inherited, own.latest().held());
+    pauses.advance(role, nowNanos, out);
+    health.challenges.advance(members, declared, role, nowNanos, out);
+  }
+
+  /** Follows the plans, the merges and the results of the health checks. */
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    health.handle(pauses.filter(event), nowNanos);
+
+    if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
+      local.holds.merged(nowNanos);
+      ownIsStale = true;
+    }
+    if (event instanceof Event.ViewInstalled(View view) && view.members().size() == 1) {
+      delays.lostPeers(local.impaired(), nowNanos);
+    }
+    if (event instanceof Event.PlanChanged changed) {
+      rank.plan(changed.placement());
+      local.plan(changed);
+      managesAddresses = !changed.addresses().isEmpty();
+      fromFile = changed.fromFile();
+      spreadServices = changed.placement().even() ? changed.plan().services() : List.of();
+      used = !changed.placement().equals(PlacementRules.NONE);
+      shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
+
+      standingsAreStale = true;
+    }
+  }
+
+  /** Takes the circumstances in which this speaker serves, for the next {@link #update}. */
+  public void follow(ServingState state) {
+    ownIsStale |= local.holds.follow(state) && local.hasFailback();
+  }
+
+  /**
+   * Sets whether failback waits, because a peer is silent. The owner would release its IPs at once,
+   * and this node would lack an acknowledgement to claim them.
+   */
+  public void pauseFailback(boolean paused, long nowNanos) {
+    ownIsStale |= local.pause(paused, nowNanos);
+  }
+
+  public boolean isFailbackPaused() {
+    return local.isPaused();
+  }
+
+  /** Ends this node's hold on an IP that a peer has served. */
+  public void endHold(ServiceIp ip) {
+    local.holds.end(ip);
+  }
+
+  /** Whether a peer holds an IP that this node has the senior hold on. */
+  public boolean outranks(String peer, ServiceIp ip) {
+    Holds.Peer holder = holders.get(peer);
+    return holder != null && local.holds.outranks(holder, ip);
+  }
+
+  /**
+   * Whether the speaker should not become a candidate yet. Otherwise the node whose first check
+   * ends first would take every IP of a new cluster, and with a failback time keep it.
+   */
+  public boolean awaitsFirstResults() {
+    return health.deadlineNanos() != Instants.NEVER || health.challenges.delaysCandidacy();
+  }
+
+  /** Whether this node knows enough of its peers' standings to take an IP. */
+  public boolean knowsPeers() {
+    return !(used || managesAddresses) || members.hasAllFields();
+  }
+
+  /**
+   * Takes the description that is about to be sent, so that the same message has the standing that
+   * belongs to it.
+   *
+   * @param mayClaim false while the speaker is isolated or yields to another group
+   */
+  public void describe(Description wanted, boolean mayClaim, long nowNanos) {
+    wasCandidate |= candidate;
+    candidate = wanted.settled();
+    ownIsStale |= local.describe(wanted, mayClaim, nowNanos);
+    delays.update(members.members().size() == 1, nowNanos);
+  }
+
+  /** Sets the delays of {@code failbackDamping} for the next {@link #update}. */
+  public void damp(Damped next) {
+    ownIsStale |= local.damp(next);
+  }
+
+  /** Sets this node's share for the next {@link #update}; null without the even spread. */
+  public void declare(@Nullable Share next) {
+    share = next;
+    shareIsNew = true;
+  }
+
+  /**
+   * Brings this node's standing up to date, before a description is sent and after an election.
+   *
+   * @param elected the owners; the same map while they do not change
+   * @param room the bytes that the other fields of a description leave
+   */
+  @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
+  public void update(SortedMap<ServiceIp, String> elected, int room, long nowNanos) {
+    health.challenges.release(own.deadlineNanos() == Instants.NEVER);
+    boolean comparisonIsStale = membersRevision != members.revision();
+    if (comparisonIsStale) {
+      membersRevision = members.revision();
+      readPeers();
+    }
+    if (ownIsStale
+        || elected != owners
+        || room != bytesMax
+        || healthRevision != rank.revision()
+        || Instants.hasCome(local.deadlineNanos(), nowNanos)) {
+      ownIsStale = false;
+      if (elected != owners) {
+        owned.clear();
+        elected.forEach(
+            (ip, owner) -> {
+              if (owner.equals(node)) {
+                owned.add(ip);
+              }
+            });
+      }
+      owners = elected;
+      bytesMax = room;
+      healthRevision = rank.revision();
+      var election =
+          new Holds.Election(owned::contains, ip -> elected.get(ip) != null, inherited::contains);
+      derived = local.derive(election, room, nowNanos);
+      shareIsNew = true;
+      comparisonIsStale = true;
+    }
+    if (shareIsNew) {
+      shareIsNew = false;
+      Standing whole = share == null ? derived : derived.with(share, room);
+      standingsAreStale |= own.replace(whole, nowNanos);
+    }
+    if (comparisonIsStale || Instants.hasCome(comparison.deadlineNanos(), nowNanos)) {
+      comparison.update(differingPeers(), nowNanos);
+    }
+    standingsAreStale |=
+        own.expire(() -> exchange.isAcknowledged(FieldCodec.STANDING, field()), nowNanos);
+  }
+
+  /** Returns the hosts whose files have other placement settings. */
+  public SortedSet<String> differingPeers() {
+    SortedSet<String> names = new TreeSet<>();
+    if (fromFile) {
+      names.addAll(members.names(members.others()));
+      names.retainAll(members.knownNodes());
+      names.remove(node);
+      names.removeIf(
+          name -> peers.getOrDefault(name, Standing.NEUTRAL).digest() == own.latest().digest());
+    }
+    return names;
+  }
+
+  /** Returns the IPs that a peer holds by a failback time, or has in its share. */
+  public List<ServiceIp> heldBy(String peer) {
+    Standing standing = peers.getOrDefault(peer, Standing.NEUTRAL);
+    SortedSet<ServiceIp> ips = new TreeSet<>(standing.held());
+    standing.share().generations().keySet().stream()
+        .filter(standing.share()::has)
+        .forEach(ip -> ips.add(ip));
+    return List.copyOf(ips);
+  }
+
+  /** Whether an owner keeps IPs by declaring them: for a failback time, or in its share. */
+  public boolean declaresIps() {
+    return !spreadServices.isEmpty() || local.hasFailback();
+  }
+
+  /** Returns the IPs of {@link #inherit}. */
+  public Set<ServiceIp> inherited() {
+    return inherited;
+  }
+
+  /** Returns the IP that stands for each IP in the hash, for the next speaker. */
+  public Map<ServiceIp, ServiceIp> hashKeys() {
+    return local.keys.all();
+  }
+
+  /** Takes the keys of the previous speaker, before the first plan. */
+  public void restoreHashKeys(Map<ServiceIp, ServiceIp> keys) {
+    local.keys.restore(keys);
+  }
+
+  /** Sets the IPs that this node's previous speaker held, as the peers tell during its grace. */
+  public void inherit(Set<ServiceIp> ips) {
+    ownIsStale |= !ips.equals(inherited);
+    inherited = ips;
+  }
+
+  private void readPeers() {
+    declared.update(members);
+    SortedMap<String, Standing> next = new TreeMap<>(declared.byNode());
+    List<Standing> settled = new ArrayList<>();
+    SortedSet<String> absent = new TreeSet<>(peers.keySet());
+    for (MemberId member : members.others()) {
+      Standing standing = next.get(members.nameOf(member));
+      absent.remove(members.nameOf(member));
+      if (members.descriptionOf(member).settled() && standing != null) {
+        settled.add(standing);
+      }
+    }
+    if (!wasCandidate) {
+      settled.reversed().forEach(peer -> local.keys.adoptFromPeer(peer::hashKey));
+    }
+    // The rank of a departed node is irrelevant. It stays, so that a failover sorts few IPs.
+    absent.retainAll(members.knownNodes());
+    absent.forEach(name -> next.put(name, peers.getOrDefault(name, Standing.NEUTRAL).withoutIps()));
+    boolean changed = !next.equals(peers);
+    standingsAreStale |= changed;
+    ownIsStale |= changed;
+    peers = next;
+
+    readHolders();
+  }
+
+  private void readHolders() {
+    seniorities.update(members);
+    Map<String, Holds.Peer> next = new TreeMap<>();
+    boolean allSettled = members.hasAllFields();
+    for (MemberId member : members.others()) {
+      String name = members.nameOf(member);
+      boolean settled = members.descriptionOf(member).settled();
+      allSettled &= settled;
+      SortedSet<ServiceIp> held = peers.getOrDefault(name, Standing.NEUTRAL).held();
+      if (!held.isEmpty()) {
+        next.put(name, new Holds.Peer(held, seniorities.of(name), settled));
+      }
+    }
+    holders = next;
+    ownIsStale |=
+        local.holds.observe(List.copyOf(next.values()), allSettled) && local.hasFailback();
+  }
+
+  /** Returns the IPs that this node must not claim yet, although it may win them. */
+  public SortedSet<ServiceIp> delayed() {
+    return delays.delayed();
+  }
+
+  /** Returns the standings to elect by; the same object while they do not change. */
+  public Standings standings() {
+    if (standingsAreStale) {
+      standingsAreStale = false;
+      standings = new Standings(node, own.all(), peers, shared, fromFile);
+    }
+    return standings;
+  }
+
+  /** Returns this node's standing as a field of its description; null if it is neutral. */
+  public @Nullable List<Byte> field() {
+    return own.latest().equals(Standing.NEUTRAL) ? null : own.latest().field();
+  }
+
+  @Override
+  public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
+    sink.accept(FieldCodec.STANDING, field());
+    sink.accept(FieldCodec.SENIORITY, local.holds.field());
+    sink.accept(FieldCodec.HEALTH_CHALLENGES, health.challenges.field());
+  }
+
+  /** The standing itself takes the room that remains in the end. */
+  @Override
+  public int reservedBytes() {
+    return health.challenges.bytesMax() + (local.hasFailback() ? Seniority.BYTES_MAX : 0);
+  }
+
+  /** Returns the pauses, and why the placement settings are not in full effect. */
+  @Override
+  public List<Problem> problems() {
+    return Stream.concat(pauses.problems().stream(), ruleProblems().stream()).toList();
+  }
+
+  private List<Problem> ruleProblems() {
+    return local.isCutShort() ? List.of(TOO_LARGE) : comparison.problems();
+  }
+
+  @Override
+  public long deadlineNanos() {
+    long next = Instants.earlier(health.deadlineNanos(), delays.deadlineNanos());
+    next = Instants.earlier(next, health.challenges.deadlineNanos());
+    next = Instants.earlier(next, comparison.deadlineNanos());
+    next = Instants.earlier(next, pauses.deadlineNanos());
+    return Instants.earlier(next, Instants.earlier(local.deadlineNanos(), own.deadlineNanos()));
+  }
+}

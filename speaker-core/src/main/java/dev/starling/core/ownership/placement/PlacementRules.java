@@ -1,0 +1,64 @@
+package dev.starling.core.ownership.placement;
+
+import dev.starling.election.ServiceIp;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The placement settings that belong to a plan.
+ *
+ * @param defaults from this node's settings file, for every service without a value of its own
+ * @param services by the name of the service; services without settings are missing. Services that
+ *     share an IP must have the same rule
+ * @param even whether the file has {@code spread: even}
+ * @param demotions those of this node, on Kubernetes. Not copied
+ * @param cordonIfFree whether a cordon counts only where a move keeps the connections
+ * @param networkUnavailable whether this node's network plugin reports trouble
+ */
+public record PlacementRules(
+    Preference defaults,
+    SortedMap<String, ServiceRule> services,
+    boolean even,
+    Map<ServiceIp, ClusterDemotion> demotions,
+    boolean cordonIfFree,
+    boolean networkUnavailable) {
+  /** The hash alone selects the owners. */
+  public static final PlacementRules NONE =
+      new PlacementRules(Preference.NONE, Collections.emptySortedMap());
+
+  /** Copies the map. */
+  public PlacementRules {
+    services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
+  }
+
+  public PlacementRules(
+      Preference defaults,
+      SortedMap<String, ServiceRule> services,
+      boolean even,
+      Map<ServiceIp, ClusterDemotion> demotions,
+      boolean cordonIfFree) {
+    this(defaults, services, even, demotions, cordonIfFree, false);
+  }
+
+  public PlacementRules(
+      Preference defaults, SortedMap<String, ServiceRule> services, boolean even) {
+    this(defaults, services, even, Map.of(), false);
+  }
+
+  public PlacementRules(Preference defaults, SortedMap<String, ServiceRule> services) {
+    this(defaults, services, false);
+  }
+
+  public Takeover takeover(String service) {
+    return services.getOrDefault(service, ServiceRule.NONE).takeover();
+  }
+
+  /** Returns the failback time of a service. */
+  public Duration failback(String service) {
+    Duration own = services.getOrDefault(service, ServiceRule.NONE).inEffect(defaults).failback();
+    return own == null ? Duration.ZERO : own;
+  }
+}

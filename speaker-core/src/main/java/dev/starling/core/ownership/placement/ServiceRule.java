@@ -1,0 +1,32 @@
+package dev.starling.core.ownership.placement;
+
+import dev.starling.election.ServiceIp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The placement settings of one service.
+ *
+ * @param leader with {@code together}, the IP by which all IPs of the service are elected
+ * @param untested the health before the first result of the service's checks; {@link
+ *     ServiceHealth#HEALTHY} if it has none
+ */
+public record ServiceRule(
+    Preference preference, @Nullable ServiceIp leader, ServiceHealth untested, Takeover takeover) {
+  /** A service without placement settings. */
+  public static final ServiceRule NONE =
+      new ServiceRule(Preference.NONE, null, ServiceHealth.HEALTHY);
+
+  /** A service whose IPs move at once. */
+  public ServiceRule(Preference preference, @Nullable ServiceIp leader, ServiceHealth untested) {
+    this(preference, leader, untested, Takeover.AT_ONCE);
+  }
+
+  /**
+   * Returns the settings in effect. An old primary lacks the newer writes, so only the service's
+   * own {@code failback} returns an IP to it.
+   */
+  public Preference inEffect(Preference defaults) {
+    return preference.orElse(
+        takeover.promotes() ? new Preference(defaults.nodes(), Preference.NEVER) : defaults);
+  }
+}

@@ -1,0 +1,24 @@
+package dev.starling.core.ownership.placement;
+
+import dev.starling.election.ServiceIp;
+import java.util.Set;
+
+/**
+ * The circumstances in which a speaker serves the IPs that it owns.
+ *
+ * @param leased whether it holds its lease
+ * @param settled whether it is a candidate, so that its election names the true owners
+ * @param quorum whether a majority has confirmed its view
+ * @param cutOff whether it reaches neither its observers nor a witness
+ * @param merging whether it yields to a larger group, or settles again after the merge
+ * @param provisional the IPs that it serves, if at all, without earning a hold
+ */
+public record ServingState(
+    boolean leased,
+    boolean settled,
+    boolean quorum,
+    boolean cutOff,
+    boolean merging,
+    Set<ServiceIp> provisional) {
+  static final ServingState STARTING = new ServingState(true, false, false, false, false, Set.of());
+}

@@ -1,0 +1,27 @@
+package dev.starling.core.ownership.placement;
+
+/**
+ * How another node takes a service over from its owner.
+ *
+ * @param delayNanos how long the IPs wait for an owner that has left the view without a word
+ * @param promotes whether {@code onClaim} makes a primary, which needs a quorum
+ * @param overlaps whether the user lets two nodes serve in a planned move, by a connection drain
+ */
+public record Takeover(long delayNanos, boolean promotes, boolean overlaps) {
+  /** The winner of the election claims at once. */
+  public static final Takeover AT_ONCE = new Takeover(0, false, false);
+
+  public boolean waits() {
+    return promotes || delayNanos > 0;
+  }
+
+  /** Whether a promotion must follow the old primary's demotion. */
+  public boolean isOrdered() {
+    return promotes && !overlaps;
+  }
+
+  /** Returns how long a cut-off owner keeps its role. The rest of the delay is for its demotion. */
+  public long toleranceNanos() {
+    return delayNanos / 10 * 7;
+  }
+}

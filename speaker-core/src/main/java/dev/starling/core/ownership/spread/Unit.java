@@ -1,0 +1,43 @@
+package dev.starling.core.ownership.spread;
+
+import dev.starling.core.ownership.IpRanking;
+import dev.starling.core.ownership.placement.Share;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+
+/** An IP with the IPs that must share its owner, as the shares of the members declare it. */
+final class Unit {
+  static final int NONE = -1;
+
+  final IpRanking ranking;
+  final Candidates candidates;
+  int owner = NONE;
+  int generation;
+  int standby = NONE;
+
+  Unit(IpRanking ranking, Candidates candidates) {
+    this.ranking = ranking;
+    this.candidates = candidates;
+  }
+
+  /** Returns the lowest IP. A generation for it counts for its companions too. */
+  ServiceIp ip() {
+    return ranking.ip();
+  }
+
+  void declaredBy(List<String> nodes, int node, int declared) {
+    if (declared == Share.STANDBY) {
+      standby = standby == NONE ? node : standby;
+    } else if (declared > generation || (declared == generation && precedesOwner(nodes, node))) {
+      owner = node;
+      generation = declared;
+    }
+  }
+
+  /** If two nodes take a unit at once, the election's order decides. */
+  private boolean precedesOwner(List<String> nodes, int node) {
+    return owner != NONE
+        && owner != node
+        && ranking.order().indexOf(nodes.get(node)) < ranking.order().indexOf(nodes.get(owner));
+  }
+}

@@ -1,0 +1,186 @@
+package dev.starling.core.pipeline;
+
+import dev.starling.core.Event;
+import dev.starling.core.absence.restart.RestartGrace;
+import dev.starling.core.announce.bgp.BgpAdvertiser;
+import dev.starling.core.announce.l2.LinkTable;
+import dev.starling.core.cluster.IsolationDetector;
+import dev.starling.core.cluster.LocalNode;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.cluster.QuorumTracker;
+import dev.starling.core.cluster.nodes.NodeRecords;
+import dev.starling.core.health.linkcheck.LinkChecks;
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.ViewChange;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.time.Instants;
+import dev.starling.core.step.wire.FieldCodec;
+import dev.starling.core.step.wire.FieldSource;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the link checks and the isolation detector, and applies their verdicts to the links. */
+final class Connectivity implements Part, FieldSource {
+  private final LocalNode local;
+  private final NodeRecords nodes;
+  private final LinkTable links;
+  private final QuorumTracker quorums;
+  private final RestartGrace restarts;
+  private final BgpAdvertiser bgp;
+  private final StepContext step;
+  private final LinkChecks linkChecks;
+  private final IsolationDetector isolation;
+  private boolean awaitsReports;
+
+  Connectivity(
+      StepContext step,
+      LocalNode local,
+      NodeRecords nodes,
+      LinkTable links,
+      LinkChecks linkChecks,
+      QuorumTracker quorums,
+      RestartGrace restarts,
+      BgpAdvertiser bgp) {
+    this.step = step;
+    this.local = local;
+    this.nodes = nodes;
+    this.links = links;
+    this.linkChecks = linkChecks;
+    this.quorums = quorums;
+    this.restarts = restarts;
+    this.bgp = bgp;
+    isolation = local.isolation();
+  }
+
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    linkChecks.handle(event, nowNanos);
+    switch (event) {
+      case Event.PlanChanged changed -> isolation.plan(changed.plan(), changed.linkPolicy());
+      case Event.ProbeAnswered reply -> isolation.neighbourAnswered(reply);
+      case Event.OutsiderHeard(var outsider)
+          when local.members().nodeOf(outsider.member()) != null ->
+          isolation.peerHeard(step.listening().at(nowNanos));
+      default -> {}
+    }
+    // A witness's reply to a link check counts for the isolation detector too. The capture reports
+    // only one reply of a witness in 100 ms, so the detector's own may be dropped.
+    if (event instanceof Event.WitnessHeard
+        || (event instanceof Event.ProbeAnswered reply
+            && linkChecks.answered(reply, step.listeningAtArrival(nowNanos)))) {
+      isolation.witnessHeard(step.listeningAtArrival(nowNanos));
+    } else if (event instanceof Event.ViewInstalled) {
+      ViewChange change = step.viewChange();
+      isolation.viewInstalled(change.orderly());
+      if (change.orderly() && !change.leavers().isEmpty() && step.hasLease()) {
+        isolation.peersDrained(step.listening().at(nowNanos));
+      }
+      if (!change.leavers().isEmpty() && local.members().others().isEmpty()) {
+        isolation.peersLost(step.hasLease(), areFormerPeersMissing());
+      }
+    } else if (event instanceof Event.Suspected(_, long heardNanos, boolean silent)) {
+      isolation.suspected(step.listening().at(nowNanos));
+      if (silent && heardNanos != 0) {
+        discardEarlyReplies(heardNanos, nowNanos);
+      }
+    }
+  }
+
+  private boolean areFormerPeersMissing() {
+    MemberTable members = local.members();
+    return members.previous().members().stream()
+        .allMatch(it -> members.isSelf(it) || nodes.speaker(it).isMissing());
+  }
+
+  /*
+   * The link may have worked for one more heartbeat, a third of the timeout at most. After a longer
+   * silence, the peer's host may have answered until one timeout before the suspicion.
+   */
+  private void discardEarlyReplies(long heardNanos, long nowNanos) {
+    long silentNanos = Math.clamp(step.arrivedNanos() - heardNanos, 0, step.leaseNanos());
+    long failedNanos = step.arrivedNanos() - silentNanos * 2 / 3;
+    isolation.discardRepliesUntil(
+        step.listening().atEarlier(failedNanos, nowNanos), step.listening().at(nowNanos));
+  }
+
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
+    boolean alone = quorums.at(nowNanos).isAlone();
+    checkLinks(alone, nowNanos, out);
+    checkIsolation(alone, nowNanos, out);
+  }
+
+  private void checkLinks(boolean alone, long nowNanos, StepEffects out) {
+    MemberTable members = local.members();
+    boolean reported = members.hasAllFields() || step.isViewOld(nowNanos);
+    var group =
+        new LinkChecks.Group(members.members().size(), alone, reported, local.isCandidate());
+    linkChecks.endGraces(alone, nowNanos);
+    linkChecks.update(group, step.listening().at(nowNanos), out);
+    links.demote(linkChecks.demotion());
+    links.reachesRouter(bgp.reachesRouter());
+    awaitsReports = !reported && linkChecks.isPending();
+  }
+
+  private void checkIsolation(boolean alone, long nowNanos, StepEffects out) {
+    MemberTable members = local.members();
+    var group =
+        new IsolationDetector.GroupState(
+            alone,
+            members.expectedMembers() == 2,
+            members.isAnyPeerDraining() || restarts.isAnyPeerRestarting(),
+            step.hasLease(),
+            quorums.at(nowNanos).isTie());
+    isolation
+        .update(group, links.isolationLinks(), linkChecks::isProven, step.listening().at(nowNanos))
+        .forEach(out::send);
+    links.suppress(isolation.unverifiedLinks());
+  }
+
+  @Override
+  public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
+    sink.accept(FieldCodec.LINK_REPORTS, linkChecks.field());
+  }
+
+  @Override
+  public List<Problem> problems() {
+    SortedSet<String> weak = isolation.weakEvidence().links();
+    if (weak.isEmpty()) {
+      return linkChecks.problems();
+    }
+    Problem replaced =
+        ProblemCode.WITNESS_REPLACED.of(
+            "Neither a peer nor the witness%s answers on %s, but another machine does. On that weaker evidence this node serves its `available` IPs there. A service with `policy: unique`, `onClaim` or a provider's route has no owner here meanwhile."
+                .formatted(witnessesOf(weak), String.join(" and ", weak)),
+            "Check the router, the peers and this host's uplink. If the router can fail together with a peer, add another always-on neighbour to `witness`.");
+    return Stream.concat(Stream.of(replaced), linkChecks.problems().stream()).toList();
+  }
+
+  /** Returns their addresses after a space, or "" if the links have none. */
+  private String witnessesOf(SortedSet<String> names) {
+    String addresses =
+        linkChecks.evidence().entrySet().stream()
+            .filter(link -> names.contains(link.getKey()))
+            .flatMap(link -> link.getValue().witnesses().stream())
+            .map(ServiceIp::text)
+            .distinct()
+            .collect(Collectors.joining(" or "));
+    return addresses.isEmpty() ? "" : " " + addresses;
+  }
+
+  @Override
+  public long deadlineNanos() {
+    long probes = Instants.earlier(linkChecks.deadlineNanos(), isolation.deadlineNanos());
+    return Instants.earlier(
+        Instants.earlier(step.listening().when(probes), linkChecks.gracesDueNanos()),
+        awaitsReports ? step.descriptionsDueNanos() : Instants.NEVER);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.starling.core.pipeline;
+
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.absence.primary.Takeovers;
+import dev.starling.core.absence.restart.RestartGrace;
+import dev.starling.core.announce.provider.ProviderRoutes;
+import dev.starling.core.cluster.DrainState;
+import dev.starling.core.cluster.LocalNode;
+import dev.starling.core.ownership.Assignment;
+import dev.starling.core.ownership.ElectionPart;
+import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.step.StepEffects;
+
+/** Decides when a drain is finished, and when the speaker may end or restart. */
+record Handover(
+    LocalNode local,
+    RestartGrace restarts,
+    OwnerTable table,
+    ProviderRoutes provider,
+    Takeovers takeovers)
+    implements ElectionPart {
+  @Override
+  public void record(Event event, long nowNanos, StepEffects out) {
+    if (event instanceof Event.DrainRequested) {
+      local.drain().leave();
+    }
+  }
+
+  @Override
+  public void emit(Assignment assignment, long nowNanos, StepEffects out) {
+    DrainState drain = local.drain();
+    if (drain.isDraining()
+        && local.own().effective().draining()
+        && !takeovers.delaysDrain()
+        && !provider.delaysDrain(nowNanos)) {
+      drain.handedOver(local.own().missedAcks(), table.unowned(), nowNanos).forEach(out::note);
+    }
+    if (drain.leaveIfDue(local.members().others().isEmpty(), nowNanos)) {
+      out.stopBy(new Effect.Leave());
+    } else if (restarts.leaveIfDue(local.exchange(), nowNanos)) {
+      out.stopBy(new Effect.Restart(restarts.state(nowNanos)));
+    }
+  }
+
+  /**
+   * Stops or restarts at once, if requested. A speaker without a plan or a view has nothing to hand
+   * over.
+   */
+  void leaveIfAsked(long nowNanos, StepEffects out) {
+    if (local.drain().isLeaving() && local.drain().leaveAtOnce()) {
+      out.stopBy(new Effect.Leave());
+    } else if (restarts.leaveAtOnce()) {
+      out.stopBy(new Effect.Restart(restarts.state(nowNanos)));
+    }
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return local.drain().deadlineNanos();
+  }
+}

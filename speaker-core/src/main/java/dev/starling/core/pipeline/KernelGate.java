@@ -1,0 +1,50 @@
+package dev.starling.core.pipeline;
+
+import dev.starling.core.Effect;
+import dev.starling.core.connections.Connections;
+import dev.starling.core.ownership.Assignment;
+import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.step.StepEffects;
+import dev.starling.election.ServiceIp;
+import java.util.Set;
+
+/**
+ * Delays a step's effects until the kernel is ready. A claim waits for its forwarding rule, then
+ * for its address. Messages to peers and new routes wait with it. A release or a withdrawal never
+ * waits.
+ */
+record KernelGate(Parts parts) {
+  /** Tells the advertisers which of the owned IPs must wait for a forwarding rule or an address. */
+  void withhold(Assignment assignment, ElectionInputs inputs, long nowNanos, StepEffects out) {
+    Connections connections = parts.connections;
+    connections.isolate(parts.local.isolation().isCutOff());
+    boolean stopping = parts.local.drain().isLeaving();
+    Set<ServiceIp> awaitingRules =
+        connections.elected(assignment, inputs.facts(), stopping, nowNanos, out);
+    parts.addresses.keep(connections.kept(), parts.provider.elected(assignment, inputs, nowNanos));
+    Set<ServiceIp> awaitingAddresses = parts.addresses.elected(assignment, awaitingRules);
+    parts.l2.withhold(awaitingAddresses, awaitingRules);
+    parts.bgp.withhold(connections.unjoined(), parts.probes.unproven());
+  }
+
+  /**
+   * Adds the kernel requests that this step's answer tables and routes need, and delays the effects
+   * that must wait for them. Runs even without an election, because a stopping speaker still
+   * manages its addresses.
+   */
+  void complete(long nowNanos, StepEffects out) {
+    Effect.Publish answers = out.published();
+    if (answers != null) {
+      parts.addresses.answered(answers.answers());
+    }
+    Effect.SetRoutes routes = out.proposedRoutes();
+    if (routes != null) {
+      parts.connections.routed(routes.status().routes(), nowNanos);
+      parts.addresses.routed(routes.status().routes());
+    }
+    parts.connections.complete(nowNanos, out);
+    parts.addresses.complete(parts.local.drain().isDraining(), nowNanos, out);
+    parts.connections.releaseRoutes(out);
+    parts.guard.demandQuorum(parts.ownership.answersUnique(), out);
+  }
+}

@@ -1,0 +1,260 @@
+package dev.starling.core.pipeline;
+
+import dev.starling.core.absence.primary.Takeovers;
+import dev.starling.core.absence.restart.GraceProbes;
+import dev.starling.core.absence.restart.ProxyAdvertiser;
+import dev.starling.core.absence.restart.RestartGrace;
+import dev.starling.core.absence.stall.StallGrace;
+import dev.starling.core.announce.address.HostAddresses;
+import dev.starling.core.announce.bgp.BgpAdvertiser;
+import dev.starling.core.announce.l2.HiddenOwners;
+import dev.starling.core.announce.l2.L2Advertiser;
+import dev.starling.core.announce.l2.LinkTable;
+import dev.starling.core.announce.provider.ProviderRoutes;
+import dev.starling.core.cluster.LocalNode;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.cluster.QuorumTracker;
+import dev.starling.core.cluster.UniqueGuard;
+import dev.starling.core.cluster.nodes.NodeRecords;
+import dev.starling.core.connections.Connections;
+import dev.starling.core.connections.balance.Admission;
+import dev.starling.core.connections.balance.Graces;
+import dev.starling.core.health.linkcheck.LinkChecks;
+import dev.starling.core.health.serviceprobe.ServiceProbes;
+import dev.starling.core.ownership.Advertiser;
+import dev.starling.core.ownership.ClaimRules;
+import dev.starling.core.ownership.ElectionPart;
+import dev.starling.core.ownership.FailoverTracker;
+import dev.starling.core.ownership.MergeCarryOver;
+import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.ownership.OwnershipReconciler;
+import dev.starling.core.ownership.damping.FailbackDamping;
+import dev.starling.core.ownership.damping.Shares;
+import dev.starling.core.ownership.placement.Placement;
+import dev.starling.core.ownership.servicelist.ServiceLists;
+import dev.starling.core.ownership.spread.EvenSpread;
+import dev.starling.core.ownership.stale.StalePlans;
+import dev.starling.core.pipeline.explain.StateTracker;
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.wire.FieldSource;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Builds the parts of a speaker, and lists them in the order in which each stage visits them. */
+final class Parts {
+  final StepContext step;
+  final LocalNode local;
+  final OwnerTable table = new OwnerTable();
+  final LinkTable links = new LinkTable();
+  final LinkChecks linkChecks;
+  final NodeRecords nodes;
+  final QuorumTracker quorums;
+  final UniqueGuard guard;
+  final Placement placement;
+  final L2Advertiser l2;
+  final BgpAdvertiser bgp;
+  final ProviderRoutes provider;
+  final RestartGrace restarts;
+  final StallGrace stalls;
+  final Takeovers takeovers;
+  final OwnershipReconciler ownership;
+  final Continuity continuity;
+  final ServiceLists serviceLists;
+  final Candidacy candidacy;
+  final EvenSpread spread;
+  final StalePlans stale;
+  final ServiceProbes probes;
+  final Connections connections;
+  final HostAddresses addresses;
+  final FailbackDamping damping;
+  final Describer describer;
+  final Handover handover;
+  final StateTracker state;
+  final List<Part> all;
+  final List<ElectionPart> electionParts;
+  final List<FieldSource> fieldSources;
+  final List<Advertiser> advertisers;
+
+  Parts(
+      MemberId self,
+      String node,
+      long settleNanos,
+      long leaseNanos,
+      Observers observers,
+      long seed,
+      long nowNanos) {
+    step = new StepContext(node, leaseNanos);
+    local = LocalNode.start(self, node, settleNanos, step.probeGapNanos());
+    MemberTable members = local.members();
+    var failovers = new FailoverTracker();
+    quorums = new QuorumTracker(step, local);
+    guard = new UniqueGuard(self, members, step.leaseNanos(), observers);
+    linkChecks = new LinkChecks(node, members, table);
+    placement = new Placement(node, members, local.exchange());
+    nodes = new NodeRecords(members, step.crashHints(), linkChecks::addressesOf);
+    var hidden = new HiddenOwners(step, local, table, nodes);
+    l2 = new L2Advertiser(step, members, table, links, hidden, seed);
+    bgp = new BgpAdvertiser(step, local, table, placement.rank(), this::isRestartAwaited);
+    var peers =
+        new RestartGrace.Peers(this::isAnyPeerStalled, this::arePeersLate, bgp::keptRoutesOf);
+    restarts = new RestartGrace(step, local, nodes, table, linkChecks, placement, failovers, peers);
+
+    stalls = new StallGrace(step, members, table, links, linkChecks, guard, restarts, nodes);
+    var proxies =
+        new ProxyAdvertiser(
+            step,
+            restarts,
+            links,
+            guard,
+            () -> List.of(stalls.proxiedIps(), l2.proxiedIps()),
+            stalls::stalledNodes);
+    var carryOver = new MergeCarryOver(node, members, local.own(), placement);
+    takeovers = new Takeovers(step, local, table, placement, surroundings());
+    var rules = newRules();
+    ownership =
+        new OwnershipReconciler(
+            step, local, table, placement, rules, carryOver, proxies, failovers);
+    continuity =
+        new Continuity(step, local, nodes, links, quorums, placement, ownership, stalls, carryOver);
+    serviceLists = new ServiceLists(step, local, links::advertisedNames, ownership);
+    spread =
+        new EvenSpread(step, local, placement, ownership, restarts::isAnyUnderWay, this::isCalm);
+    stale = new StalePlans(node, members, local.exchange(), ownership);
+    var graces = new Graces(restarts::isInGrace, restarts::revision);
+    probes = new ServiceProbes(step, local, table, placement, bgp::announces, restarts::isResuming);
+    damping =
+        new FailbackDamping(step, local, table, placement, restarts::isRestarting, this::shares);
+    connections =
+        new Connections(
+            step, members, table, new Admission(placement.rank(), probes, damping::delays), graces);
+    addresses = new HostAddresses(step, placement.health(), links::hasLostCard);
+
+    describer = new Describer(step, local, links, placement, spread, ownership, this::fields);
+    candidacy = newCandidacy();
+    provider = new ProviderRoutes(step, local, table.tenures, restarts::isInGrace);
+    handover = new Handover(local, restarts, table, provider, takeovers);
+    state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
+    all = inOrder(rules, proxies, hidden);
+    electionParts = ofType(ElectionPart.class);
+    fieldSources = ofType(FieldSource.class);
+    advertisers = ofType(Advertiser.class);
+  }
+
+  /**
+   * Lists the parts. Each part sees this step's results of the parts before it, and the previous
+   * step's results of those after it.
+   */
+  private List<Part> inOrder(ClaimRules rules, ProxyAdvertiser proxies, HiddenOwners hidden) {
+    return List.of(
+        // The state of the group. InputLog follows ownership, whose rankings it needs to log a
+        // plan.
+        quorums,
+        new GraceProbes(restarts, local, table),
+        restarts,
+        ownership,
+        new InputLog(step, local.members(), table),
+        guard,
+        rules,
+        // What this node can serve. Candidacy sends the description with the results of the parts
+        // before it, and must see a link event before l2 has stored it.
+        new DrainAbility(local, placement.rank(), probes.dataPlane(), connections),
+        probes,
+        placement,
+        new Connectivity(step, local, nodes, links, linkChecks, quorums, restarts, bgp),
+        nodes,
+        continuity,
+        serviceLists,
+        candidacy,
+        spread,
+        stale,
+        takeovers,
+        // What this node answers, announces and asks of its kernel.
+        stalls,
+        hidden,
+        l2,
+        proxies,
+        bgp,
+        provider,
+        connections,
+        addresses,
+        // What follows from the result: changed fields, the end of a drain, and the state.
+        damping,
+        describer,
+        handover,
+        state);
+  }
+
+  private <T> List<T> ofType(Class<T> type) {
+    return all.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private Takeovers.Surroundings surroundings() {
+    return new Takeovers.Surroundings(
+        links::hasWitness, restarts::isInGrace, () -> l2.answeredElsewhere() > 0);
+  }
+
+  private ClaimRules newRules() {
+    return new ClaimRules(
+        step, local.members(), guard, placement, table.reservations, l2.segment(), takeovers::rule);
+  }
+
+  private Candidacy newCandidacy() {
+    BooleanSupplier delayed = () -> (awaitsChecks() && !local.isCandidate()) || waitsAtStart();
+    return new Candidacy(
+        step, local, links, quorums, restarts, placement, damping, describer, delayed);
+  }
+
+  /**
+   * Whether a speaker that is no candidate yet must wait: for its first link checks, for earlier
+   * quorum leases to end, or to learn whether its plan is out of date.
+   */
+  private boolean awaitsChecks() {
+    return linkChecks.isPending() || guard.delaysCandidacy() || stale.delaysCandidacy();
+  }
+
+  /**
+   * Whether a new speaker waits for its first checks and probes, a restarting peer or the kernel.
+   */
+  boolean waitsAtStart() {
+    return placement.awaitsFirstResults()
+        || restarts.delaysCandidacy()
+        // Each description renews the tables, so withdrawing a candidacy for them would never end.
+        || (connections.delaysCandidacy() && !local.isCandidate())
+        || probes.delaysCandidacy();
+  }
+
+  private List<FieldSource> fields() {
+    return fieldSources;
+  }
+
+  private boolean isRestartAwaited(String node) {
+    return restarts.isAwaited(node);
+  }
+
+  private Shares shares() {
+    return connections.shares();
+  }
+
+  private boolean isAnyPeerStalled() {
+    return stalls.isAnyPeerSilent();
+  }
+
+  private boolean arePeersLate() {
+    return stalls.arePeersLate();
+  }
+
+  /** Whether the group has a quorum, and no speaker restarts or stalls. */
+  private boolean isCalm(long nowNanos) {
+    return quorums.at(nowNanos).hasQuorum()
+        && guard.verdict() == UniqueGuard.Verdict.FREE
+        && !restarts.isAnyUnderWay()
+        && !stalls.isAnyPeerSilent();
+  }
+
+  private boolean isIdle() {
+    return table.rankings().isEmpty() && links.all().isEmpty();
+  }
+}

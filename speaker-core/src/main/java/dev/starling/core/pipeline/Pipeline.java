@@ -1,0 +1,189 @@
+package dev.starling.core.pipeline;
+
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.cluster.LocalMemberState;
+import dev.starling.core.cluster.LocalNode;
+import dev.starling.core.ownership.Assignment;
+import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.ElectionPart;
+import dev.starling.core.step.Part;
+import dev.starling.core.step.StepContext;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.NodeFacts;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * Runs the five stages of a step over the {@link Parts}: record, derive, elect, gate, emit. The
+ * {@link KernelGate} acts twice: before emit it withholds the IPs that the kernel is not ready for,
+ * and afterwards it adds the requests to the kernel.
+ */
+public final class Pipeline {
+  private static final int MANY_IPS = 250;
+
+  private final DeferredReports deferred = new DeferredReports();
+  private final Parts parts;
+  private final StepContext step;
+  private final LocalNode local;
+  private final Recorder recorder;
+  private final KernelGate gate;
+
+  /** When a timer next changes the inputs of the election, or NEVER. */
+  private long electionNanos = Instants.NEVER;
+
+  public Pipeline(
+      MemberId self,
+      String node,
+      long settleNanos,
+      long leaseNanos,
+      Observers observers,
+      long seed,
+      long nowNanos) {
+    parts = new Parts(self, node, settleNanos, leaseNanos, observers, seed, nowNanos);
+    step = parts.step;
+    local = parts.local;
+    recorder = new Recorder(step, local.members(), parts.quorums, parts.restarts, parts.stalls);
+    gate = new KernelGate(parts);
+  }
+
+  /** Keeps a report for a later step, and returns true, if {@link DeferredReports} says so. */
+  public boolean defer(Event event, long arrivedNanos, long nowNanos) {
+    if (event instanceof Event.ForeignClaim claim && isOneOfMany(claim)) {
+      return deferred.addAnnouncement(claim, arrivedNanos, nowNanos);
+    }
+    return isRunning()
+        && local.members().isLarge()
+        && deferred.add(event, !parts.ownership.owned().isEmpty(), arrivedNanos, nowNanos);
+  }
+
+  /** Whether the elected owner of one of many IPs announces it. */
+  private boolean isOneOfMany(Event.ForeignClaim claim) {
+    String owner = parts.table.owners().get(claim.ip());
+    return isRunning()
+        && parts.table.owners().size() > MANY_IPS
+        && !local.drain().isDraining()
+        && owner != null
+        && !owner.equals(step.node())
+        && owner.equals(local.members().nodeWithMac(claim.mac()));
+  }
+
+  /** Takes an event, and returns the effects in the order in which they must be executed. */
+  public List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
+    var out = new StepEffects();
+    for (DeferredReports.Report each : deferred.take()) {
+      record(each.event(), each.arrivedNanos(), nowNanos, out);
+    }
+    record(event, arrivedNanos, nowNanos, out);
+    if (isRunning()) {
+      derive(nowNanos, out);
+      ElectionInputs inputs = electionInputs(nowNanos);
+      Assignment assignment = elect(inputs, nowNanos, out);
+      gate.withhold(assignment, inputs, nowNanos, out);
+      emit(assignment, nowNanos, out);
+      step.finish();
+    } else if (!local.drain().hasLeft()) {
+      parts.handover.leaveIfAsked(nowNanos, out);
+    }
+    gate.complete(nowNanos, out);
+    return out.all();
+  }
+
+  private boolean isRunning() {
+    return step.plan() != null && local.members().view() != null && !local.drain().hasLeft();
+  }
+
+  private void record(Event event, long arrivedNanos, long nowNanos, StepEffects out) {
+    step.arrived(arrivedNanos);
+    recorder.record(event, nowNanos);
+    for (Part part : parts.all) {
+      part.record(event, nowNanos, out);
+    }
+  }
+
+  private void derive(long nowNanos, StepEffects out) {
+    for (Part part : parts.all) {
+      part.derive(nowNanos, out);
+    }
+  }
+
+  private ElectionInputs electionInputs(long nowNanos) {
+    LocalMemberState own = local.own();
+    SortedMap<String, NodeFacts> facts = local.members().facts(own.effective());
+    if (local.members().isReplaced()) {
+      // A newer speaker runs on this node, and the peers elect that one, so this one wins no IP.
+      facts.remove(step.node());
+    }
+    boolean described =
+        parts.candidacy.knowsPeers(nowNanos) && !parts.continuity.awaitsAcknowledgements();
+    return new ElectionInputs(
+        facts,
+        facts.get(step.node()),
+        own.effective().usableLinks(),
+        parts.quorums.at(nowNanos),
+        own.wanted().draining(),
+        local.isolation().awaitsHelloReplies(),
+        local.isolation().keepsOwnIps(),
+        local.isolation().lacksWitness() && !parts.linkChecks.reachesWitness(),
+        local.isolation().weakEvidence(),
+        described || step.isViewOld(nowNanos),
+        parts.spread.waiting(),
+        parts.restarts.isResuming(),
+        parts.probes.awaitingRules());
+  }
+
+  private Assignment elect(ElectionInputs inputs, long nowNanos, StepEffects out) {
+    for (ElectionPart part : parts.electionParts) {
+      part.prepare(inputs, nowNanos, out);
+    }
+    electionNanos =
+        Instants.earlier(
+            parts.quorums.expiryNanos(inputs.quorum()),
+            inputs.described() ? Instants.NEVER : step.descriptionsDueNanos());
+    return parts.ownership.elect(inputs, nowNanos, out);
+  }
+
+  private void emit(Assignment assignment, long nowNanos, StepEffects out) {
+    for (ElectionPart part : parts.electionParts) {
+      part.emit(assignment, nowNanos, out);
+    }
+  }
+
+  /** Returns when the next step is due without an event, or {@link Instants#NEVER}. */
+  public long deadlineNanos() {
+    if (!isRunning()) {
+      return parts.addresses.deadlineNanos();
+    }
+    if (deferred.isResting()) {
+      return deferred.deadlineNanos();
+    }
+    long next = Instants.earlier(electionNanos, deferred.deadlineNanos());
+    for (Part part : parts.all) {
+      next = Instants.earlier(next, part.deadlineNanos());
+    }
+    return next;
+  }
+
+  /** Records how long the event loop was busy; that time hardly counts towards probe timeouts. */
+  public void worked(long nanos) {
+    step.listening().worked(nanos);
+    deferred.worked(nanos);
+  }
+
+  /**
+   * Records a backlog of the event loop. Replies may be dropped or unread, so the silence after the
+   * open probes proves nothing.
+   */
+  public void fellBehind() {
+    step.listening().fellBehind();
+    local.isolation().fellBehind();
+  }
+
+  /** Returns a reader of the speaker's state, for use between two steps. */
+  public Inspector inspector() {
+    return new Inspector(parts);
+  }
+}

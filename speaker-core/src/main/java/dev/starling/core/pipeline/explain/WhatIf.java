@@ -1,0 +1,69 @@
+package dev.starling.core.pipeline.explain;
+
+import dev.starling.core.Silence;
+import dev.starling.core.absence.restart.Grace;
+import dev.starling.core.cluster.QuorumStatus;
+import dev.starling.core.ownership.IpRanking;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the election of a snapshot again, as if some nodes had died or were drained. */
+public final class WhatIf {
+  private final SortedMap<String, NodeFacts> facts;
+  private final QuorumStatus quorum;
+  private final List<Grace> graces;
+  private final Set<ServiceIp> promoting;
+
+  /**
+   * Takes {@code nodes} out. A node that is left alone is assumed to reach its witness.
+   *
+   * @param drained whether they stay members, and so count for the quorum
+   */
+  public WhatIf(ElectionSnapshot snapshot, Set<String> nodes, boolean drained) {
+    facts = new TreeMap<>(snapshot.facts());
+    for (String node : nodes) {
+      facts.computeIfPresent(node, (_, now) -> drained ? draining(now) : null);
+    }
+    graces = snapshot.graces().stream().filter(grace -> !nodes.contains(grace.node())).toList();
+    promoting = snapshot.promoting();
+    int members = facts.size();
+    quorum =
+        new QuorumStatus(
+            members, members, snapshot.expected().size(), true, false, false, false, false);
+  }
+
+  private static NodeFacts draining(NodeFacts now) {
+    return new NodeFacts(
+        now.node(), true, now.settled(), true, now.usableLinks(), now.lostSubnets());
+  }
+
+  /** Returns the quorum of the remaining members. */
+  public QuorumStatus quorum() {
+    return quorum;
+  }
+
+  /** Returns the node that would own the IP, or null. */
+  public @Nullable String owner(IpRanking ip) {
+    if (quorum.silence(ip.service().unique()) != null
+        || (promoting.contains(ip.ip()) && quorum.missingNodesAreQuorum())) {
+      return null;
+    }
+    for (Grace grace : graces) {
+      // Any remaining member can answer in the name of a restarting node.
+      if (grace.proxies().containsKey(ip.ip()) && !facts.isEmpty()) {
+        return grace.node();
+      }
+    }
+    return ip.winner(facts);
+  }
+
+  /** Returns why an IP would have no owner. */
+  public Silence silence(IpRanking ip) {
+    return ip.winner(facts) == null ? Silence.NO_CANDIDATE : Silence.NO_MAJORITY;
+  }
+}

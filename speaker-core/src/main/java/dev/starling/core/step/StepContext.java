@@ -1,0 +1,176 @@
+package dev.starling.core.step;
+
+import dev.starling.core.Event;
+import dev.starling.core.Plan;
+import dev.starling.core.step.time.Delays;
+import dev.starling.core.step.time.ListeningClock;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The facts of a step that several parts need. It records each event before any part does, so all
+ * parts see the same facts throughout the step.
+ */
+public final class StepContext {
+  /** How long a new view may lack descriptions before the speaker elects without them. */
+  private static final long DESCRIPTIONS_NANOS = 500_000_000L;
+
+  private final String node;
+  private final long leaseNanos;
+  private final ListeningClock listening = new ListeningClock();
+  private final CrashHints crashHints = new CrashHints(listening);
+  private @Nullable Plan plan;
+  private @Nullable ViewChange viewChange;
+  private long descriptionsDueNanos;
+  private long arrivedNanos;
+  private boolean viewIsNew;
+  private boolean hasLease = true;
+  private boolean hasRegainedLease;
+  private long restartGraceNanos;
+  private long stallGraceNanos;
+
+  public StepContext(String node, long leaseNanos) {
+    this.node = node;
+    this.leaseNanos = leaseNanos;
+  }
+
+  /** Sets when the event of the next step arrived. */
+  public void arrived(long nanos) {
+    arrivedNanos = nanos;
+  }
+
+  /**
+   * Returns when the event of this step arrived. A frame proves a link only at that time. A wait
+   * that a frame begins runs from the step instead, so that a late loop shortens none.
+   */
+  public long arrivedNanos() {
+    return arrivedNanos;
+  }
+
+  /** Returns {@link #arrivedNanos} on the listening clock. */
+  public long listeningAtArrival(long nowNanos) {
+    return listening.atEarlier(arrivedNanos, nowNanos);
+  }
+
+  /** Begins a step. If the event is a new view, the caller then calls {@link #viewChanged}. */
+  public void record(Event event, long nowNanos) {
+    // After a pause, heartbeats from before a crash may still wait in the socket.
+    if (hasLease || !(event instanceof Event.SignOfLife)) {
+      crashHints.record(event, nowNanos);
+    }
+    hasRegainedLease = false;
+    switch (event) {
+      case Event.Configured configured -> replacePlan(configured.plan());
+      case Event.PlanChanged changed -> replacePlan(changed.plan());
+      case Event.PermitChanged(boolean held) -> {
+        hasRegainedLease = held && !hasLease;
+        hasLease = held;
+      }
+      case Event.RestartConfigured(long graceNanos) -> restartGraceNanos = graceNanos;
+      case Event.StallConfigured(long graceNanos) -> stallGraceNanos = graceNanos;
+      default -> {}
+    }
+  }
+
+  /* Keeps the old object if the plan is equal, which makes later comparisons cheap. */
+  private void replacePlan(Plan next) {
+    plan = next.equals(plan) ? plan : next;
+  }
+
+  public void viewChanged(ViewChange change) {
+    // Descriptions outlast a view that only drops members, so a failover starts no new wait.
+    if (viewChange == null
+        || change.view().isMerge()
+        || change.resettling() != ViewChange.Resettling.NONE
+        || !viewChange.view().members().containsAll(change.view().members())) {
+      descriptionsDueNanos = change.nanos() + DESCRIPTIONS_NANOS;
+    }
+    viewChange = change;
+    viewIsNew = true;
+  }
+
+  /** Ends a step that has run all stages. */
+  public void finish() {
+    viewIsNew = false;
+  }
+
+  /** Returns the name of this speaker's node. */
+  public String node() {
+    return node;
+  }
+
+  /** Returns the failure timeout: the longest time that a lease outlasts its last heartbeat. */
+  public long leaseNanos() {
+    return leaseNanos;
+  }
+
+  /** See {@link Delays#probeGapNanos}. */
+  public long probeGapNanos() {
+    return Delays.probeGapNanos(leaseNanos);
+  }
+
+  public ListeningClock listening() {
+    return listening;
+  }
+
+  public CrashHints crashHints() {
+    return crashHints;
+  }
+
+  /** Returns null before the first plan. */
+  public @Nullable Plan plan() {
+    return plan;
+  }
+
+  /** Returns the nodes of the plan; none before the first. */
+  public SortedSet<String> expected() {
+    return plan == null ? Collections.emptySortedSet() : plan.expected();
+  }
+
+  /** Returns how the current view came about. There must be a view. */
+  public ViewChange viewChange() {
+    return Objects.requireNonNull(viewChange, "no view is installed");
+  }
+
+  /** Returns when the current view was installed; 0 before the first. */
+  public long viewNanos() {
+    return viewChange == null ? 0 : viewChange.nanos();
+  }
+
+  /** Whether no election has run in the current view yet. */
+  public boolean isViewNew() {
+    return viewIsNew;
+  }
+
+  /** Returns when the wait for the members' descriptions in the current view ends. */
+  public long descriptionsDueNanos() {
+    return descriptionsDueNanos;
+  }
+
+  /** Whether {@link #descriptionsDueNanos} has passed. */
+  public boolean isViewOld(long nowNanos) {
+    return nowNanos - descriptionsDueNanos() >= 0;
+  }
+
+  /** Whether this speaker may answer. A speaker starts with a lease. */
+  public boolean hasLease() {
+    return hasLease;
+  }
+
+  /** Whether the event of this step has restored a lost lease. */
+  public boolean hasRegainedLease() {
+    return hasRegainedLease;
+  }
+
+  /** Returns the setting {@code restartGrace}; 0 is off. */
+  public long restartGraceNanos() {
+    return restartGraceNanos;
+  }
+
+  /** Returns the setting {@code detection.stallGrace}; 0 is off. */
+  public long stallGraceNanos() {
+    return stallGraceNanos;
+  }
+}

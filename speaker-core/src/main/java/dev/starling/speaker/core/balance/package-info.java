@@ -1,8 +1,0 @@
-/**
- * The values and the arithmetic of {@code balance}. A kernel hashes each flow to a <i>bucket</i>,
- * and passes it to the bucket's node. The package {@code connections} decides which nodes serve.
- */
-@NullMarked
-package dev.starling.speaker.core.balance;
-
-import org.jspecify.annotations.NullMarked;

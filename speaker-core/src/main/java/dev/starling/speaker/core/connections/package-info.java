@@ -1,5 +1,0 @@
-/** The part that runs the ring, the division and the path tests, and asks for resets. */
-@NullMarked
-package dev.starling.speaker.core.connections;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-package dev.starling.speaker.core.kernel;
-
-import dev.starling.election.ServiceIp;
-
-/** A peer's host, with its address on one of this node's links. */
-public record Neighbour(String node, String link, ServiceIp address) {}

@@ -1,9 +1,0 @@
-/**
- * Tests whether forwarded packets reach each peer.
- *
- * <p>A lost probe causes a warning, but changes no ring, because real packets may still pass.
- */
-@NullMarked
-package dev.starling.speaker.core.paths;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Ranks the nodes for an IP by health, failback and preference. Each node declares its own rank, so
- * members whose settings differ still elect one owner (docs/explanation/design-hosts.md). Pure.
- */
-@NullMarked
-package dev.starling.speaker.core.placement;
-
-import org.jspecify.annotations.NullMarked;

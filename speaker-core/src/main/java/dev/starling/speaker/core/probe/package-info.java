@@ -1,5 +1,0 @@
-/** Decides from service probes whether this node can serve (docs/explanation/service-probes.md). */
-@NullMarked
-package dev.starling.speaker.core.probe;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Makes a node that has missed a change of the plan yield to its peers (design-kubernetes.md). */
-@NullMarked
-package dev.starling.speaker.core.stale;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Arithmetic on the times that events carry, and durations as text. Pure: it reads no clock. */
-@NullMarked
-package dev.starling.speaker.core.time;
-
-import org.jspecify.annotations.NullMarked;

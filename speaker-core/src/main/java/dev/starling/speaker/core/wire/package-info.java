@@ -1,5 +1,0 @@
-/** The protocol of a release, and the fields that extend a description on the wire. Pure. */
-@NullMarked
-package dev.starling.speaker.core.wire;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,127 @@
+package dev.starling.core;
+
+import static dev.starling.core.Cast.GOOD;
+import static dev.starling.core.Cast.MACS;
+import static dev.starling.core.Cast.member;
+import static dev.starling.core.Cast.setOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.cluster.DescriptionExchange;
+import dev.starling.core.cluster.LocalMemberState;
+import dev.starling.core.cluster.MemberTable;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.wire.Protocol;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.View;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The speaker is a. */
+class ProtocolTest {
+  private static final View VIEW = Cast.view(1, "a", "b", "c");
+  private static final ServiceIp IP = Cast.ipOf("b", "a", "c");
+
+  private final Hand hand =
+      Hand.settled(Cast.plan(setOf("a", "b", "c"), Cast.service(false, IP)), "a", "b", "c");
+
+  @Test
+  void theProtocolOfThisBuildIsOneMulticastAddress() {
+    assertThat(Protocol.CURRENT.addTo(MACS))
+        .extracting(MacAddress::toString)
+        .containsExactly(Cast.MEMBERS_MAC, "53:00:18:f1:65:bf");
+    assertThat(Protocol.CURRENT.addTo(MACS).last().isUnicast()).isFalse();
+  }
+
+  @Test
+  void aFullListOfAddressesMakesRoom() {
+    SortedSet<MacAddress> full = new TreeSet<>();
+    for (int i = 0; i < PeerMessage.LINKS_MAX; i++) {
+      full.add(new MacAddress(0xfe00_0000_0000L + i));
+    }
+
+    var message = described(1, Protocol.CURRENT.addTo(full));
+
+    assertThat(PeerMessage.parse(PeerMessage.encode(message))).isEqualTo(message);
+    assertThat(Protocol.of(message)).isEqualTo(Protocol.CURRENT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "53:00:08:f1:65:bf, V0_3",
+    "53:00:18:f1:65:bf, V0_4",
+    "53:ff:ff:ff:ff:ff, V0_4",
+    "53:00:00:f1:65:bf, EARLIER",
+    "53:ff:ff:ff:ff:fe, EARLIER",
+    "52:00:08:f1:65:bf, EARLIER"
+  })
+  void aReleaseHasAllOfItsBits(String mac, Protocol expected) {
+    var macs = new TreeSet<>(List.of(MacAddress.parse(mac).orElseThrow()));
+
+    assertThat(Protocol.of(described(1, macs))).isEqualTo(expected);
+  }
+
+  @Test
+  void aDescriptionWithUnknownFieldsIsAppliedAndAcknowledged() {
+    var draining = new Description(true, true, GOOD.usableLinks());
+    var fields = new TreeMap<>(Map.of(200, List.of((byte) 1)));
+
+    hand.receive(member("b"), new PeerMessage.Extended(Cast.said(2, VIEW, draining), fields));
+
+    assertThat(hand.answered()).containsExactly(IP);
+    assertThat(hand.effects(Effect.Send.class))
+        .containsExactly(new Effect.Send(member("b"), new PeerMessage.Applied(2)));
+    assertThat(hand.notes(Note.BadMessage.class)).isEmpty();
+  }
+
+  @Test
+  void aMemberSpeaksWhatItHasDeclaredAlsoThroughAMerge() {
+    var members = new MemberTable(member("a"), "a");
+    members.expect(setOf("a", "b", "c"));
+    members.install(VIEW);
+    var exchange = new DescriptionExchange(member("a"), members, new LocalMemberState());
+    exchange.received(member("b"), described(1, Protocol.V0_4.addTo(MACS)), 0, new StepEffects());
+    assertThat(members.allSpeak(Protocol.V0_3)).as("c is unknown").isFalse();
+    assertThat(members.nodesBelow(Protocol.V0_4)).isEmpty();
+
+    exchange.received(member("c"), described(1, Protocol.V0_3.addTo(MACS)), 0, new StepEffects());
+    members.install(
+        Cast.viewOf(2, VIEW.members(), List.of(Cast.members("a", "b"), Cast.members("c"))));
+
+    assertThat(members.knows(member("c"))).isFalse();
+    assertThat(members.speaks(member("b"), Protocol.V0_4)).isTrue();
+    assertThat(members.allSpeak(Protocol.V0_3)).isTrue();
+    assertThat(members.allSpeak(Protocol.V0_4)).isFalse();
+    assertThat(members.nodesBelow(Protocol.V0_4)).containsExactly("c");
+  }
+
+  @Test
+  void aSpeakerReleasesAndDrainsBeforeItAcknowledgesAMemberThatIsTooOld() {
+    ServiceIp own = Cast.ipOf("a", "b", "c");
+    Hand owner =
+        Hand.settled(Cast.plan(setOf("a", "b", "c"), Cast.service(false, own)), "a", "b", "c");
+    assertThat(owner.answered()).containsExactly(own);
+
+    owner.receive(member("b"), described(9, MACS));
+
+    assertThat(owner.answered()).isEmpty();
+    assertThat(owner.described().draining()).isTrue();
+    assertThat(owner.last)
+        .containsSubsequence(
+            new Effect.Publish(new TreeMap<>()),
+            owner.effects(Effect.Broadcast.class).getFirst(),
+            new Effect.Send(member("b"), new PeerMessage.Applied(9)));
+    assertThat(owner.effects(Effect.Broadcast.class))
+        .allMatch(it -> it.message() instanceof PeerMessage.Described, "has no fields");
+  }
+
+  private static PeerMessage.Described described(long sequence, SortedSet<MacAddress> macs) {
+    return new PeerMessage.Described(sequence, VIEW.id(), GOOD, true, macs);
+  }
+}

@@ -1,0 +1,61 @@
+package dev.starling.core.cluster.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.cluster.nodes.KernelProbes.Witnesses;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Delays;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DeadHostCheckTest {
+  private static final int MISSES = 4;
+  private static final ServiceIp HOST = ServiceIp.of("192.0.2.11");
+  private static final ServiceIp GATEWAY = ServiceIp.of("192.0.2.1");
+  private static final MacAddress MAC = new MacAddress(0x020000000001L);
+  private static final Witnesses WITNESSED = new Witnesses(List.of(GATEWAY), true);
+
+  @Test
+  void aSilentHostIsDeadIfTheWitnessAnswers() {
+    assertThat(probesUntilDead(WITNESSED, true, 0)).isEqualTo(MISSES);
+  }
+
+  @Test
+  void silenceOfBothIsAnOutageOfThisNode() {
+    assertThat(probesUntilDead(WITNESSED, false, 0)).isNull();
+  }
+
+  @Test
+  void aReplyThatArrivedBeforeTheProbeProvesNoDeath() {
+    assertThat(probesUntilDead(WITNESSED, true, 1)).isNull();
+  }
+
+  @Test
+  void withoutAWitnessTheMissedProbesDecide() {
+    assertThat(probesUntilDead(new Witnesses(List.of(), false), false, 0)).isEqualTo(MISSES);
+  }
+
+  private static @Nullable Integer probesUntilDead(
+      Witnesses evidence, boolean witnessAnswers, long ageNanos) {
+    var check = new DeadHostCheck();
+    var monitor = new HostMonitor("eth0", HOST, Set.of(MAC), Delays.PROBE_GAP_NANOS, 0);
+    for (int probes = 0; probes < 200; probes++) {
+      long now = probes * Delays.PROBE_GAP_NANOS;
+      var out = new StepEffects();
+      if (check.isHostDead("eth0", monitor, evidence, false, MISSES, now, out)) {
+        return probes;
+      }
+      if (witnessAnswers && out.all().contains(new Effect.ProbeLink("eth0", GATEWAY, null))) {
+        check.answered(new Event.ProbeAnswered("eth0", GATEWAY, MAC), now - ageNanos);
+      }
+      monitor.probe(now, out);
+    }
+    return null;
+  }
+}

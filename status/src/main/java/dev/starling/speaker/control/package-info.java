@@ -1,5 +1,0 @@
-/** The protocol of the control socket, and its client. */
-@NullMarked
-package dev.starling.speaker.control;
-
-import org.jspecify.annotations.NullMarked;

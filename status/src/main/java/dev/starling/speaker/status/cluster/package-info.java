@@ -1,5 +1,0 @@
-/** The whole cluster as one speaker sees it: nodes, IPs, failovers and a verdict. */
-@NullMarked
-package dev.starling.speaker.status.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Explains in sentences which node announces an IP, or why none does. ReasonsTest finds a code
- * without a sentence.
- */
-@NullMarked
-package dev.starling.speaker.status.why;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package dev.starling.status.cluster;
+
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.absence.restart.Grace;
+import dev.starling.core.cluster.DrainState;
+import dev.starling.core.ownership.IpRanking;
+import dev.starling.core.ownership.placement.Standings;
+import dev.starling.core.pipeline.explain.ElectionSnapshot;
+import dev.starling.status.node.GroupStatus;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster at one moment. Immutable.
+ *
+ * @param nodes the expected nodes and the members, by name
+ * @param drainedBy by IP: the nodes that have lost it, and serve its open connections
+ * @param failovers newest first
+ */
+public record ClusterState(
+    ElectionSnapshot election,
+    String cluster,
+    Instant time,
+    List<Node> nodes,
+    IpTable ips,
+    Map<String, List<String>> drainedBy,
+    ShareTable shares,
+    List<Failover> failovers) {
+
+  /** Ranking an IP costs time, so {@link #awaitingFailback} examines only this many. */
+  private static final int RANKED_MAX = 512;
+
+  /**
+   * One node.
+   *
+   * @param member null if it is not in the view
+   * @param peer null for this node
+   * @param key the id of its newest key, or empty
+   * @param reports whether its release sends reports
+   * @param grace null unless it keeps its IPs while its speaker restarts
+   */
+  public record Node(
+      String name,
+      boolean expected,
+      SpeakerStatus.@Nullable MemberStatus member,
+      GroupStatus.@Nullable Peer peer,
+      String key,
+      boolean reports,
+      @Nullable PeerReport report,
+      @Nullable Grace grace) {
+    NodeReport reported() {
+      return report == null ? NodeReport.NONE : report.sent().report();
+    }
+
+    /** Returns the state that it reports, or else what its description shows. */
+    String state() {
+      if (member == null) {
+        return grace == null ? "DOWN" : "RESTARTING";
+      }
+      // The description is the faster of the two.
+      if (member.draining()) {
+        return "DRAINING";
+      }
+      String reported = reported().state();
+      if (!reported.isEmpty() && !reported.equals("DRAINING")) {
+        return reported;
+      }
+      return member.settled() ? "ACTIVE" : "SETTLING";
+    }
+
+    /** Whether only the label that kubeadm gives each control-plane node drains it. */
+    boolean isHandingOver() {
+      return Drain.parse(reported().why()).handingOver();
+    }
+
+    /** Whether the node drains only for a member that is too old, which has its own finding. */
+    boolean standsAside() {
+      return Drain.parse(reported().why()).reasons().equals(List.of(DrainState.MEMBER_TOO_OLD));
+    }
+
+    boolean isExcluded() {
+      return member != null
+          && Drain.parse(reported().why()).reasons().equals(List.of("EXCLUDE_LABEL"));
+    }
+
+    boolean isOnKubernetes() {
+      return reported().settings().values().containsKey(NodeReport.Settings.DRAIN_ANNOTATION);
+    }
+  }
+
+  SpeakerStatus status() {
+    return election.status();
+  }
+
+  /** Returns what the node reports, or else what this speaker knows; null if it drains no IP. */
+  NodeReport.@Nullable Draining draining(Node node) {
+    NodeReport.Draining reported = node.reported().connections();
+    if (reported != null) {
+      return reported;
+    }
+    int count = (int) drainedBy.values().stream().filter(it -> it.contains(node.name())).count();
+    return count == 0 ? null : new NodeReport.Draining(count, null);
+  }
+
+  /** Returns the nodes that only a failback time keeps from an IP. */
+  Set<String> awaitingFailback() {
+    Standings standings = election.outcome().standings();
+    Set<String> waiting = new HashSet<>();
+    if (standings.isNeutral()) {
+      return waiting;
+    }
+    Map<Object, Boolean> delayedByRule = new HashMap<>();
+    int left = RANKED_MAX;
+    for (IpTable.Row row : ips.rows()) {
+      IpRanking wanted = row.wanted();
+      if (wanted != null
+          && delayedByRule.computeIfAbsent(
+              standings.rankKey(row.ip(), wanted.service()), _ -> hasDelayedNode(wanted))) {
+        status().ips().get(row.elected()).excluded().entrySet().stream()
+            .filter(it -> it.getValue().equals("FAILBACK") || it.getValue().equals("DAMPED"))
+            .forEach(it -> waiting.add(it.getKey()));
+        if (--left == 0) {
+          break;
+        }
+      }
+    }
+    return waiting;
+  }
+
+  private boolean hasDelayedNode(IpRanking wanted) {
+    Standings standings = election.outcome().standings();
+    return election.facts().keySet().stream()
+        .anyMatch(
+            node ->
+                standings.rank(node, wanted.ip(), wanted.service(), false)
+                    != standings.rank(node, wanted.ip(), wanted.service(), true));
+  }
+
+  /**
+   * Returns for how long an IP has had its owner. This speaker may have started since, and the
+   * owner's may have restarted, so the longer of their two times counts.
+   */
+  long ownedMillis(IpTable.Row row, long seenMillis) {
+    for (Node node : nodes) {
+      PeerReport peer = node.report();
+      NodeReport.Tenures tenures = node.reported().tenures();
+      if (peer != null
+          && tenures != null
+          && node.name().equals(row.owner())
+          && node.reported().owned() == ips.ownedBy(node.name())) {
+        long ageMillis = Math.max(0, status().atNanos() - peer.receivedNanos()) / 1_000_000;
+        long claimed = tenures.newest().getOrDefault(row.ip().text(), tenures.others());
+        return Math.max(seenMillis, peer.sent().timeMillis() + ageMillis - claimed * 1_000);
+      }
+    }
+    return seenMillis;
+  }
+
+  int members() {
+    return election.facts().size();
+  }
+}

@@ -1,0 +1,139 @@
+package dev.starling.status.cluster;
+
+import dev.starling.core.SpeakerStatus;
+import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
+import dev.starling.membership.MembershipStatus;
+import dev.starling.status.json.Json;
+import dev.starling.status.node.AssignmentStatus;
+import dev.starling.status.node.GroupStatus;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The body of {@code /api/cluster}, as the speaker of {@code node} sees the cluster. */
+public record ClusterStatus(
+    String node,
+    String cluster,
+    String time,
+    boolean majority,
+    int expected,
+    int members,
+    Verdict verdict,
+    Ips ips,
+    List<Node> nodes,
+    List<Failover> failovers,
+    List<FailoverEvent> events,
+    List<AssignmentStatus.Pool> pools,
+    long droppedMessages,
+    @Json.OmitNull @Nullable String spread) {
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  public record Ips(int total, int announced, int unannounced) {}
+
+  /**
+   * An expected node or a member.
+   *
+   * @param awaitsFailback whether it would own an IP but for {@code failback} or its damping
+   * @param balancedIps of how many IPs it has a share; null if no IP is balanced
+   * @param reports whether its release sends reports
+   */
+  public record Node(
+      String name,
+      boolean self,
+      boolean expected,
+      boolean member,
+      String state,
+      boolean draining,
+      boolean excluded,
+      @Nullable Long lastHeardMillis,
+      String key,
+      int owned,
+      @Json.OmitEmpty boolean awaitsFailback,
+      @Json.OmitNull @Nullable Integer balancedIps,
+      @Json.OmitNull NodeReport.@Nullable Draining connections,
+      @Json.OmitNull @Nullable Coverage drainCoverage,
+      List<String> usableLinks,
+      boolean reports,
+      @Nullable Report report) {
+
+    /** Returns its report, or an empty one. */
+    public NodeReport reported() {
+      return report == null ? NodeReport.NONE : report.content();
+    }
+  }
+
+  /** A node's report, with the times that the receiver has measured. */
+  public record Report(
+      @Json.Inline NodeReport content,
+      long ageMillis,
+      @Nullable Long clockOffsetMillis,
+      long uptimeMillis) {}
+
+  public static ClusterStatus of(ClusterState state, long droppedMessages) {
+    IpTable ips = state.ips();
+    Set<String> waiting = state.awaitingFailback();
+    return new ClusterStatus(
+        state.status().node(),
+        state.cluster(),
+        state.time().toString(),
+        state.status().majority(),
+        state.election().expected().size(),
+        state.members(),
+        ClusterVerdict.of(state),
+        new Ips(ips.rows().size(), ips.rows().size() - ips.problems(), ips.problems()),
+        state.nodes().stream().map(node -> node(node, state, waiting)).toList(),
+        state.failovers().stream().filter(Failover::hasMoved).toList(),
+        FailoverEvent.of(state.failovers()),
+        pools(state),
+        droppedMessages,
+        state.election().spreadsEvenly() ? "even" : null);
+  }
+
+  private static Node node(ClusterState.Node node, ClusterState state, Set<String> waiting) {
+    SpeakerStatus.MemberStatus member = node.member();
+    GroupStatus.Peer peer = node.peer();
+    PeerReport report = node.report();
+    long heard = peer == null ? MembershipStatus.NEVER : peer.lastHeardMillis();
+    return new Node(
+        node.name(),
+        node.name().equals(state.status().node()),
+        node.expected(),
+        member != null,
+        node.state(),
+        member != null && member.draining(),
+        node.isExcluded(),
+        heard == MembershipStatus.NEVER ? null : heard,
+        node.key(),
+        state.ips().ownedBy(node.name()),
+        waiting.contains(node.name()),
+        state.shares().servedBy(node.name()),
+        state.draining(node),
+        node.reported().drainCoverage(),
+        member == null ? List.of() : List.copyOf(member.usableLinks()),
+        node.reports(),
+        report == null ? null : report(report, state));
+  }
+
+  private static Report report(PeerReport peer, ClusterState state) {
+    long ageMillis = Math.max(0, state.status().atNanos() - peer.receivedNanos()) / NANOS_PER_MILLI;
+    NodeReport report = peer.sent().report();
+    long started = Objects.requireNonNullElse(report.startedMillis(), 0L);
+    return new Report(
+        report.forClients(),
+        ageMillis,
+        peer.clockOffsetMillis(),
+        peer.sent().timeMillis() - started + ageMillis);
+  }
+
+  private static List<AssignmentStatus.Pool> pools(ClusterState state) {
+    for (ClusterState.Node node : state.nodes()) {
+      var pools = node.reported().pools();
+      if (pools != null && !pools.isEmpty()) {
+        return pools;
+      }
+    }
+    return List.of();
+  }
+}

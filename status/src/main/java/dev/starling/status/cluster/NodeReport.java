@@ -1,0 +1,177 @@
+package dev.starling.status.cluster;
+
+import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.status.json.Json;
+import dev.starling.status.node.AssignmentStatus;
+import dev.starling.status.node.Division;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a speaker tells its peers about itself. Other releases read it, so only add components. Only
+ * speakers read those with {@code OmitNull}; they are null in {@code /api/cluster}.
+ *
+ * @param refused by IP: why the node does not answer for an IP that it has won
+ * @param balance how the node divides the balanced IPs that it owns or routes, as far as they fit
+ * @param apiServer what is wrong with the connection to the API server; empty if nothing is
+ * @param pools empty unless the node's allocator leads
+ */
+public record NodeReport(
+    String version,
+    @Json.OmitNull @Nullable Long startedMillis,
+    String state,
+    String why,
+    boolean strained,
+    String scheduling,
+    long owned,
+    @Json.OmitNull @Nullable Tenures tenures,
+    @Json.OmitNull @Nullable Draining connections,
+    @Json.OmitNull @Nullable Coverage drainCoverage,
+    @Json.OmitNull @Nullable List<Divided> balance,
+    @Json.OmitNull @Nullable Map<String, String> refused,
+    String apiServer,
+    List<NotAnnounced> notAnnounced,
+    Settings settings,
+    List<Link> links,
+    int linkCount,
+    Checks checks,
+    @Nullable Bgp bgp,
+    @Json.OmitNull @Nullable Routes routes,
+    @Json.OmitNull @Nullable List<AssignmentStatus.Pool> pools,
+    List<Problem> problems,
+    List<Problem> warnings,
+    @Json.OmitEmpty List<Problem> notes) {
+
+  /** Stands in for the report of a node that has sent none. */
+  public static final NodeReport NONE = Json.empty(NodeReport.class);
+
+  /** Returns all that may keep a feature from working, whether or not the verdict counts it. */
+  public Stream<Problem> obstacles() {
+    return Stream.of(problems, warnings, notes).flatMap(List::stream);
+  }
+
+  /** A report as it is sent, with its number and the sender's wall clock. */
+  public record Stamped(@Json.Inline NodeReport report, long sequence, long timeMillis) {}
+
+  /**
+   * How many IPs a node drains, and their {@code open} connections; null unless all are counted.
+   */
+  public record Draining(int ips, @Nullable Long open) {}
+
+  /**
+   * When the node claimed its IPs, in seconds of its wall clock.
+   *
+   * @param newest by IP, as far as they fit
+   * @param others the latest claim among the remaining IPs
+   */
+  public record Tenures(@Json.OmitEmpty Map<String, Long> newest, long others) {}
+
+  /** The IPs that have one division. */
+  public record Divided(List<String> ips, @Json.Inline Division division) {}
+
+  /** The Kubernetes objects that are left out for one reason. */
+  public record NotAnnounced(String reason, long count, String first) {
+    /** The reasons for which a Service has an IP and an endpoint, and nothing answers for it. */
+    private static final Set<String> OUTAGES =
+        Set.of(
+            "ipNotAllowed",
+            "ipTaken",
+            "unusableIP",
+            "noMatchingAdvertisement",
+            "noCandidate",
+            "sharedIPWithServiceSelector",
+            "tooManyIPs",
+            "tooManyServices",
+            "tooManyInterfaces",
+            "uniqueNeedsObservers");
+
+    boolean isOutage() {
+      return OUTAGES.contains(reason);
+    }
+
+    /** The name of any other object comes after its kind. */
+    boolean areServices() {
+      return first.contains("/") && !first.contains(" ");
+    }
+  }
+
+  /** The faults of a refused change, and the values that tools need, by the setting's name. */
+  public record Settings(List<String> faults, Map<String, String> values) {
+    /** Every speaker on Kubernetes reports this setting, and no other speaker does. */
+    public static final String DRAIN_ANNOTATION = "kubernetes.drainAnnotation";
+  }
+
+  public record Link(
+      String name,
+      @Nullable String mac,
+      boolean up,
+      boolean carrier,
+      boolean usable,
+      String obstacle,
+      @Nullable String reaches,
+      boolean dead) {}
+
+  /**
+   * The node announces the services in {@code down}, although they fail their checks there.
+   *
+   * @param roles by service: what its role checks say
+   */
+  public record Checks(
+      int passing,
+      int failing,
+      int untested,
+      List<FailedCheck> failed,
+      @Json.OmitEmpty List<String> down,
+      @Json.OmitEmpty Map<String, String> roles) {}
+
+  public record FailedCheck(String service, String name, String lastError) {}
+
+  public record Bgp(int sessionCount, long establishedCount, List<Session> sessions, int routes) {}
+
+  public record Session(
+      String name,
+      String address,
+      String state,
+      boolean established,
+      String bfd,
+      String lastError) {}
+
+  /** The routes that a router has from the node: a list, or the bits of a {@link RouteTable}. */
+  public record Routes(
+      int count,
+      @Json.OmitNull @Nullable List<String> ips,
+      @Json.OmitNull @Nullable Long digest,
+      @Json.OmitNull @Nullable String bits) {}
+
+  NodeReport forClients() {
+    return new NodeReport(
+        version,
+        null,
+        state,
+        why,
+        strained,
+        scheduling,
+        owned,
+        null,
+        null,
+        null,
+        null,
+        null,
+        apiServer,
+        notAnnounced,
+        settings,
+        links,
+        linkCount,
+        checks,
+        bgp,
+        null,
+        null,
+        problems,
+        warnings,
+        notes);
+  }
+}

@@ -1,0 +1,56 @@
+package dev.starling.status.cluster;
+
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.status.node.ApplicationStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Finds the services whose role checks name no primary, or several. */
+final class Primaries {
+  private Primaries() {}
+
+  /** Returns whether a service has several primaries. */
+  static boolean addTo(Findings findings, ClusterState state) {
+    Map<String, List<String>> primaries = new TreeMap<>();
+    for (ClusterState.Node node : state.nodes()) {
+      node.reported()
+          .checks()
+          .roles()
+          .forEach(
+              (service, role) -> {
+                List<String> nodes = primaries.computeIfAbsent(service, _ -> new ArrayList<>());
+                if (role.equals(ApplicationStatus.PRIMARY)) {
+                  nodes.add(node.name());
+                }
+              });
+    }
+    primaries.forEach(
+        (service, nodes) -> {
+          if (nodes.size() > 1) {
+            findings.add(
+                ProblemCode.SEVERAL_PRIMARIES.word(),
+                nodes,
+                Findings.listed(nodes, nodes.size())
+                    + " each claim to be the primary of "
+                    + service
+                    + ".",
+                "Stop the application on the host with the older data, and ask its manager why.");
+          } else if (nodes.isEmpty() && isUnannounced(state, service)) {
+            findings.add(
+                ProblemCode.NO_PRIMARY.word(),
+                List.of(),
+                "No member is the primary of " + service + ".",
+                "Have the application's manager promote a replica; the IP follows it.");
+          }
+        });
+    return primaries.values().stream().anyMatch(nodes -> nodes.size() > 1);
+  }
+
+  /** A primary whose speaker restarts sends no report, and keeps its IP. */
+  private static boolean isUnannounced(ClusterState state, String service) {
+    return state.ips().rows().subList(0, state.ips().problems()).stream()
+        .anyMatch(row -> row.service().equals(service));
+  }
+}

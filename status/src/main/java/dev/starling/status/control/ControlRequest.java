@@ -1,0 +1,68 @@
+package dev.starling.status.control;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request is one word, perhaps a space and an argument, and a line feed. The reply is one line of
+ * JSON.
+ */
+public enum ControlRequest {
+  IDENTIFY("identify"),
+  DETAILS("details"),
+  /** Its argument is a number of milliseconds, a space and a service. 0 ends the pause. */
+  PAUSE("pause"),
+  PROMOTE("promote"),
+  DRAIN("drain"),
+  UNDRAIN("undrain");
+
+  /** The reason of the drain in the status. */
+  public static final String REASON = "starling drain";
+
+  /** Names the folder of the socket. Without it the speaker has no socket. */
+  public static final String FOLDER_VARIABLE = "STARLING_CONTROL_DIR";
+
+  /** Where the systemd unit has the socket. */
+  public static final String DEFAULT_FOLDER = "/run/starling/control";
+
+  /** The socket's name in its folder. */
+  public static final String SOCKET_NAME = "socket";
+
+  public static final int MAX_BYTES = 300;
+
+  /** The longest pause. */
+  public static final Duration PAUSE_MAX = Duration.ofHours(24);
+
+  private final String word;
+
+  ControlRequest(String word) {
+    this.word = word;
+  }
+
+  /** Returns the folder that {@code environment} names, or else the default. */
+  public static String folder(Map<String, String> environment) {
+    String inherited = environment.getOrDefault(FOLDER_VARIABLE, "");
+    return inherited.isEmpty() ? DEFAULT_FOLDER : inherited;
+  }
+
+  /** A request with its argument, which is empty for most. */
+  public record Call(ControlRequest request, String argument) {
+    public byte[] bytes() {
+      String line = request.word + (argument.isEmpty() ? "" : " " + argument) + "\n";
+      return line.getBytes(StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Returns the call with exactly these bytes, or null. */
+  public static @Nullable Call of(byte[] line) {
+    String[] parts = new String(line, StandardCharsets.UTF_8).strip().split(" ", 2);
+    return Arrays.stream(values())
+        .map(request -> new Call(request, request == PAUSE && parts.length > 1 ? parts[1] : ""))
+        .filter(call -> Arrays.equals(call.bytes(), line))
+        .findFirst()
+        .orElse(null);
+  }
+}

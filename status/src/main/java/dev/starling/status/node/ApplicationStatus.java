@@ -1,0 +1,139 @@
+package dev.starling.status.node;
+
+import dev.starling.core.health.Penalty;
+import dev.starling.core.health.PrivateText;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.status.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The state of all health checks and commands. */
+public record ApplicationStatus(
+    @Json.OmitEmpty List<Check> checks, @Json.OmitEmpty List<Command> commands) {
+
+  /** The command that has problems of its own. */
+  public static final String ROUTE_COMMAND = "routeCommand";
+
+  /** The command that reports each change of state. */
+  public static final String ON_STATE_CHANGE = "onStateChange";
+
+  /** The results of a role check. */
+  public static final String PRIMARY = "primary";
+
+  public static final String REPLICA = "replica";
+
+  /** The built-in webhook, which the status lists as a command. */
+  public static final String WEBHOOK = "webhook";
+
+  /** The commands that only report, and give the application no role. */
+  public static final List<String> REPORTS = List.of(ON_STATE_CHANGE, WEBHOOK);
+
+  /** The status of a speaker that has neither. */
+  public static final ApplicationStatus NONE = new ApplicationStatus(List.of(), List.of());
+
+  /** Returns for each service with checks whether more than minor ones fail. */
+  Map<String, Boolean> downByService() {
+    Map<String, Long> sums = new TreeMap<>();
+    checks.forEach(it -> sums.merge(it.service(), it.isFailing() ? it.penalty() : 0, Long::sum));
+    Map<String, Boolean> down = new TreeMap<>();
+    sums.forEach((service, sum) -> down.put(service, sum >= ServiceHealth.FULL_WEIGHT));
+    return down;
+  }
+
+  /** Returns the role of each service with role checks. It is a primary only if all say so. */
+  public Map<String, String> roles() {
+    Map<String, String> roles = new TreeMap<>();
+    checks.stream()
+        .filter(it -> !it.role().isEmpty())
+        .forEach(it -> roles.merge(it.service(), it.role(), (a, b) -> a.equals(PRIMARY) ? b : a));
+    return roles;
+  }
+
+  /** Returns the failures of each service's latest claim or release, and of its latest report. */
+  public List<Problem> failedCommands() {
+    Map<String, Command> latest = new TreeMap<>();
+    commands.stream()
+        .filter(each -> !each.state().equals("not-run") && !each.command().equals(ROUTE_COMMAND))
+        .filter(each -> !REPORTS.contains(each.command()))
+        .forEach(
+            each ->
+                latest.merge(
+                    each.service(), each, (a, b) -> b.sinceNanos() - a.sinceNanos() > 0 ? b : a));
+    return Stream.concat(
+            latest.values().stream(),
+            commands.stream().filter(each -> REPORTS.contains(each.command()) && each.failed()))
+        .filter(each -> each.state().equals("failed"))
+        .map(ApplicationStatus::failure)
+        .toList();
+  }
+
+  private static Problem failure(Command failed) {
+    boolean report = REPORTS.contains(failed.command());
+    return ProblemCode.COMMAND_FAILED.of(
+        "The command %s of %s failed, so %s."
+            .formatted(
+                failed.command(),
+                failed.service(),
+                report
+                    ? "a change of state may have had no effect"
+                    : "the application may be in the wrong role"),
+        "`starling status` on that node shows the error. Correct it; "
+            + (report
+                ? "the speaker retries, and this warning ends 10 minutes after the last failure."
+                : "a restart of the speaker runs the command again."));
+  }
+
+  /**
+   * One health check of one service.
+   *
+   * @param state untested, passing, failing, replica, standby or starting
+   * @param good whether that state is no fault
+   * @param role primary, replica or unknown for a role check, else empty
+   * @param onFailure exclude or demote
+   * @param penalty the points of its {@link Penalty}
+   * @param lastErrorAgoMillis -1 if no run has failed
+   */
+  public record Check(
+      String service,
+      String name,
+      String state,
+      @Json.Ignore boolean good,
+      @Json.OmitEmpty String role,
+      long ageMillis,
+      String onFailure,
+      @Json.Ignore long penalty,
+      long passes,
+      long failures,
+      long tookMillis,
+      @Json.Ignore long tookNanos,
+      PrivateText lastError,
+      long lastErrorAgoMillis) {
+
+    public boolean isFailing() {
+      return state.equals("failing");
+    }
+  }
+
+  /**
+   * The runs of one command of one service.
+   *
+   * @param state not-run, running, succeeded or failed
+   * @param reason why the last run started
+   * @param failed whether the last finished run failed; for a report only for ten minutes
+   */
+  public record Command(
+      String service,
+      String command,
+      String state,
+      long ageMillis,
+      @Json.Ignore long sinceNanos,
+      String reason,
+      long successes,
+      long failures,
+      @Json.Ignore boolean failed,
+      PrivateText error) {}
+}

@@ -1,0 +1,33 @@
+package dev.starling.status.why;
+
+import dev.starling.status.json.Json;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one node knows about a subject. Other releases read it, so only add components.
+ *
+ * @param near similar names; null if there is a {@code match}
+ */
+public record NodeAnswer(
+    @Json.OmitNull @Nullable List<String> near, @Json.Inline @Nullable Match match) {
+
+  /** The services that the subject may mean, and the first of {@code ipCount} IPs. */
+  public record Match(List<Service> services, int ipCount, List<IpFacts> ips) {}
+
+  /** A service. On hosts it has only a name. */
+  public record Service(
+      String name,
+      @Json.Inline @Nullable Plan plan,
+      @Json.Inline @Nullable Finding finding,
+      @Json.Inline @Nullable Allocator allocator) {}
+
+  /** Why the plan leaves a Service out, if it does. The answer to a peer names no nodes. */
+  public record Plan(String withheld, String detail, @Nullable Map<String, String> excluded) {}
+
+  /** What the allocator reports on a Service. */
+  public record Finding(@Json.Name("finding") String cause, String message) {}
+
+  public record Allocator(boolean assigns, String waitingFor) {}
+}
