@@ -23,12 +23,6 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>settings</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
       <artifactId>election</artifactId>
     </dependency>
     <dependency>

@@ -204,7 +204,7 @@ public final class LabCommand implements Callable<Integer> {
   private boolean measure(Screen screen, Lab lab) {
     try (BusyLoops _ = busy ? new BusyLoops(lab.network().client()) : null;
         OpenPages open = lab.openPages(pages)) {
-      boolean held = holdMinutes == null || new Hold(lab, screen).run(holdMinutes);
+      boolean held = holdMinutes == null || new QuietRun(lab, screen).run(holdMinutes);
       held &= stalls == null || new LateOwner(lab, screen).stall(stalls);
       held &= quotaMinutes == null || new LateOwner(lab, screen).throttle(quotaMinutes);
       for (int run = 1; run <= runs; run++) {

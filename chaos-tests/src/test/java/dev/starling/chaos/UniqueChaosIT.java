@@ -41,7 +41,7 @@ class UniqueChaosIT extends ChaosCase {
   }
 
   @Test
-  void anOwnerThatDiesIsReplacedWhenItsPermitWouldHaveEnded() {
+  void anOwnerThatDiesIsReplacedWhenItsLeaseWouldHaveEnded() {
     // A rejecting firewall spends the host's ICMP errors. Without one, a crash looks like a stall.
     Patience.pause(3_000);
     Watch watch = Watch.start(lab);

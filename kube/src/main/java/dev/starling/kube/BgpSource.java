@@ -5,7 +5,7 @@ import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.model.bgp.BgpObject;
 import dev.starling.kube.model.bgp.BgpObjects;
-import dev.starling.kube.store.HeapShare;
+import dev.starling.kube.store.HeapLimits;
 import dev.starling.kube.store.ObjectStore;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class BgpSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpSource.class);
   private static final long CLOSE_MILLIS = 1_000;
-  private static final long KIND_BYTES = HeapShare.of64(2);
+  private static final long KIND_BYTES = HeapLimits.of64(2);
   private static final long SECRET_BYTES = 16 << 10;
 
   private final ApiConnection api;

@@ -6,7 +6,7 @@ import dev.starling.kube.inputs.CacheFault;
 import dev.starling.kube.inputs.SnapshotCodec;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.store.CacheWriter;
-import dev.starling.kube.store.HeapShare;
+import dev.starling.kube.store.HeapLimits;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +28,7 @@ public final class KubeCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KubeCache.class);
 
   /** The file size limit. A snapshot is smaller in the file than on the heap. */
-  private static final long BYTES_MAX = HeapShare.of64(32);
+  private static final long BYTES_MAX = HeapLimits.of64(32);
 
   private final CacheWriter<Snapshot> writer;
 

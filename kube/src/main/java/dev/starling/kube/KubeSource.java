@@ -15,7 +15,7 @@ import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
-import dev.starling.kube.store.HeapShare;
+import dev.starling.kube.store.HeapLimits;
 import dev.starling.kube.store.ObjectStore;
 import dev.starling.kube.store.RestBudget;
 import java.util.ArrayList;
@@ -49,13 +49,13 @@ public final class KubeSource implements AutoCloseable {
    * The memory limit for Services. All kinds together get 36/64 of the heap. The young generation
    * may take 16/64 (see bin/starling), and the rest is for snapshots and plans.
    */
-  public static final long SERVICES_BYTES = HeapShare.of64(12);
+  public static final long SERVICES_BYTES = HeapLimits.of64(12);
 
-  public static final long SLICES_BYTES = HeapShare.of64(6);
-  public static final long NODES_BYTES = HeapShare.of64(9);
+  public static final long SLICES_BYTES = HeapLimits.of64(6);
+  public static final long NODES_BYTES = HeapLimits.of64(9);
 
   /** The limit for each of Pods, IPAddressPools and L2Advertisements. */
-  public static final long OTHERS_BYTES = HeapShare.of64(3);
+  public static final long OTHERS_BYTES = HeapLimits.of64(3);
 
   private static final long BURST_MILLIS = 500;
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.store.FairShares;
+import dev.starling.kube.store.NamespaceQuotas;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -123,7 +123,8 @@ class KubeSnapshotsIT {
   @Test
   void amongTooManySlicesThoseOfLoadBalancersAreKeptAlsoOfOneThatBecomesOne() {
     server.list(SERVICES, 10, service("web", 5));
-    Stream<String> others = IntStream.range(0, FairShares.OBJECTS_MAX).mapToObj(i -> "other" + i);
+    Stream<String> others =
+        IntStream.range(0, NamespaceQuotas.OBJECTS_MAX).mapToObj(i -> "other" + i);
     server.list(
         SLICES,
         10,

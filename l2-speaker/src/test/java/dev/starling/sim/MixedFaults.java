@@ -94,7 +94,7 @@ final class MixedFaults {
       if (fault.ended
           && !fault.isOver()
           && (!fault.hitsTheSpeaker()
-              || (node.alive && node.speaker.isSettled() && node.hasPermit(cluster.nowNanos())))) {
+              || (node.alive && node.speaker.isSettled() && node.hasLease(cluster.nowNanos())))) {
         fault.overMillis = nowMillis();
       }
     }

@@ -7,11 +7,11 @@ import dev.starling.core.connections.buckets.BalanceStatus;
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.CommandScheduler;
 import dev.starling.core.health.ElectionState;
+import dev.starling.core.health.ExpectedRole;
 import dev.starling.core.health.OwnerCheck;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.health.Roles;
-import dev.starling.core.health.Tenure;
 import dev.starling.core.health.Thresholds;
 import dev.starling.core.health.Verdict;
 import dev.starling.core.health.serviceprobe.Observation;
@@ -325,7 +325,7 @@ final class MixedHost {
   private void runOwnerCheck() {
     long now = cluster.nowNanos();
     boolean before = isBackingOff();
-    Tenure tenure = commands.tenure("db", node().hasPermit(now));
+    ExpectedRole tenure = commands.tenure("db", node().hasLease(now));
     if (ownerCheck.follow(tenure, now)) {
       ownerCheck.record(
           promoted && !crashed ? CheckResult.PASSED : CheckResult.down("refused"), tenure, now);
@@ -439,7 +439,7 @@ final class MixedHost {
 
   private void tick(SimNode node) {
     runCommands();
-    if (!node.hasPermit(cluster.nowNanos())) {
+    if (!node.hasLease(cluster.nowNanos())) {
       later(node, commands.restNanos(cluster.nowNanos()), this::runCommands);
     }
     runOwnerCheck();
@@ -450,10 +450,10 @@ final class MixedHost {
     SimNode node = node();
     long now = cluster.nowNanos();
     long stallNanos = node.speaker.diagnosis().stalls().graceNanos();
-    for (var start : commands.update(election, node.hasPermit(now), stallNanos, now)) {
+    for (var start : commands.update(election, node.hasLease(now), stallNanos, now)) {
       // A stopping speaker waits for its onRelease.
       long waitNanos = start.run().change().owned() ? cluster.loops.waitNanos(node) : 0;
-      if (waitNanos == 0 && (node.permitHeld || !start.run().change().owned())) {
+      if (waitNanos == 0 && (node.leaseHeld || !start.run().change().owned())) {
         run(start);
       } else {
         later(node, waitNanos, () -> runLate(start));
@@ -469,12 +469,12 @@ final class MixedHost {
 
   private void runLate(CommandScheduler.Start<Hooks> start) {
     // As Loop.afterLease does.
-    if (!node().permitHeld && node().hasPermit(cluster.nowNanos())) {
+    if (!node().leaseHeld && node().hasLease(cluster.nowNanos())) {
       later(node(), 5 * MS, () -> runLate(start));
       return;
     }
     runCommands();
-    if (commands.confirm(start, node().hasPermit(cluster.nowNanos()))) {
+    if (commands.confirm(start, node().hasLease(cluster.nowNanos()))) {
       run(start);
     } else {
       ended(start);
@@ -523,7 +523,7 @@ final class MixedHost {
   Verdicts.Member report() {
     SimNode node = node();
     return new Verdicts.Member(
-        node.speaker.snapshot(node.detector.permitUntilNanos(), cluster.nowNanos()).get(),
+        node.speaker.snapshot(node.detector.leaseUntilNanos(), cluster.nowNanos()).get(),
         file,
         node.speaker.diagnosis().problems(),
         bgp(),

@@ -193,7 +193,7 @@ final class MixedJudge {
   private void excuseFencing(MixedHost host) {
     // The tick that ends a lapse counts too, because the peers may have reconnected within it.
     long millis = lapsedMillis.merge(host, MixedPlayer.TICK_MILLIS, Long::sum);
-    if (!host.node().alive || (host.node().permitHeld && host.isAwake())) {
+    if (!host.node().alive || (host.node().leaseHeld && host.isAwake())) {
       lapsedMillis.remove(host);
     }
     if (settings.promotes() && !strict && host.isAwake() && isOutnumbered(host)) {
@@ -202,7 +202,7 @@ final class MixedJudge {
     if (!host.node().alive || millis < FENCED_MILLIS) {
       return;
     }
-    if (!host.node().permitHeld
+    if (!host.node().leaseHeld
         && faults.any(it -> it.kind == SimulatedKind.SLOW && it.strikes(host))) {
       clients.excuseDatabase(host, "a slow owner is fenced");
     } else if (!strict && hosts.stream().anyMatch(other -> hasEvicted(other, host, millis))) {

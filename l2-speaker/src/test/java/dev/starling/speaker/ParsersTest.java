@@ -131,7 +131,7 @@ class ParsersTest {
           Map.entry(
               "dev.starling.core.ownership.placement.ChallengeField", "ChallengeFieldFuzzTest"),
           Map.entry("dev.starling.core.absence.primary.Declaration", "DeclarationFuzzTest"),
-          Map.entry("dev.starling.core.ownership.placement.Share", "StandingFuzzTest"),
+          Map.entry("dev.starling.core.ownership.placement.Allotment", "StandingFuzzTest"),
           Map.entry("dev.starling.membership.tls.Pem", "HealthFuzzTest"),
           Map.entry(SPEAKER + "apps.health.StatusLine", "HealthFuzzTest"),
           Map.entry(SPEAKER + "serve.http.HttpEndpoint", "HttpEndpointFuzzTest"),

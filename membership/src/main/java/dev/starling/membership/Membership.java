@@ -66,9 +66,9 @@ public interface Membership extends AutoCloseable {
 
   /**
    * Until when, on {@link System#nanoTime}'s clock, this speaker may answer for its IPs: see {@link
-   * dev.starling.membership.detect.Detector#permitUntilNanos}. One volatile read.
+   * dev.starling.membership.detect.Detector#leaseUntilNanos}. One volatile read.
    */
-  long permitUntilNanos();
+  long leaseUntilNanos();
 
   /** Returns the state for the status and the metrics. It is assembled on each call. */
   MembershipStatus status();
@@ -161,11 +161,11 @@ public interface Membership extends AutoCloseable {
     void outsiderHeard(Outsider outsider, long nanos);
 
     /**
-     * A valid lease now ends sooner than {@link Membership#permitUntilNanos} last returned, for
+     * A valid lease now ends sooner than {@link Membership#leaseUntilNanos} last returned, for
      * example after a view change or an observer's alert. A thread that sleeps until the old end
      * must read it again. Not called when a lease merely expires.
      */
-    default void permitShortened(long nanos) {}
+    default void leaseShortened(long nanos) {}
   }
 
   /**

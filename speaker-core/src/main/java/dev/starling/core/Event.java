@@ -228,7 +228,7 @@ public sealed interface Event {
   record OutsiderHeard(Membership.Outsider outsider) implements Event {}
 
   /** The lease was lost or regained. A speaker starts with a lease. */
-  record PermitChanged(boolean held) implements Event {}
+  record LeaseChanged(boolean held) implements Event {}
 
   /** A link appeared, vanished or changed. */
   record LinkSeen(LinkState link) implements Event {}

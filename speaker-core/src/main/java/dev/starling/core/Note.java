@@ -40,7 +40,7 @@ public sealed interface Note {
   record FailedInPlace(List<String> services, int ips) implements Note {}
 
   /** The lease was lost or regained. */
-  record PermitChanged(boolean held, long lastedMillis) implements Note {}
+  record LeaseChanged(boolean held, long lastedMillis) implements Note {}
 
   /** A link appeared, vanished, went up or down, or has a new address. */
   record LinkChanged(String link, String change, boolean usable) implements Note {}

@@ -134,13 +134,13 @@ public final class Speaker {
   }
 
   /** Captures the present state. Any thread may call the result, which does the costly part. */
-  public Supplier<SpeakerStatus> status(long permitUntilNanos, long nowNanos) {
-    return inspector.status(permitUntilNanos, nowNanos);
+  public Supplier<SpeakerStatus> status(long leaseUntilNanos, long nowNanos) {
+    return inspector.status(leaseUntilNanos, nowNanos);
   }
 
   /** Like {@link #status}, with the inputs of the election. */
-  public Supplier<ElectionSnapshot> snapshot(long permitUntilNanos, long nowNanos) {
-    return inspector.snapshot(permitUntilNanos, nowNanos);
+  public Supplier<ElectionSnapshot> snapshot(long leaseUntilNanos, long nowNanos) {
+    return inspector.snapshot(leaseUntilNanos, nowNanos);
   }
 
   /** Returns the problems that the parts have found, and the state of graces and connections. */

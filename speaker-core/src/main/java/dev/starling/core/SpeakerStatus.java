@@ -18,7 +18,7 @@ public record SpeakerStatus(
     boolean majority,
     int expected,
     boolean witnessed,
-    PermitStatus permit,
+    LeaseStatus permit,
     @Nullable ViewStatus view,
     List<LinkStatus> links,
     List<IpStatus> ips,
@@ -55,7 +55,7 @@ public record SpeakerStatus(
   }
 
   /** The lease; {@code remainingMillis} is -1 if it has no end, as in a view of one. */
-  public record PermitStatus(boolean held, long remainingMillis) {}
+  public record LeaseStatus(boolean held, long remainingMillis) {}
 
   /** The current view and its members, oldest first. */
   public record ViewStatus(String epoch, long ageMillis, List<MemberStatus> members) {}

@@ -40,8 +40,8 @@ class SpeakerCostTest {
     CONFIGURED_AGAIN,
     JOINED_BY_ANOTHER,
     LEFT_BY_ANOTHER,
-    WITHOUT_A_PERMIT,
-    WITHOUT_A_PERMIT_AND_BACK,
+    WITHOUT_A_LEASE,
+    WITHOUT_A_LEASE_AND_BACK,
     LINK_LOST_AND_BACK
   }
 
@@ -51,10 +51,10 @@ class SpeakerCostTest {
       case CONFIGURED_AGAIN -> hand.step(new Event.Configured(planOf(ips)));
       case JOINED_BY_ANOTHER -> viewed(hand, view(2, "a", "b", "c", "d"));
       case LEFT_BY_ANOTHER -> viewed(hand, view(2, "a", "b"));
-      case WITHOUT_A_PERMIT -> hand.step(new Event.PermitChanged(false));
-      case WITHOUT_A_PERMIT_AND_BACK -> {
-        hand.step(new Event.PermitChanged(false));
-        hand.step(new Event.PermitChanged(true));
+      case WITHOUT_A_LEASE -> hand.step(new Event.LeaseChanged(false));
+      case WITHOUT_A_LEASE_AND_BACK -> {
+        hand.step(new Event.LeaseChanged(false));
+        hand.step(new Event.LeaseChanged(true));
       }
       case LINK_LOST_AND_BACK -> {
         hand.step(new Event.LinkSeen(Cast.link(ETH0, false, true)));

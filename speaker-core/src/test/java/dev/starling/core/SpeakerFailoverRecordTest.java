@@ -51,9 +51,9 @@ class SpeakerFailoverRecordTest {
   @Test
   void aStallBetweenAClaimAndItsFirstFrameLosesNoRecord() {
     install(view(2, "a", "b"));
-    hand.step(new Event.PermitChanged(false));
+    hand.step(new Event.LeaseChanged(false));
     hand.runMillis(17);
-    hand.step(new Event.PermitChanged(true));
+    hand.step(new Event.LeaseChanged(true));
     install(view(2, "a", "b"));
     assertThat(hand.answered()).containsExactly(OF_C);
     hand.step(new Event.Announced());

@@ -226,7 +226,7 @@ class SpeakerRoutesTest {
     assertThat(last.routing().serving()).isTrue();
     assertThat(hand.status().ips()).singleElement().matches(ip -> ip.owned() && ip.answering());
     assertThat(new LinkPlan(plan, Cast.linkPolicy("a")).addressesByLink(Cast.setOf())).isEmpty();
-    step(new Event.PermitChanged(false));
+    step(new Event.LeaseChanged(false));
     assertThat(last.routing().serving()).isTrue();
     pass(2_500);
     assertThat(reasons()).containsExactly("noLease");

@@ -12,9 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.starling.core.SpeakerStatus.IpStatus;
+import dev.starling.core.SpeakerStatus.LeaseStatus;
 import dev.starling.core.SpeakerStatus.LinkStatus;
 import dev.starling.core.SpeakerStatus.MemberStatus;
-import dev.starling.core.SpeakerStatus.PermitStatus;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ class SpeakerStatusTest {
     assertThat(status.links()).isEmpty();
     assertThat(status.majority()).isFalse();
     assertThat(status.state()).isEqualTo(SpeakerState.SETTLING);
-    assertThat(status.permit()).isEqualTo(new PermitStatus(true, -1));
+    assertThat(status.permit()).isEqualTo(new LeaseStatus(true, -1));
   }
 
   @Test
@@ -130,10 +130,10 @@ class SpeakerStatusTest {
 
   @ParameterizedTest
   @CsvSource({"143000000, true, 143", "1, true, 0", "0, false, 0", "-5000000, false, 0"})
-  void permitEndsWithItsLease(long leftNanos, boolean held, long leftMillis) {
+  void leaseEndsWithItsLease(long leftNanos, boolean held, long leftMillis) {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
     SpeakerStatus status = hand.speaker.status(hand.nowNanos + leftNanos, hand.nowNanos).get();
-    assertThat(status.permit()).isEqualTo(new PermitStatus(held, leftMillis));
+    assertThat(status.permit()).isEqualTo(new LeaseStatus(held, leftMillis));
     assertThat(status.ips()).anyMatch(IpStatus::owned);
     assertThat(status.ips().stream().anyMatch(IpStatus::answering)).isEqualTo(held);
   }

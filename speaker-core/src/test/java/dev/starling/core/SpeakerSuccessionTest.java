@@ -32,7 +32,7 @@ class SpeakerSuccessionTest {
   private final Hand hand = Hand.settled(PLAN, "a", "b", "c");
 
   @Test
-  void uniqueIpOfOneThatHasCrashedIsTakenOverWhenItsPermitMustHaveEnded() {
+  void uniqueIpOfOneThatHasCrashedIsTakenOverWhenItsLeaseMustHaveEnded() {
     hand.step(new Event.Suspected(member("b"), hand.nowNanos - 300 * MILLI_NANOS, false));
     hand.step(new Event.ViewInstalled(view(2, "a", "c")));
     hand.runMillis(300);
@@ -58,7 +58,7 @@ class SpeakerSuccessionTest {
   }
 
   @Test
-  void ofOneThatWasHeardHereTheRestOfThePermitIsWaitedFor() {
+  void ofOneThatWasHeardHereTheRestOfTheLeaseIsWaitedFor() {
     hand.step(new Event.Suspected(member("b"), hand.nowNanos - 40 * MILLI_NANOS, true));
     leave();
     hand.runMillis(159);
@@ -68,7 +68,7 @@ class SpeakerSuccessionTest {
   }
 
   @Test
-  void ofOneThatNobodyHereSuspectedTheWholePermitIsWaitedFor() {
+  void ofOneThatNobodyHereSuspectedTheWholeLeaseIsWaitedFor() {
     leave();
     hand.runMillis(199);
     assertThat(hand.answered()).doesNotContain(UNIQUE);

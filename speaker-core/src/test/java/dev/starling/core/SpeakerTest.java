@@ -192,17 +192,17 @@ class SpeakerTest {
   }
 
   @Test
-  void lostPermitStopsAnnouncementsUntilItIsBack() {
+  void lostLeaseStopsAnnouncementsUntilItIsBack() {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
-    hand.step(new Event.PermitChanged(false));
+    hand.step(new Event.LeaseChanged(false));
     assertThat(hand.status().state()).isEqualTo(SpeakerState.LOCAL_STALL);
     assertThat(hand.speaker.transientState()).isEqualTo(SpeakerState.LOCAL_STALL);
-    assertThat(hand.notes(Note.PermitChanged.class)).hasSize(1);
+    assertThat(hand.notes(Note.LeaseChanged.class)).hasSize(1);
     hand.step(new Event.ForeignClaim(OURS, ETH0, MAC, true));
     assertThat(hand.effects(Effect.Tell.class)).isEmpty();
     hand.after(5000);
     assertThat(hand.effects(Effect.Announce.class)).isEmpty();
-    hand.step(new Event.PermitChanged(true));
+    hand.step(new Event.LeaseChanged(true));
     assertThat(hand.effects(Effect.Announce.class)).hasSize(1);
     assertThat(hand.status().state()).isEqualTo(SpeakerState.ACTIVE);
   }

@@ -128,15 +128,15 @@ class SpeakerWireTest {
   }
 
   @Test
-  void ownerThatLostItsPermitBeforeItBecameOneOfFewAsksForAll() {
+  void ownerThatLostItsLeaseBeforeItBecameOneOfFewAsksForAll() {
     Hand hand = Hand.settled(FOUR, "a", "b", "c", "d");
-    hand.step(new Event.PermitChanged(false));
+    hand.step(new Event.LeaseChanged(false));
     assertThat(hand.answered()).as("by the table, not by the permit").containsExactly(MINE);
     hand.step(new Event.ViewInstalled(view(2, "a", "c")));
     assertThat(hand.answered()).isEmpty();
     assertThat(hand.effects(Effect.Ask.class)).isEmpty();
     hand.step(new Event.WitnessHeard());
-    hand.step(new Event.PermitChanged(true));
+    hand.step(new Event.LeaseChanged(true));
     hand.confirmAll();
     hand.runMillis(30);
     assertThat(hand.answered()).containsExactlyInAnyOrder(MINE, BS);

@@ -52,7 +52,7 @@ final class Answering {
   private Set<ServiceIp> answeredBy(SimNode node) {
     long now = cluster.nowNanos();
     boolean answers =
-        node.isAwake(now) && (node.hasPermit(now) || cluster.sabotage == Sabotage.IGNORE_PERMIT);
+        node.isAwake(now) && (node.hasLease(now) || cluster.sabotage == Sabotage.IGNORE_LEASE);
     return answers ? node.published() : Set.of();
   }
 }

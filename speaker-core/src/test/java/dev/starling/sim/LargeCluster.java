@@ -84,7 +84,7 @@ final class LargeCluster {
     Set<String> macs = new TreeSet<>();
     for (SimNode node : cluster.nodes) {
       MacAddress held = node.proxied.get(cluster.uniqueIp);
-      if (held != null && node.isAwake(now) && node.hasPermit(now)) {
+      if (held != null && node.isAwake(now) && node.hasLease(now)) {
         macs.add(held.toString());
       } else if (owners.contains(node)) {
         macs.add(cluster.segment.macOf(node.index));
@@ -100,7 +100,7 @@ final class LargeCluster {
     long now = cluster.nowNanos();
     return cluster.nodes.stream()
         .filter(node -> node.proxied.containsKey(cluster.uniqueIp))
-        .filter(node -> node.isAwake(now) && node.hasPermit(now))
+        .filter(node -> node.isAwake(now) && node.hasLease(now))
         .toList();
   }
 

@@ -174,9 +174,9 @@ class RestartSimTest {
           run.restart((run.victim + 1) % run.placed.size);
           run.cluster.runMillis(20);
           SimNode owner = run.cluster.nodes.get(run.victim);
-          run.cluster.step(owner, new Event.PermitChanged(false));
+          run.cluster.step(owner, new Event.LeaseChanged(false));
           run.expectUnmoved(200);
-          run.cluster.step(owner, new Event.PermitChanged(true));
+          run.cluster.step(owner, new Event.LeaseChanged(true));
           run.expectUnmoved(2_000);
           assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
         });

@@ -3,7 +3,7 @@ package dev.starling.sim;
 /** Breaks the product on purpose, to see whether the invariants notice. */
 enum Sabotage {
   NONE("nothing"),
-  IGNORE_PERMIT("two answer for the unique"),
+  IGNORE_LEASE("two answer for the unique"),
   ANSWER_AT_ONCE("claims before it has settled"),
   KEEP_ANSWERS_AFTER_RELEASE("two answer for the unique"),
   IGNORE_MAJORITY("two answer for the unique"),

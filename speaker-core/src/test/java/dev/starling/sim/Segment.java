@@ -109,7 +109,7 @@ final class Segment {
 
   /** Everybody hears that {@code node} has {@code ips}. */
   void announce(SimNode node, List<ServiceIp> ips) {
-    if (!node.hasPermit(cluster.nowNanos())) {
+    if (!node.hasLease(cluster.nowNanos())) {
       return;
     }
     if (cluster.faults.hearsClient(node.index)) {

@@ -153,10 +153,10 @@ final class SimLoops {
   }
 
   private void step(SimNode node, Event event, long arrivedNanos) {
-    boolean held = node.hasPermit(cluster.nowNanos());
-    if (held != node.permitHeld) {
-      node.permitHeld = held;
-      cluster.act(node, node.step(new Event.PermitChanged(held), cluster.nowNanos()));
+    boolean held = node.hasLease(cluster.nowNanos());
+    if (held != node.leaseHeld) {
+      node.leaseHeld = held;
+      cluster.act(node, node.step(new Event.LeaseChanged(held), cluster.nowNanos()));
     }
     List<Effect> effects = node.step(event, arrivedNanos, cluster.nowNanos());
     for (Effect effect : effects) {
@@ -180,7 +180,7 @@ final class SimLoops {
   }
 
   private void lookNow(SimNode node) {
-    if (node.hasPermit(cluster.nowNanos()) != node.permitHeld) {
+    if (node.hasLease(cluster.nowNanos()) != node.leaseHeld) {
       timePassed(node);
     }
     look(node);

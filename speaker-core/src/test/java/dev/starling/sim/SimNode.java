@@ -80,7 +80,7 @@ final class SimNode {
   /** Until when it may answer beside whoever takes over. */
   long drainUntilNanos;
 
-  boolean permitHeld = true;
+  boolean leaseHeld = true;
   boolean everComplete;
   long endedNanos;
   long pausedUntilNanos;
@@ -177,8 +177,8 @@ final class SimNode {
   }
 
   /** What the capture thread would read: whether a frame would be answered at this moment. */
-  boolean hasPermit(long nowNanos) {
-    long until = detector.permitUntilNanos();
+  boolean hasLease(long nowNanos) {
+    long until = detector.leaseUntilNanos();
     return until == Long.MAX_VALUE || until - nowNanos > 0;
   }
 
@@ -198,11 +198,11 @@ final class SimNode {
 
   /** The MAC address that it gives a client in another host's name, or null. */
   @Nullable MacAddress holds(ServiceIp ip, long nowNanos) {
-    return isAwake(nowNanos) && hasPermit(nowNanos) ? proxied.get(ip) : null;
+    return isAwake(nowNanos) && hasLease(nowNanos) ? proxied.get(ip) : null;
   }
 
   boolean answers(ServiceIp ip, long nowNanos) {
-    return isAwake(nowNanos) && published().contains(ip) && hasPermit(nowNanos);
+    return isAwake(nowNanos) && published().contains(ip) && hasLease(nowNanos);
   }
 
   /** Returns the message with {@link #protocol} in this speaker's own description. */

@@ -34,7 +34,7 @@ public final class Responder {
   private static final int ARP_BROADCAST = 0xffff_ffff;
 
   private final LongSupplier clock;
-  private final LongSupplier permitUntilNanos;
+  private final LongSupplier leaseUntilNanos;
   private final TokenBucket limit;
   private final Counters counters = new Counters();
   private final RadarGate radar;
@@ -47,7 +47,7 @@ public final class Responder {
   private volatile AnswerTable published = AnswerTable.EMPTY;
 
   /** The end of the permit for the frame that the capture thread handles. */
-  private long framePermitNanos;
+  private long frameLeaseNanos;
 
   private volatile boolean lapsed;
   private volatile Deferral deferral = Deferral.NONE;
@@ -57,13 +57,13 @@ public final class Responder {
    * A responder that answers nothing until a table is published.
    *
    * @param clock the time, in nanoseconds, to compare the permit with
-   * @param permitUntilNanos until when we may answer; {@link Long#MAX_VALUE} for ever
+   * @param leaseUntilNanos until when we may answer; {@link Long#MAX_VALUE} for ever
    * @param limit bounds the answers, see {@link #answerLimit}
    */
   public Responder(
-      LongSupplier clock, LongSupplier permitUntilNanos, Radar radar, TokenBucket limit) {
+      LongSupplier clock, LongSupplier leaseUntilNanos, Radar radar, TokenBucket limit) {
     this.clock = clock;
-    this.permitUntilNanos = permitUntilNanos;
+    this.leaseUntilNanos = leaseUntilNanos;
     this.limit = limit;
     this.radar = new RadarGate(radar, counters);
     replies = new ProbeReplies(radar, clock);
@@ -99,7 +99,7 @@ public final class Responder {
 
   /** Whether a request has lacked only the permit, and that has returned; true once. */
   public boolean pollEndedLapse() {
-    if (!lapsed || !isPermitted(permitUntilNanos.getAsLong(), clock.getAsLong())) {
+    if (!lapsed || !isLeased(leaseUntilNanos.getAsLong(), clock.getAsLong())) {
       return false;
     }
     lapsed = false;
@@ -169,7 +169,7 @@ public final class Responder {
    */
   public int respond(byte[] frame, int length, byte[] out) {
     // In this order: a permit that returns after a pause is valid only with the latest table.
-    framePermitNanos = permitUntilNanos.getAsLong();
+    frameLeaseNanos = leaseUntilNanos.getAsLong();
     int verdict = judge(published, frame, Math.min(length, frame.length), out);
     if (verdict < 0) {
       counters.countDrop(DropReason.ofVerdict(verdict));
@@ -372,13 +372,13 @@ public final class Responder {
       return DropReason.NOT_OWNED;
     }
     long now = clock.getAsLong();
-    if (!isPermitted(framePermitNanos, now)) {
+    if (!isLeased(frameLeaseNanos, now)) {
       return DropReason.NO_PERMIT;
     }
     return limit.take(now) ? null : DropReason.RATE_LIMITED;
   }
 
-  private static boolean isPermitted(long until, long nowNanos) {
+  private static boolean isLeased(long until, long nowNanos) {
     return until == Long.MAX_VALUE || until - nowNanos > 0;
   }
 
@@ -403,7 +403,7 @@ public final class Responder {
 
   private int answerLate(int position, byte[] scratch, byte[] out) {
     long now = clock.getAsLong();
-    return isPermitted(permitUntilNanos.getAsLong(), now)
+    return isLeased(leaseUntilNanos.getAsLong(), now)
         ? unanswered.answer(position, published, now, scratch, out)
         : 0;
   }

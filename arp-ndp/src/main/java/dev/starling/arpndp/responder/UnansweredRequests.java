@@ -30,7 +30,7 @@ final class UnansweredRequests {
 
     final byte[] frame = new byte[KEPT_BYTES];
     long nanos;
-    boolean unpermitted;
+    boolean unleased;
   }
 
   private final Slot[] slots = new Slot[CAPACITY];
@@ -41,14 +41,14 @@ final class UnansweredRequests {
   }
 
   /** Remembers a request, and returns its position. */
-  int add(byte[] frame, boolean unpermitted, long nowNanos) {
+  int add(byte[] frame, boolean unleased, long nowNanos) {
     int position = (int) (added++ % CAPACITY);
     Slot slot = slots[position];
     // Unlike set, this keeps the writes below from becoming visible first.
     slot.stamp.getAndSet(EMPTY);
     System.arraycopy(frame, 0, slot.frame, 0, Math.min(frame.length, KEPT_BYTES));
     slot.nanos = nowNanos;
-    slot.unpermitted = unpermitted;
+    slot.unleased = unleased;
     slot.stamp.set(added);
     return position;
   }
@@ -63,9 +63,8 @@ final class UnansweredRequests {
   int answer(int position, AnswerTable table, long nowNanos, byte[] frame, byte[] out) {
     Slot slot = slots[position];
     long stamp = slot.stamp.get();
-    boolean unpermitted = slot.unpermitted;
-    if (stamp == EMPTY
-        || nowNanos - slot.nanos >= (unpermitted ? LAPSE_MAX_NANOS : AGE_MAX_NANOS)) {
+    boolean unleased = slot.unleased;
+    if (stamp == EMPTY || nowNanos - slot.nanos >= (unleased ? LAPSE_MAX_NANOS : AGE_MAX_NANOS)) {
       return 0;
     }
     System.arraycopy(slot.frame, 0, frame, 0, KEPT_BYTES);
@@ -81,7 +80,7 @@ final class UnansweredRequests {
             : Solicited.target(table, frame, at);
     long asker = Octets.u48(frame, arp ? at + ArpPacket.SENDER_MAC : Ethernet.SOURCE);
     boolean due =
-        unpermitted
+        unleased
             ? table.isService(target) && table.answers(target, asker)
             : table.holds(target, asker);
     if (!due || !slot.stamp.compareAndSet(stamp, EMPTY)) {

@@ -27,9 +27,9 @@ class ResponderTest {
 
   private final byte[] out = new byte[Responder.LONGEST_ANSWER];
   private long now = Long.MAX_VALUE - SECOND;
-  private long permitUntil = Long.MAX_VALUE;
+  private long leaseUntil = Long.MAX_VALUE;
   private final Responder responder =
-      new Responder(() -> now, () -> permitUntil, Radar.DEAF, Responder.answerLimit());
+      new Responder(() -> now, () -> leaseUntil, Radar.DEAF, Responder.answerLimit());
 
   ResponderTest() {
     responder.publish(ReferenceTable.answerTable());
@@ -64,7 +64,7 @@ class ResponderTest {
   }
 
   @Test
-  void aPermitThatReturnsWithAReleaseAllowsNoAnswerFromTheOldTable() {
+  void aLeaseThatReturnsWithAReleaseAllowsNoAnswerFromTheOldTable() {
     var racing = new Responder[1];
     LongSupplier permit =
         () -> {
@@ -110,7 +110,7 @@ class ResponderTest {
         .containsExactly(NdpOption.linkLayer(2, ReferenceTable.STRANGER));
     assertThat(Octets.u48(out, Ethernet.SOURCE)).isEqualTo(ReferenceTable.OWN.value());
 
-    permitUntil = now;
+    leaseUntil = now;
     assertThat(reason(request)).isEqualTo(DropReason.NO_PERMIT);
   }
 
@@ -216,16 +216,16 @@ class ResponderTest {
   }
 
   @Test
-  void isSilentFromTheMomentThatThePermitEnds() {
+  void isSilentFromTheMomentThatTheLeaseEnds() {
     byte[] request = ReferenceTable.request(f -> {});
-    permitUntil = now + 1;
+    leaseUntil = now + 1;
     assertThat(responder.respond(request, request.length, out)).isPositive();
 
     now++;
     assertThat(reason(request)).isEqualTo(DropReason.NO_PERMIT);
 
-    permitUntil = now + 2 * SECOND; // Beyond the wrap of the clock.
-    assertThat(permitUntil).isNegative();
+    leaseUntil = now + 2 * SECOND; // Beyond the wrap of the clock.
+    assertThat(leaseUntil).isNegative();
     assertThat(responder.respond(request, request.length, out)).isPositive();
   }
 

@@ -22,10 +22,10 @@ class UnansweredRequestsTest {
       AnswerTable.of(ReferenceTable.OWN, List.of(V4, V6), List.of());
 
   private long nowNanos;
-  private long permitNanos = Long.MAX_VALUE;
+  private long leaseNanos = Long.MAX_VALUE;
   private Runnable onClock = () -> {};
   private final Responder responder =
-      new Responder(this::now, () -> permitNanos, Radar.DEAF, Responder.answerLimit());
+      new Responder(this::now, () -> leaseNanos, Radar.DEAF, Responder.answerLimit());
 
   UnansweredRequestsTest() {
     responder.publish(BLANK);
@@ -51,11 +51,11 @@ class UnansweredRequestsTest {
   }
 
   @Test
-  void noneIsAnsweredWithoutThePermit() {
+  void noneIsAnsweredWithoutTheLease() {
     ask(V4);
-    permitNanos = nowNanos;
+    leaseNanos = nowNanos;
     assertThat(hold(V4, HOST)).isEmpty();
-    permitNanos++;
+    leaseNanos++;
     assertThat(hold(V4, HOST)).hasSize(1);
   }
 
@@ -98,13 +98,13 @@ class UnansweredRequestsTest {
   void anOwnerAnswersAfterAShortLapse(long millis, boolean stillOwns, int replies) {
     ask(V4);
     responder.publish(BLANK.withOwned(List.of(V4, V6)));
-    permitNanos = nowNanos;
+    leaseNanos = nowNanos;
     assertThat(List.of(ask(V4), ask(V6))).allMatch(reply -> reply.length == 0);
     assertThat(responder.pollEndedLapse()).isFalse();
 
     nowNanos += millis * 1_000_000;
     responder.publish(stillOwns ? responder.published() : BLANK);
-    permitNanos = Long.MAX_VALUE;
+    leaseNanos = Long.MAX_VALUE;
     List<Integer> sent = new ArrayList<>();
     assertThat(responder.pollEndedLapse()).isTrue();
     responder.answerRecent((_, length) -> sent.add(length));

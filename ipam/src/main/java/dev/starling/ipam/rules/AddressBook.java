@@ -32,7 +32,7 @@ public final class AddressBook {
   private final Map<String, Set<ServiceKey>> bySharingKey = new HashMap<>();
   private final Map<ServiceIp, SortedSet<ServiceKey>> byExternalIp = new HashMap<>();
   private final SortedSet<ServiceKey> deleted = new TreeSet<>();
-  private final Holds holds = new Holds(this::searchAgainFrom);
+  private final RememberedIps holds = new RememberedIps(this::searchAgainFrom);
   private final Set<ServiceIp> blocked = new HashSet<>();
   private final SortedMap<ServiceIp, String> inUse = new TreeMap<>();
   private final Consumer<ServiceIp> vacated;
@@ -46,7 +46,7 @@ public final class AddressBook {
    *
    * @param edited the version of its last edit that could collide with a sharer; 0 if none was seen
    */
-  private record Entry(Service service, long edited, List<ServiceIp> planned, Tenure tenure) {
+  private record Entry(Service service, long edited, List<ServiceIp> planned, Provenance tenure) {
     List<ServiceIp> ips() {
       return planned.isEmpty()
           ? service.ips()
@@ -74,13 +74,14 @@ public final class AddressBook {
 
   /** Adds a Service of the first list. Among those, age settles a conflict. */
   public void load(Service service) {
-    replace(service.key(), new Entry(service, 0, List.of(), Tenure.of(service)));
+    replace(service.key(), new Entry(service, 0, List.of(), Provenance.of(service)));
   }
 
   public void put(Service service) {
     Entry old = entries.get(service.key());
     if (old == null || !old.service.uid().equals(service.uid())) {
-      replace(service.key(), new Entry(service, service.version(), List.of(), Tenure.of(service)));
+      replace(
+          service.key(), new Entry(service, service.version(), List.of(), Provenance.of(service)));
     } else {
       long edited = Sharing.mayCollide(old.service, service) ? service.version() : old.edited;
       replace(
@@ -199,7 +200,7 @@ public final class AddressBook {
     return inUse.get(ip);
   }
 
-  public Holds holds() {
+  public RememberedIps holds() {
     return holds;
   }
 
@@ -252,7 +253,7 @@ public final class AddressBook {
         .count();
   }
 
-  Tenure tenure(Service service) {
+  Provenance tenure(Service service) {
     return entry(service.key()).tenure;
   }
 

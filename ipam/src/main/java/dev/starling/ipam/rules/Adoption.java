@@ -17,7 +17,7 @@ public record Adoption(Rules rules) {
 
   /** Returns the decision that replaces {@code review}, which treats the IPs as Starling's own. */
   Decision temper(Service service, Decision review) {
-    Tenure tenure = rules.book().tenure(service);
+    Provenance tenure = rules.book().tenure(service);
     if (!tenure.inherited()) {
       return review;
     }

@@ -27,7 +27,7 @@ import dev.starling.kube.inputs.ApiStatus;
 import dev.starling.kube.inputs.JsonBody;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.ReadFault;
-import dev.starling.kube.store.HeapShare;
+import dev.starling.kube.store.HeapLimits;
 import dev.starling.kube.writer.ApiRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,7 @@ import java.util.function.UnaryOperator;
 final class RequestSender {
   private static final long REQUEST_MILLIS = 10_000;
   private static final long LIST_MILLIS = 30_000;
-  private static final long LIST_BYTES = HeapShare.of64(4);
+  private static final long LIST_BYTES = HeapLimits.of64(4);
   private static final int CONFLICT = 409;
 
   private final ApiRequests api;

@@ -11,7 +11,7 @@ import dev.starling.kube.assign.json.PoolSpec;
 import dev.starling.kube.assign.json.PoolSpecReader;
 import dev.starling.kube.assign.json.PoolValidator;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.store.HeapShare;
+import dev.starling.kube.store.HeapLimits;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * is suspended while any cache is incomplete.
  */
 final class Watches {
-  private static final long SERVICES_BYTES = HeapShare.of64(9);
-  private static final long POOLS_BYTES = HeapShare.of64(3);
-  private static final long NAMESPACES_BYTES = HeapShare.of64(4);
-  private static final long PODS_BYTES = HeapShare.of64(1);
+  private static final long SERVICES_BYTES = HeapLimits.of64(9);
+  private static final long POOLS_BYTES = HeapLimits.of64(3);
+  private static final long NAMESPACES_BYTES = HeapLimits.of64(4);
+  private static final long PODS_BYTES = HeapLimits.of64(1);
 
   private final ApiConnection api;
   private final AssignOptions options;

@@ -101,7 +101,7 @@ public final class CountedSlice {
   }
 
   /** Returns the memory that this takes beside the endpoints. */
-  long bytes(Shared<Hints> shared) {
+  long bytes(Interner<Hints> shared) {
     long own =
         hints.stream()
             .filter(it -> !shared.isShared(it) || it.bytes() > Weight.OBJECT)

@@ -14,7 +14,7 @@ import tools.jackson.core.JsonParser;
 public final class Metadata {
   private final Predicate<String> labelWanted;
   private final Predicate<String> annotationWanted;
-  private final @Nullable Shared<String> shared;
+  private final @Nullable Interner<String> shared;
   private String namespace = "";
   private String name = "";
   private String uid = "";
@@ -30,7 +30,7 @@ public final class Metadata {
   private Metadata(
       Predicate<String> labelWanted,
       Predicate<String> annotationWanted,
-      @Nullable Shared<String> shared) {
+      @Nullable Interner<String> shared) {
     this.labelWanted = labelWanted;
     this.annotationWanted = annotationWanted;
     this.shared = shared;
@@ -51,7 +51,7 @@ public final class Metadata {
   }
 
   /** Keeps all labels, and the matching annotations. */
-  public static Metadata whole(Predicate<String> annotationWanted, Shared<String> shared) {
+  public static Metadata whole(Predicate<String> annotationWanted, Interner<String> shared) {
     return new Metadata(_ -> true, annotationWanted, shared);
   }
 

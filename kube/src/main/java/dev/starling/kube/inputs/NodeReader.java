@@ -15,7 +15,7 @@ import tools.jackson.core.JsonParser;
 /** Reads Nodes. It drops the heartbeat times, so that a heartbeat causes no new snapshot. */
 public final class NodeReader implements ObjectReader<KubeNode> {
   private final Predicate<String> annotationWanted;
-  private final Shared<String> shared = new Shared<>();
+  private final Interner<String> shared = new Interner<>();
 
   /** A reader that keeps the annotations whose name is wanted. */
   public NodeReader(Predicate<String> annotationWanted) {

@@ -26,7 +26,7 @@ public final class PoolReader implements ObjectReader<AddressPool> {
 
   private final boolean keepsSpec;
   private final Predicate<String> annotationWanted;
-  private final Shared<String> shared = new Shared<>();
+  private final Interner<String> shared = new Interner<>();
 
   /** A reader that keeps the annotations whose name is wanted. */
   public PoolReader(Predicate<String> annotationWanted) {

@@ -17,7 +17,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
   private static final int PORT_DIGITS = 5;
 
   private final Predicate<String> annotationWanted;
-  private final Shared<String> shared = new Shared<>();
+  private final Interner<String> shared = new Interner<>();
 
   /** A reader that keeps the annotations whose name is wanted. */
   public ServiceReader(Predicate<String> annotationWanted) {

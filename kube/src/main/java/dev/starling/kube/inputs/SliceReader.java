@@ -26,9 +26,9 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
       Comparator.comparing(Endpoint::node, Comparator.nullsFirst(Comparator.naturalOrder()));
 
   /** Interns the endpoints, because many slices refer to the same few nodes. */
-  private final Shared<Endpoint> shared = new Shared<>();
+  private final Interner<Endpoint> shared = new Interner<>();
 
-  private final Shared<Hints> sharedHints = new Shared<>();
+  private final Interner<Hints> sharedHints = new Interner<>();
   private final boolean keepsUnready;
 
   public SliceReader() {

@@ -12,7 +12,9 @@ public final class Weight {
   /** The cost of a reference to a shared value. */
   static final int REFERENCE = 8;
 
-  /** The longest {@link Shared} string that counts as free. This caps the error near a megabyte. */
+  /**
+   * The longest {@link Interner} string that counts as free. This caps the error near a megabyte.
+   */
   static final int FREE_LENGTH_MAX = 63;
 
   private static final int TEXT = 56;
@@ -37,7 +39,7 @@ public final class Weight {
   }
 
   /** Returns the size of a map, without its short interned strings. */
-  static long ofShared(SortedMap<String, String> texts, Shared<String> shared) {
+  static long ofShared(SortedMap<String, String> texts, Interner<String> shared) {
     long sum = 0;
     for (var entry : texts.entrySet()) {
       sum += ENTRY + ofShared(entry.getKey(), shared) + ofShared(entry.getValue(), shared);
@@ -45,7 +47,7 @@ public final class Weight {
     return sum;
   }
 
-  private static long ofShared(String text, Shared<String> shared) {
+  private static long ofShared(String text, Interner<String> shared) {
     return text.length() <= FREE_LENGTH_MAX && shared.isShared(text) ? 0 : of(text);
   }
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BgpCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpCache.class);
-  private static final long BYTES_MAX = HeapShare.of64(8);
+  private static final long BYTES_MAX = HeapLimits.of64(8);
 
   private final Path file;
   private final CacheWriter<BgpObjects> writer;

@@ -32,7 +32,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
   private final ReentrantLock lock;
   private final Condition changed;
   private final Function<T, @Nullable ObjectName> lackingUser;
-  private FairShares<Held<T>> objects;
+  private NamespaceQuotas<Held<T>> objects;
   private boolean listed;
   private boolean absent;
   private boolean fresh;
@@ -73,8 +73,8 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     this.changed = changed;
   }
 
-  private <V extends Kept<T>> FairShares<V> emptyRoom() {
-    return new FairShares<>(Kept::bytes, kept -> lackingUser.apply(kept.object()) == null);
+  private <V extends Kept<T>> NamespaceQuotas<V> emptyRoom() {
+    return new NamespaceQuotas<>(Kept::bytes, kept -> lackingUser.apply(kept.object()) == null);
   }
 
   /** Whether a list has completed, or the resource is known to be absent. */
@@ -159,7 +159,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
   }
 
   private boolean isHalfEmpty() {
-    return objects.bytes() < bytesMax / 2 && objects.all().size() < FairShares.OBJECTS_MAX / 2;
+    return objects.bytes() < bytesMax / 2 && objects.all().size() < NamespaceQuotas.OBJECTS_MAX / 2;
   }
 
   @Override
@@ -178,7 +178,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
   /** Collects a list. Unchanged objects reuse the cached instance, and need no capacity. */
   private final class Gathered {
     private final Map<ObjectName, ApiObject<T>> same = new TreeMap<>();
-    private final FairShares<Read<T>> other = emptyRoom();
+    private final NamespaceQuotas<Read<T>> other = emptyRoom();
 
     private void add(ApiObject<T> object) {
       lock.lock();
@@ -227,7 +227,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     lock.lock();
     try {
       Map<ObjectName, Held<T>> before = objects.all();
-      FairShares<Held<T>> after = emptyRoom();
+      NamespaceQuotas<Held<T>> after = emptyRoom();
       for (ApiObject<T> object : inOrderOfAdmission(list)) {
         Held<T> old = before.get(object.name());
         admit(after, object, held(object, old), old);
@@ -373,7 +373,7 @@ public final class ObjectStore<T> implements ObjectSink<T> {
 
   /** Stores {@code kept} in {@code room}, or records why the object is omitted. */
   private <V extends Kept<T>> void admit(
-      FairShares<V> room, ApiObject<T> object, @Nullable V kept, @Nullable Held<T> old) {
+      NamespaceQuotas<V> room, ApiObject<T> object, @Nullable V kept, @Nullable Held<T> old) {
     leftOut.forget(object.name());
     ReadFault fault = object.fault();
     if (fault != null) {

@@ -118,11 +118,11 @@ class ObjectStoreTest {
   @Test
   void whatThereIsNoRoomForIsLeftOutAndCounted() {
     List<ApiObject<String>> all =
-        IntStream.rangeClosed(0, FairShares.OBJECTS_MAX)
+        IntStream.rangeClosed(0, NamespaceQuotas.OBJECTS_MAX)
             .mapToObj(i -> object("o" + i, 1, "x"))
             .toList();
     replace("5", all);
-    assertThat(store.count()).isEqualTo(FairShares.OBJECTS_MAX);
+    assertThat(store.count()).isEqualTo(NamespaceQuotas.OBJECTS_MAX);
     assertThat(store.dropped()).isEqualTo(1);
     store.changed(object("another", 6, "x"));
     assertThat(store.dropped()).isEqualTo(2);

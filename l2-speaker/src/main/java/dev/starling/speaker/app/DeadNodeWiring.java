@@ -6,8 +6,8 @@ import dev.starling.core.SpeakerStatus;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.deadnode.rules.Authority;
 import dev.starling.kube.deadnode.rules.MarkerStatus;
-import dev.starling.kube.deadnode.rules.Standing;
 import dev.starling.membership.Membership;
 import dev.starling.settings.config.DeadNodeMode;
 import dev.starling.settings.config.KubernetesSection;
@@ -99,16 +99,16 @@ final class DeadNodeWiring {
         || (status.state() == SpeakerState.DRAINING && status.witnessed());
   }
 
-  private static Standing standing(Loop loop, Membership membership) {
+  private static Authority standing(Loop loop, Membership membership) {
     long askedNanos = System.nanoTime();
     SpeakerStatus status = loop.status(STATUS_LIMIT);
     SpeakerStatus.ViewStatus view = status.view();
     // A loop that does not answer leaves an old status.
     if (view == null || askedNanos - status.atNanos() > STATUS_LIMIT.toNanos()) {
-      return Standing.NONE;
+      return Authority.NONE;
     }
-    long until = membership.permitUntilNanos();
-    return new Standing(
+    long until = membership.leaseUntilNanos();
+    return new Authority(
         loop.isSettled() && view.members().getFirst().self(),
         status.majority(),
         until == Long.MAX_VALUE || until - System.nanoTime() > 0);

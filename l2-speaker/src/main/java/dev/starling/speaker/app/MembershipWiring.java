@@ -39,7 +39,7 @@ final class MembershipWiring {
     group.restBy(
         KernelAlarm::open,
         refused -> BatchSocket.open(new InetSocketAddress(config.bind(), config.port()), refused),
-        () -> listener.permitShortened(System.nanoTime()));
+        () -> listener.leaseShortened(System.nanoTime()));
     return group;
   }
 }

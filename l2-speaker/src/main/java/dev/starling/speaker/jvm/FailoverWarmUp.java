@@ -43,7 +43,7 @@ import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
-import dev.starling.speaker.loop.FramePermit;
+import dev.starling.speaker.loop.FrameLease;
 import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.NotificationDispatcher;
@@ -105,7 +105,7 @@ final class FailoverWarmUp {
     this.connections = connections;
     queue = new EventQueue(this::now, cause -> broken = cause);
     events = new MembershipEvents(queue);
-    FramePermit permit = new FramePermit(membership::permitUntilNanos, now);
+    FrameLease permit = new FrameLease(membership::leaseUntilNanos, now);
     PortTable ports = new PortTable(this::now, permit);
     InMemoryOpener opener = new InMemoryOpener();
     Port port =

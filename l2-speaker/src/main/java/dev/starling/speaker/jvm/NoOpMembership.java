@@ -71,7 +71,7 @@ final class NoOpMembership implements Membership {
   public void hail() {}
 
   @Override
-  public long permitUntilNanos() {
+  public long leaseUntilNanos() {
     return Long.MAX_VALUE;
   }
 

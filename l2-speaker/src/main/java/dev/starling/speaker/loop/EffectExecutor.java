@@ -175,8 +175,8 @@ public final class EffectExecutor {
   }
 
   /** Returns whether an announcement was dropped for want of a permit since the last call. */
-  boolean pollUnpermitted() {
-    return ports.pollUnpermitted();
+  boolean pollUnleased() {
+    return ports.pollUnleased();
   }
 
   void answerAfterLapse() {

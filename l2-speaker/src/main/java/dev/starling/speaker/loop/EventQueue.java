@@ -211,7 +211,7 @@ public final class EventQueue {
       case Event.MessageReceived _ -> "MessageReceived";
       case Event.Dropped _ -> "Dropped";
       case Event.OutsiderHeard _ -> "OutsiderHeard";
-      case Event.PermitChanged _ -> "PermitChanged";
+      case Event.LeaseChanged _ -> "PermitChanged";
       case Event.LinkSeen _ -> "LinkSeen";
       case Event.LinkAddressed _ -> "LinkAddressed";
       case Event.ReplyPathsChanged _ -> "ReplyPathsChanged";

@@ -19,7 +19,7 @@ public interface LinkOutput {
   boolean announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items);
 
   /** Returns whether an announcement was dropped for want of a permit since the last call. */
-  boolean pollUnpermitted();
+  boolean pollUnleased();
 
   /** Answers the requests that have come during a short lapse of the permit, if that is over. */
   void answerAfterLapse();

@@ -32,8 +32,8 @@ public final class Loop {
   /** How long the loop rests without a permit, in case the report of its return is lost. */
   static final long REST_NANOS = 250_000_000;
 
-  /** How long it rests while it is alone, and its turns renew the {@link FramePermit}. */
-  private static final long REST_ALONE_NANOS = FramePermit.LONE_NANOS / 2;
+  /** How long it rests while it is alone, and its turns renew the {@link FrameLease}. */
+  private static final long REST_ALONE_NANOS = FrameLease.LONE_NANOS / 2;
 
   private static final long REST_MAX_NANOS = 1_000_000_000;
 
@@ -50,12 +50,12 @@ public final class Loop {
   private final Speaker core;
   private final EffectExecutor executor;
   private final LongSupplier clock;
-  private final FramePermit permit;
+  private final FrameLease permit;
   private final Consumer<Throwable> broken;
   private final Thread thread;
 
-  private volatile boolean permitHeld = true;
-  private volatile boolean actedOnPermit = true;
+  private volatile boolean leaseHeld = true;
+  private volatile boolean actedOnLease = true;
   private volatile boolean stopped;
   private volatile boolean settled;
   private volatile boolean knowsOwners;
@@ -80,7 +80,7 @@ public final class Loop {
       Speaker core,
       EffectExecutor executor,
       LongSupplier clock,
-      FramePermit permit,
+      FrameLease permit,
       Consumer<Throwable> broken) {
     this.queue = queue;
     this.core = core;
@@ -108,7 +108,7 @@ public final class Loop {
    */
   public void afterLease(Runnable action) {
     long endNanos = clock.getAsLong() + LEASE_WAIT_NANOS;
-    while (!actedOnPermit && hasPermit(clock.getAsLong()) && endNanos - clock.getAsLong() > 0) {
+    while (!actedOnLease && hasLease(clock.getAsLong()) && endNanos - clock.getAsLong() > 0) {
       LockSupport.parkNanos(LEASE_POLL_NANOS);
     }
     action.run();
@@ -141,7 +141,7 @@ public final class Loop {
 
   /** Whether the speaker has settled, is confirmed by the others, and nothing waits for it. */
   public boolean isCalm() {
-    return settled && permitHeld && queue.depth() == 0;
+    return settled && leaseHeld && queue.depth() == 0;
   }
 
   /** Whether events wait, and the last one had waited long. */
@@ -252,7 +252,7 @@ public final class Loop {
       step(new Event.Announced(), executor.pollAnnouncedNanos());
       core.worked(clock.getAsLong() - began);
     }
-    if (executor.pollUnpermitted()) {
+    if (executor.pollUnleased()) {
       reportShortLapse();
     }
     long idle = clock.getAsLong();
@@ -267,7 +267,7 @@ public final class Loop {
         core.fellBehind();
       }
     }
-    lookAtPermit(now);
+    lookAtLease(now);
     act(item, now);
     long done = clock.getAsLong();
     core.worked(done - now);
@@ -288,7 +288,7 @@ public final class Loop {
         step(happened.event(), happened.arrivedNanos(), now);
         if (happened.event() instanceof Event.ViewInstalled(View view)) {
           executor.viewTaken(view);
-          lookAtPermit(now);
+          lookAtLease(now);
         }
       }
       case EventQueue.Asked asked -> asked.answer().run();
@@ -300,16 +300,16 @@ public final class Loop {
     }
   }
 
-  private boolean hasPermit(long now) {
+  private boolean hasLease(long now) {
     long until = permit.ofGroupNanos();
     return until == Long.MAX_VALUE || until - now > 0;
   }
 
-  private void lookAtPermit(long now) {
-    boolean held = hasPermit(now);
-    if (held != permitHeld) {
-      permitHeld = held;
-      step(new Event.PermitChanged(held), now);
+  private void lookAtLease(long now) {
+    boolean held = hasLease(now);
+    if (held != leaseHeld) {
+      leaseHeld = held;
+      step(new Event.LeaseChanged(held), now);
     }
   }
 
@@ -319,10 +319,10 @@ public final class Loop {
    * once it has heard of the lapse.
    */
   private void reportShortLapse() {
-    if (permitHeld && permit.ofGroupNanos() != Long.MAX_VALUE) {
-      permitHeld = false;
-      step(new Event.PermitChanged(false), clock.getAsLong());
-      lookAtPermit(clock.getAsLong());
+    if (leaseHeld && permit.ofGroupNanos() != Long.MAX_VALUE) {
+      leaseHeld = false;
+      step(new Event.LeaseChanged(false), clock.getAsLong());
+      lookAtLease(clock.getAsLong());
     }
   }
 
@@ -332,7 +332,7 @@ public final class Loop {
 
   private void step(Event event, long arrivedNanos, long now) {
     executor.execute(core.step(event, arrivedNanos, now), now);
-    actedOnPermit = permitHeld;
+    actedOnLease = leaseHeld;
     // Before the owners, whose listeners read it.
     settled = core.isSettled();
     knowsOwners = core.knowsOwners();
@@ -355,18 +355,18 @@ public final class Loop {
 
   private long restNanos(long now) {
     long deadline = core.nextDeadlineNanos();
-    long rest = permitRestNanos(now);
+    long rest = leaseRestNanos(now);
     return deadline == Long.MAX_VALUE ? rest : Math.clamp(deadline - now, REST_MIN_NANOS, rest);
   }
 
-  private long permitRestNanos(long now) {
+  private long leaseRestNanos(long now) {
     long until = permit.ofGroupNanos();
     if (until == Long.MAX_VALUE) {
       return REST_ALONE_NANOS;
     }
-    if (permitHeld != (until - now > 0)) {
+    if (leaseHeld != (until - now > 0)) {
       return REST_MIN_NANOS;
     }
-    return permitHeld ? REST_MAX_NANOS : REST_NANOS;
+    return leaseHeld ? REST_MAX_NANOS : REST_NANOS;
   }
 }

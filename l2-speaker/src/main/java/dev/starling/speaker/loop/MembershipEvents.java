@@ -101,7 +101,7 @@ public final class MembershipEvents implements Membership.Listener {
 
   /** Wakes the loop, which looks at its permit at each turn. */
   @Override
-  public void permitShortened(long nanos) {
+  public void leaseShortened(long nanos) {
     queue.ask(() -> {});
   }
 }

@@ -53,7 +53,7 @@ final class Examples {
         new Note.Claimed(IP, "web", FlightRecord.Cause.DEATH, "n2"),
         new Note.Released(IP, "web", "moved", "n3"),
         new Note.Failover(FAILOVER),
-        new Note.PermitChanged(false, 60),
+        new Note.LeaseChanged(false, 60),
         new Note.LinkChanged("eth0", "gone", false),
         new Note.ConflictHeard(IP, "eth0", MAC, "n2"),
         new Note.AnsweredElsewhere(true, IP, MAC),
@@ -73,7 +73,7 @@ final class Examples {
         true,
         3,
         true,
-        new SpeakerStatus.PermitStatus(true, 143),
+        new SpeakerStatus.LeaseStatus(true, 143),
         new SpeakerStatus.ViewStatus("n1-7", 1, List.of(member)),
         List.of(new SpeakerStatus.LinkStatus("eth0", true, true, true, true, MAC, 2, true, "")),
         List.of(

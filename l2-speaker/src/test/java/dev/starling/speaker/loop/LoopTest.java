@@ -60,7 +60,7 @@ class LoopTest {
   private final EventQueue queue = new EventQueue(this::now, broken::add);
   private final ScriptedMembership membership =
       new ScriptedMembership(self, new MembershipEvents(queue));
-  private final FramePermit permit = new FramePermit(membership::permitUntilNanos, 0);
+  private final FrameLease permit = new FrameLease(membership::leaseUntilNanos, 0);
   private Runnable beforeSend = () -> {};
   private final PortTable table = new PortTable(this::sendersNow, permit);
   private final NotificationDispatcher notifications =
@@ -206,7 +206,7 @@ class LoopTest {
   }
 
   @Test
-  void aLostPermitIsNoticedWithoutAnEventAndStopsAnnouncements() throws InterruptedException {
+  void aLostLeaseIsNoticedWithoutAnEventAndStopsAnnouncements() throws InterruptedException {
     InMemoryLink link = joinTwo();
     membership.permit(now + 10 * MILLI_NANOS);
     now += 20 * MILLI_NANOS;
@@ -291,13 +291,13 @@ class LoopTest {
     membership.install(new View(new ViewId(self, 2), List.of(self), List.of()), now);
     membership.permit(Long.MAX_VALUE);
     turns(2);
-    now += FramePermit.LONE_NANOS;
+    now += FrameLease.LONE_NANOS;
 
     assertThat(permit.getAsLong() - now).as("for whoever sends").isNotPositive();
     assertThat(permit.ofGroupNanos()).isEqualTo(Long.MAX_VALUE);
 
     turns(1);
-    assertThat(permit.getAsLong() - now).isEqualTo(FramePermit.LONE_NANOS);
+    assertThat(permit.getAsLong() - now).isEqualTo(FrameLease.LONE_NANOS);
     membership.permit(now + MILLI_NANOS);
     assertThat(permit.getAsLong()).as("the group's word").isEqualTo(now + MILLI_NANOS);
   }

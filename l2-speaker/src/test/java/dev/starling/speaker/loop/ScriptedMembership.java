@@ -22,7 +22,7 @@ public final class ScriptedMembership implements Membership {
   private final List<View> taken = new ArrayList<>();
   private int hails;
   private List<Peer> expected = List.of();
-  private volatile long permitUntilNanos = Long.MAX_VALUE;
+  private volatile long leaseUntilNanos = Long.MAX_VALUE;
   private boolean started;
   private boolean closed;
 
@@ -52,7 +52,7 @@ public final class ScriptedMembership implements Membership {
 
   /** The permit now ends at this time. */
   public void permit(long untilNanos) {
-    permitUntilNanos = untilNanos;
+    leaseUntilNanos = untilNanos;
   }
 
   /** What was sent so far. */
@@ -137,8 +137,8 @@ public final class ScriptedMembership implements Membership {
   }
 
   @Override
-  public long permitUntilNanos() {
-    return permitUntilNanos;
+  public long leaseUntilNanos() {
+    return leaseUntilNanos;
   }
 
   @Override

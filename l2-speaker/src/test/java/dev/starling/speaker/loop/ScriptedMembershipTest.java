@@ -62,10 +62,10 @@ class ScriptedMembershipTest {
   }
 
   @Test
-  void thePermitIsWhatTheScriptSays() {
-    assertThat(membership.permitUntilNanos()).isEqualTo(Long.MAX_VALUE);
+  void theLeaseIsWhatTheScriptSays() {
+    assertThat(membership.leaseUntilNanos()).isEqualTo(Long.MAX_VALUE);
     membership.permit(5);
-    assertThat(membership.permitUntilNanos()).isEqualTo(5);
+    assertThat(membership.leaseUntilNanos()).isEqualTo(5);
   }
 
   private Event next() throws InterruptedException {

@@ -74,7 +74,7 @@ public final class Detector {
     members = List.copyOf(view);
     boolean wasRelayed = quorum.isRelayed();
     int limit = new Observers(settings.observers()).limit(members);
-    quorum.viewInstalled(members, sequence, limit, permitUntilNanos(), nowNanos);
+    quorum.viewInstalled(members, sequence, limit, leaseUntilNanos(), nowNanos);
     List<Effect> dropped = wasRelayed ? quorum.reportDropped(subjects, nowNanos) : List.of();
     observers = ObserverRings.of(members, limit);
     SortedSet<MemberId> ours = new TreeSet<>();
@@ -104,7 +104,7 @@ public final class Detector {
 
   /** Makes the lease also depend on the quorum lease that {@code demand} describes. */
   public void demandQuorum(QuorumDemand demand, long nowNanos) {
-    long untilNanos = permitUntilNanos();
+    long untilNanos = leaseUntilNanos();
     quorum.demand(demand, untilNanos == Long.MAX_VALUE || untilNanos - nowNanos > 0, nowNanos);
   }
 
@@ -302,7 +302,7 @@ public final class Detector {
    * The end of this member's lease; {@link Long#MAX_VALUE} in a {@linkplain #viewTaken taken} view
    * of one. Compare any other value by its difference from now: an expired lease lies in the past.
    */
-  public long permitUntilNanos() {
+  public long leaseUntilNanos() {
     return quorum.limit(leaseEnd.nanos());
   }
 

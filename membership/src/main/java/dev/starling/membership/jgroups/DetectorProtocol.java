@@ -84,12 +84,12 @@ final class DetectorProtocol extends Protocol {
     batches = new Batches(transport, detector);
     this.detector = detector;
     this.listener = listener;
-    lease = new PublishedLease(detector.permitUntilNanos());
+    lease = new PublishedLease(detector.leaseUntilNanos());
     setId(WireIds.DETECTOR);
   }
 
-  /** The end of this speaker's lease: {@link Detector#permitUntilNanos}. Takes no lock. */
-  long permitUntilNanos() {
+  /** The end of this speaker's lease: {@link Detector#leaseUntilNanos}. Takes no lock. */
+  long leaseUntilNanos() {
     return lease.untilNanos();
   }
 
@@ -168,13 +168,13 @@ final class DetectorProtocol extends Protocol {
       detector.cancelIdleCheck();
       moveAlarm();
       boolean held = lease.isValid(now);
-      shortened = running && lease.moveTo(detector.permitUntilNanos(), now);
+      shortened = running && lease.moveTo(detector.leaseUntilNanos(), now);
       regained = !held && lease.isValid(now);
     } finally {
       lock.unlock();
     }
     if (shortened) {
-      listener.permitShortened(now);
+      listener.leaseShortened(now);
     } else if (regained) {
       onLeaseChange.run();
     }

@@ -351,11 +351,11 @@ public final class JGroupsMembership implements Membership {
   }
 
   @Override
-  public long permitUntilNanos() {
+  public long leaseUntilNanos() {
     ProtocolStack current = stack;
     return current == null
         ? System.nanoTime() - LONG_PAST_NANOS
-        : current.detector().permitUntilNanos();
+        : current.detector().leaseUntilNanos();
   }
 
   @Override

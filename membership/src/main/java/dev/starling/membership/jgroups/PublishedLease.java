@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Publishes the end of this speaker's lease ({@link
- * dev.starling.membership.detect.Detector#permitUntilNanos}) to all threads. Only one thread at a
+ * dev.starling.membership.detect.Detector#leaseUntilNanos}) to all threads. Only one thread at a
  * time may move it. A new view restores a lost lease only after the event loop has acted on that
  * view. Otherwise a node that was just cut off would answer for its old IPs.
  */

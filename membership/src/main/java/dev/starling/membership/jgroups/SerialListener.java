@@ -73,8 +73,8 @@ final class SerialListener implements Membership.Listener {
   }
 
   @Override
-  public void permitShortened(long nanos) {
-    deliver(() -> listener.permitShortened(nanos));
+  public void leaseShortened(long nanos) {
+    deliver(() -> listener.leaseShortened(nanos));
   }
 
   /** Discards all later events. */

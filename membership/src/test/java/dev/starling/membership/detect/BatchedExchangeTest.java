@@ -26,7 +26,7 @@ class BatchedExchangeTest {
   private static void assertLeasesHold(DetectorNet net, int millis) {
     for (int i = 0; i < millis; i += 2) {
       net.runForMillis(2);
-      assertThat(net.members).allMatch(net::permitHeld);
+      assertThat(net.members).allMatch(net::leaseHeld);
     }
     assertThat(net.suspicions).isEmpty();
   }
@@ -109,6 +109,6 @@ class BatchedExchangeTest {
     net.passes = (from, to) -> !from.equals(owner) && (hears || !to.equals(owner));
     net.runForMillis(2_500);
     assertThat(net.suspicions).anyMatch(it -> it.of().equals(owner));
-    return net.suspicions.stream().anyMatch(it -> it.silent() && it.permitHeld());
+    return net.suspicions.stream().anyMatch(it -> it.silent() && it.leaseHeld());
   }
 }

@@ -58,7 +58,7 @@ class CongestionTest {
     all.runForMillis(2_000);
 
     assertThat(all.suspicions).isEmpty();
-    assertThat(all.members).allMatch(all::permitHeld);
+    assertThat(all.members).allMatch(all::leaseHeld);
   }
 
   @Test
@@ -81,7 +81,7 @@ class CongestionTest {
     net.runForMillis(1_000);
 
     assertThat(net.members.stream().map(net::delayNanos)).containsOnly(0L);
-    assertThat(net.members).allMatch(net::permitHeld);
+    assertThat(net.members).allMatch(net::leaseHeld);
     assertThat(millisUntilSuspected(slow)).isLessThan(230);
   }
 

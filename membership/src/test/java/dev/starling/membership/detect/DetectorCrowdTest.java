@@ -67,7 +67,7 @@ class DetectorCrowdTest {
     net.runForMillis(60_000);
 
     assertThat(net.suspicions).isEmpty();
-    assertThat(net.members).allMatch(net::permitHeld);
+    assertThat(net.members).allMatch(net::leaseHeld);
   }
 
   /** Until whoever makes the next view knows. */

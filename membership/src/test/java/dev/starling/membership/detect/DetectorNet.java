@@ -29,7 +29,7 @@ final class DetectorNet {
       MemberId by,
       MemberId of,
       long nanos,
-      boolean permitHeld,
+      boolean leaseHeld,
       boolean byFaultless,
       boolean silent) {}
 
@@ -92,7 +92,7 @@ final class DetectorNet {
   long sent;
 
   /** How often a signal made a permit that was held end sooner. */
-  long permitsCutShort;
+  long leasesCutShort;
 
   private final SortedMap<MemberId, Detector> detectors = new TreeMap<>();
   private final PriorityQueue<Event> queue = new PriorityQueue<>();
@@ -145,8 +145,8 @@ final class DetectorNet {
     return Objects.requireNonNull(detectors.get(member));
   }
 
-  boolean permitHeld(MemberId member) {
-    long until = of(member).permitUntilNanos();
+  boolean leaseHeld(MemberId member) {
+    long until = of(member).leaseUntilNanos();
     return until == Long.MAX_VALUE || until - nowNanos > 0;
   }
 
@@ -264,8 +264,7 @@ final class DetectorNet {
         case Effect.Send(MemberId to, Signal signal) -> send(by, to, signal);
         case Effect.SendRoutine(MemberId to, Signal signal) -> sendRoutine(by, to, signal);
         case Effect.Suspect(MemberId of, _, boolean silent, _) ->
-            suspicions.add(
-                new Suspicion(by, of, nowNanos, permitHeld(of), isFaultless(by), silent));
+            suspicions.add(new Suspicion(by, of, nowNanos, leaseHeld(of), isFaultless(by), silent));
         case Effect.Unsuspect _, Effect.Dropped _, Effect.EchoUnanswered _ -> {}
         case Effect.Knock knock -> knocks.add(knock.member());
         case Effect.StallChanged(Stall stall) -> {
@@ -343,8 +342,8 @@ final class DetectorNet {
   }
 
   private void receive(MemberId from, MemberId to, Signal signal) {
-    long beforeNanos = of(to).permitUntilNanos();
-    boolean wasHeld = permitHeld(to);
+    long beforeNanos = of(to).leaseUntilNanos();
+    boolean wasHeld = leaseHeld(to);
     wakeUps++;
     readBatch(to);
     Signal inner = signal instanceof Signal.Relay relay ? relay.heartbeat() : signal;
@@ -355,8 +354,8 @@ final class DetectorNet {
     if (cancelsIdleChecks) {
       of(to).cancelIdleCheck();
     }
-    if (wasHeld && of(to).permitUntilNanos() - beforeNanos < 0) {
-      permitsCutShort++;
+    if (wasHeld && of(to).leaseUntilNanos() - beforeNanos < 0) {
+      leasesCutShort++;
     }
     schedule(to);
   }

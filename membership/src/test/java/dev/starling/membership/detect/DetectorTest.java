@@ -19,18 +19,18 @@ class DetectorTest {
   private static final DetectorSettings STANDARD = DetectorSettings.standard();
 
   @Test
-  void aQuietNetworkSuspectsNobodyAndKeepsEveryPermit() {
+  void aQuietNetworkSuspectsNobodyAndKeepsEveryLease() {
     var net = new DetectorNet(5, 1);
     net.runForMillis(300);
     for (int i = 0; i < 1000; i++) {
       net.runForMillis(10);
-      assertThat(net.members).allMatch(net::permitHeld);
+      assertThat(net.members).allMatch(net::leaseHeld);
     }
     assertThat(net.suspicions).isEmpty();
   }
 
   @Seeded(50)
-  void aCutOffMemberIsSuspectedByTheOthersAfterItsOwnPermitEnded(long seed) {
+  void aCutOffMemberIsSuspectedByTheOthersAfterItsOwnLeaseEnded(long seed) {
     var net = new DetectorNet(3 + (int) (seed % 7), seed);
     net.runForMillis(500 + seed % 50);
     MemberId victim = net.member((int) (seed % net.members.size()));
@@ -42,7 +42,7 @@ class DetectorTest {
     for (DetectorNet.Suspicion suspicion : net.suspicions) {
       if (suspicion.of().equals(victim)) {
         suspecting.add(suspicion.by());
-        assertThat(suspicion.permitHeld()).as("seed %d", seed).isFalse();
+        assertThat(suspicion.leaseHeld()).as("seed %d", seed).isFalse();
         assertThat(suspicion.nanos() - cutNanos).as("seed %d", seed).isLessThan(215 * MS);
       } else {
         assertThat(suspicion.by()).as("seed %d", seed).isEqualTo(victim);
@@ -65,7 +65,7 @@ class DetectorTest {
               !(from.equals(one) && to.equals(two)) && !(from.equals(two) && to.equals(one));
       for (int i = 0; i < 500; i++) {
         net.runForMillis(10);
-        assertThat(net.members).allMatch(net::permitHeld);
+        assertThat(net.members).allMatch(net::leaseHeld);
       }
       assertThat(net.suspicions).isEmpty();
     }
@@ -83,7 +83,7 @@ class DetectorTest {
         .filteredOn(s -> s.by().equals(mute))
         .extracting(DetectorNet.Suspicion::of)
         .contains(net.member(0), net.member(1), net.member(3), net.member(4));
-    assertThat(net.permitHeld(mute)).isFalse();
+    assertThat(net.leaseHeld(mute)).isFalse();
   }
 
   @Seeded(40)
@@ -242,18 +242,18 @@ class DetectorTest {
   }
 
   @Test
-  void aPausedMemberWakesWithoutAPermitAndBlamesNobody() {
+  void aPausedMemberWakesWithoutALeaseAndBlamesNobody() {
     var net = new DetectorNet(5, 6);
     net.runForMillis(500);
     MemberId sleeper = net.member(2);
     net.pausedUntilNanos.put(sleeper, net.nowNanos + 3000 * MS);
     net.runForMillis(2999);
-    assertThat(net.permitHeld(sleeper)).isFalse();
+    assertThat(net.leaseHeld(sleeper)).isFalse();
     net.runForMillis(2);
-    assertThat(net.permitHeld(sleeper)).isFalse();
+    assertThat(net.leaseHeld(sleeper)).isFalse();
     net.runForMillis(1000);
     assertThat(net.suspicions).noneMatch(s -> s.by().equals(sleeper));
-    assertThat(net.permitHeld(sleeper)).isTrue();
+    assertThat(net.leaseHeld(sleeper)).isTrue();
   }
 
   @Test
@@ -269,7 +269,7 @@ class DetectorTest {
   }
 
   @Test
-  void aLostPermitDoesNotComeBackWithAViewBeforeTheViewIsTaken() {
+  void aLostLeaseDoesNotComeBackWithAViewBeforeTheViewIsTaken() {
     MemberId one = MemberId.of("n1", 1);
     MemberId other = MemberId.of("n2", 1);
     var detector = new Detector(one, STANDARD);
@@ -277,13 +277,13 @@ class DetectorTest {
     detector.viewInstalled(List.of(one, other), 0, /* merge= */ true, now);
     detector.viewTaken(List.of(one, other), now);
     now += 300 * MS;
-    assertThat(detector.permitUntilNanos() - now).isNegative();
+    assertThat(detector.leaseUntilNanos() - now).isNegative();
     detector.viewInstalled(List.of(one), 0, /* merge= */ true, now);
-    assertThat(detector.permitUntilNanos() - now).isNegative();
+    assertThat(detector.leaseUntilNanos() - now).isNegative();
     detector.viewTaken(List.of(one, other), now);
-    assertThat(detector.permitUntilNanos() - now).isNegative();
+    assertThat(detector.leaseUntilNanos() - now).isNegative();
     detector.viewTaken(List.of(one), now);
-    assertThat(detector.permitUntilNanos()).isEqualTo(Long.MAX_VALUE);
+    assertThat(detector.leaseUntilNanos()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
@@ -309,15 +309,15 @@ class DetectorTest {
   }
 
   @Test
-  void aLonelyMemberHasAPermitWithoutEnd() {
+  void aLonelyMemberHasALeaseWithoutEnd() {
     var detector = new Detector(MemberId.of("n1", 1), STANDARD);
-    assertThat(detector.permitUntilNanos()).isEqualTo(Long.MAX_VALUE);
+    assertThat(detector.leaseUntilNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(detector.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
   }
 
   /** Loss, delay, pauses and one-way cuts: nobody who can reach a member evicts it too soon. */
   @Seeded(300)
-  void nobodyWithAPermitIsSuspectedByOneWhoReachesIt(long seed) {
+  void nobodyWithALeaseIsSuspectedByOneWhoReachesIt(long seed) {
     var random = new SplittableRandom(seed);
     var net = new DetectorNet(3 + random.nextInt(7), random.nextLong());
     net.loss = random.nextInt(4) == 0 ? 0.2 : 0.02;
@@ -351,11 +351,11 @@ class DetectorTest {
       for (DetectorNet.Suspicion suspicion : net.suspicions) {
         // Heavy loss can make a member unreachable, and the lease does not cover that.
         boolean reaches = suspicion.byFaultless() && (suspicion.silent() || net.loss < 0.2);
-        assertThat(suspicion.permitHeld() && reaches).as("seed %d: %s", seed, suspicion).isFalse();
+        assertThat(suspicion.leaseHeld() && reaches).as("seed %d: %s", seed, suspicion).isFalse();
       }
       net.suspicions.clear();
       // Whoever accuses has not been heard for so long that no lease rests on it any more.
-      assertThat(net.permitsCutShort).as("seed %d", seed).isZero();
+      assertThat(net.leasesCutShort).as("seed %d", seed).isZero();
     }
   }
 }

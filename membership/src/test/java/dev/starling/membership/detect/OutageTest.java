@@ -29,7 +29,7 @@ class OutageTest {
           firewall(net, net.member(1));
           for (int i = 0; i < 100; i++) {
             net.runForMillis(10);
-            assertThat(net.members).allMatch(net::permitHeld);
+            assertThat(net.members).allMatch(net::leaseHeld);
           }
           assertThat(net.suspicions).isEmpty();
         });
@@ -64,7 +64,7 @@ class OutageTest {
             net.passes = (_, _) -> true;
             net.runForMillis(700);
             assertThat(net.suspicions).isEmpty();
-            assertThat(net.members).allMatch(net::permitHeld);
+            assertThat(net.members).allMatch(net::leaseHeld);
           });
     }
   }
@@ -97,7 +97,7 @@ class OutageTest {
           }
           net.runForMillis(600);
           assertThat(net.suspicions).noneMatch(suspicion -> suspicion.by().equals(self));
-          assertThat(net.permitHeld(self)).isFalse();
+          assertThat(net.leaseHeld(self)).isFalse();
           net.runForMillis(110);
           assertThat(net.suspicions).anyMatch(suspicion -> suspicion.by().equals(self));
         });
@@ -119,7 +119,7 @@ class OutageTest {
           net.answersArp = (_, _) -> true;
           net.runForMillis(500);
           assertThat(net.phases).containsEntry(List.of(self, net.member(1)), Stall.Phase.STALLED);
-          assertThat(net.permitHeld(self)).isFalse();
+          assertThat(net.leaseHeld(self)).isFalse();
         });
   }
 

@@ -28,13 +28,13 @@ class QuorumLeaseTest {
     net.runForMillis(500);
     List<MemberId> owners = net.members.subList(0, 20);
     owners.forEach(owner -> demand(net, owner));
-    assertThat(owners).allMatch(net::permitHeld);
+    assertThat(owners).allMatch(net::leaseHeld);
 
     double many = datagramsPerSecond(net);
 
     System.out.printf(Locale.ROOT, "MEASURED datagrams a second: 5 %.0f, 500 %.0f%n", few, many);
     assertThat(many).isLessThan(1.1 * few);
-    assertThat(owners).allMatch(net::permitHeld);
+    assertThat(owners).allMatch(net::leaseHeld);
     assertThat(net.suspicions).isEmpty();
   }
 
@@ -46,12 +46,12 @@ class QuorumLeaseTest {
     net.loss = 0.02;
     for (int i = 0; i < 30; i++) {
       net.runForMillis(100);
-      assertThat(net.members).allMatch(net::permitHeld);
+      assertThat(net.members).allMatch(net::leaseHeld);
     }
   }
 
   @Test
-  void aMemberThatIsCutOffWithItsObserversLosesThePermitOnlyOnDemand() {
+  void aMemberThatIsCutOffWithItsObserversLosesTheLeaseOnlyOnDemand() {
     for (boolean demanded : List.of(false, true)) {
       var net = DetectorNet.relaying(20, 3);
       MemberId owner = net.member(0);
@@ -62,9 +62,9 @@ class QuorumLeaseTest {
       Set<MemberId> island = island(net, owner);
       net.passes = (from, to) -> island.contains(from) == island.contains(to);
       net.runForMillis(LEASE_MILLIS / 2);
-      assertThat(net.permitHeld(owner)).isTrue();
+      assertThat(net.leaseHeld(owner)).isTrue();
       net.runForMillis(LEASE_MILLIS / 2);
-      assertThat(net.permitHeld(owner)).isEqualTo(!demanded);
+      assertThat(net.leaseHeld(owner)).isEqualTo(!demanded);
     }
   }
 
@@ -80,7 +80,7 @@ class QuorumLeaseTest {
     net.install(majority, majority);
     net.runForMillis(LEASE_MILLIS);
 
-    assertThat(net.permitHeld(owner)).isFalse();
+    assertThat(net.leaseHeld(owner)).isFalse();
   }
 
   @Test

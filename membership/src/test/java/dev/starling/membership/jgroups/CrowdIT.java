@@ -82,7 +82,7 @@ final class CrowdIT {
    */
   private static List<Double> cut(Cluster cluster, Speaker victim) {
     List<Speaker> others = cluster.without(victim);
-    awaitPermits(cluster);
+    awaitLeases(cluster);
     long start = System.nanoTime();
     victim.faults.part(others);
     awaitViews(others, others.size());
@@ -99,7 +99,7 @@ final class CrowdIT {
     return times;
   }
 
-  private static void awaitPermits(Cluster cluster) {
+  private static void awaitLeases(Cluster cluster) {
     await()
         .pollDelay(Duration.ofMillis(700)) // until the newest speaker has had its first answers
         .pollInterval(Duration.ofMillis(100))
@@ -108,7 +108,7 @@ final class CrowdIT {
             () -> {
               cluster.speakers.forEach(speaker -> speaker.membership.viewTaken(speaker.view()));
               return cluster.speakers.stream()
-                  .allMatch(s -> s.membership.permitUntilNanos() - System.nanoTime() > 0);
+                  .allMatch(s -> s.membership.leaseUntilNanos() - System.nanoTime() > 0);
             });
   }
 

@@ -23,7 +23,7 @@ final class DetectionIT {
       for (int round = 0; round < 3; round++) {
         Speaker victim = cluster.speakers.get(round == 1 ? 0 : cluster.speakers.size() - 1);
         MemberId gone = victim.membership.self();
-        awaitPermits(cluster);
+        awaitLeases(cluster);
         long start = System.nanoTime();
         victim.crash();
         cluster.speakers.remove(victim);
@@ -44,13 +44,13 @@ final class DetectionIT {
     try (Cluster cluster = Cluster.of("blackhole", 5)) {
       Speaker victim = cluster.speakers.getLast();
       List<Speaker> others = cluster.without(victim);
-      awaitPermits(cluster);
+      awaitLeases(cluster);
       long start = System.nanoTime();
       victim.faults.part(others);
       cluster.awaitViewOf(others);
       Measured.print("cut to view", start, others);
       assertThat(victim.viewSize()).as("never alone with the others' IPs").isEqualTo(5);
-      assertThat(victim.membership.permitUntilNanos() - System.nanoTime()).isNegative();
+      assertThat(victim.membership.leaseUntilNanos() - System.nanoTime()).isNegative();
       long healed = System.nanoTime();
       victim.faults.heal();
       cluster.awaitViewOf(cluster.speakers);
@@ -63,7 +63,7 @@ final class DetectionIT {
     try (Cluster cluster = Cluster.of("deaf", 5)) {
       Speaker victim = cluster.speakers.getFirst();
       List<Speaker> others = cluster.without(victim);
-      awaitPermits(cluster);
+      awaitLeases(cluster);
       long start = System.nanoTime();
       victim.faults.loseFrom(others);
       cluster.awaitViewOf(others);
@@ -78,7 +78,7 @@ final class DetectionIT {
     try (Cluster cluster = Cluster.of("path", 5)) {
       Speaker one = cluster.speakers.get(0);
       Speaker other = cluster.speakers.get(3);
-      awaitPermits(cluster);
+      awaitLeases(cluster);
       int views = cluster.speakers.get(1).views.size();
       one.faults.part(List.of(other));
       other.faults.part(List.of(one));
@@ -95,7 +95,7 @@ final class DetectionIT {
   void aRestartedSpeakerIsTakenForAnotherAtOnce() {
     try (Cluster cluster = Cluster.of("restart", 3)) {
       Speaker old = cluster.speakers.getLast();
-      awaitPermits(cluster);
+      awaitLeases(cluster);
       old.crash();
       cluster.speakers.remove(old);
       long start = System.nanoTime();
@@ -111,7 +111,7 @@ final class DetectionIT {
   void theCoordinatorAndTheNextInLineMayDieTogether() {
     try (Cluster cluster = Cluster.of("two-die", 5)) {
       List<Speaker> victims = List.copyOf(cluster.speakers.subList(0, 2));
-      awaitPermits(cluster);
+      awaitLeases(cluster);
       long start = System.nanoTime();
       victims.forEach(Speaker::crash);
       cluster.speakers.removeAll(victims);
@@ -126,7 +126,7 @@ final class DetectionIT {
     try (Cluster cluster = Cluster.of("pair", 2)) {
       Speaker one = cluster.speakers.getFirst();
       Speaker other = cluster.speakers.getLast();
-      awaitPermits(cluster);
+      awaitLeases(cluster);
       long start = System.nanoTime();
       one.faults.part(List.of(other));
       other.faults.part(List.of(one));
@@ -146,7 +146,7 @@ final class DetectionIT {
     try (Cluster cluster = Cluster.of("split", 5)) {
       List<Speaker> few = List.copyOf(cluster.speakers.subList(0, 2));
       List<Speaker> many = List.copyOf(cluster.speakers.subList(2, 5));
-      awaitPermits(cluster);
+      awaitLeases(cluster);
       long start = System.nanoTime();
       few.forEach(speaker -> speaker.faults.part(many));
       many.forEach(speaker -> speaker.faults.part(few));
@@ -162,7 +162,7 @@ final class DetectionIT {
   }
 
   /** Until every speaker may answer by the last view that it was told of, and none is strained. */
-  static void awaitPermits(Cluster cluster) {
+  static void awaitLeases(Cluster cluster) {
     // In its first 0.4 s a speaker bears a silence for four timeouts. So does a
     // strained one, until ten seconds after its last pause.
     await()
@@ -175,7 +175,7 @@ final class DetectionIT {
                     .allSatisfy(
                         s -> {
                           s.membership.viewTaken(s.view());
-                          assertThat(s.membership.permitUntilNanos() - System.nanoTime())
+                          assertThat(s.membership.leaseUntilNanos() - System.nanoTime())
                               .as(s.node())
                               .isPositive();
                           assertThat(s.membership.status().strained()).as(s.node()).isFalse();

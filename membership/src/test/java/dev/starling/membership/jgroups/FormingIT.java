@@ -46,18 +46,18 @@ final class FormingIT {
   }
 
   @Test
-  void whoeverIsAloneNoMoreHearsThatItsPermitHasGotAnEnd() {
+  void whoeverIsAloneNoMoreHearsThatItsLeaseHasGotAnEnd() {
     try (Cluster cluster = Cluster.expecting("joined", 2)) {
       Speaker first = cluster.start(1, Cluster.KEYS);
       cluster.awaitViewOf(cluster.speakers);
       first.membership.viewTaken(first.view());
-      assertThat(first.membership.permitUntilNanos()).isEqualTo(Long.MAX_VALUE);
-      assertThat(first.permitsShortened).hasValue(0);
+      assertThat(first.membership.leaseUntilNanos()).isEqualTo(Long.MAX_VALUE);
+      assertThat(first.leasesShortened).hasValue(0);
 
       cluster.start(2, Cluster.KEYS);
       cluster.awaitViewOf(cluster.speakers);
-      assertThat(first.membership.permitUntilNanos()).isNotEqualTo(Long.MAX_VALUE);
-      await().atMost(Duration.ofSeconds(5)).until(() -> first.permitsShortened.get() > 0);
+      assertThat(first.membership.leaseUntilNanos()).isNotEqualTo(Long.MAX_VALUE);
+      await().atMost(Duration.ofSeconds(5)).until(() -> first.leasesShortened.get() > 0);
     }
   }
 

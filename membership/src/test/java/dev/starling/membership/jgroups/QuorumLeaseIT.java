@@ -24,7 +24,7 @@ final class QuorumLeaseIT {
       Set<Long> voters = view.members().stream().map(MemberId::node).collect(Collectors.toSet());
       owner.membership.viewTaken(view);
       owner.membership.demandQuorum(new QuorumDemand(voters, view.id().sequence(), false));
-      await().until(() -> owner.membership.permitUntilNanos() - System.nanoTime() > 0);
+      await().until(() -> owner.membership.leaseUntilNanos() - System.nanoTime() > 0);
 
       // The owner misses the view without it, and goes on sending heartbeats.
       owner.faults.loseFrom(cluster.without(owner));

@@ -32,7 +32,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
   final List<Long> suspectedNanos = new CopyOnWriteArrayList<>();
   final List<Membership.Outsider> outsiders = new CopyOnWriteArrayList<>();
   final List<InetAddress> sought = new CopyOnWriteArrayList<>();
-  final AtomicInteger permitsShortened = new AtomicInteger();
+  final AtomicInteger leasesShortened = new AtomicInteger();
   final Faults faults = new Faults();
   final Config config;
   final JGroupsMembership membership;
@@ -155,8 +155,8 @@ final class Speaker implements Membership.Listener, AutoCloseable {
   }
 
   @Override
-  public void permitShortened(long nanos) {
-    permitsShortened.incrementAndGet();
+  public void leaseShortened(long nanos) {
+    leasesShortened.incrementAndGet();
   }
 
   @Override

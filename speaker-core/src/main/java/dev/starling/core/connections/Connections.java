@@ -153,7 +153,7 @@ public final class Connections implements Part, FieldSource {
     supportNanos = Instants.hasCome(supportNanos, nowNanos) ? Instants.NEVER : supportNanos;
     switch (event) {
       case Event.PlanChanged changed -> plan(changed, nowNanos);
-      case Event.ViewInstalled _, Event.SessionsChanged _, Event.PermitChanged _ -> {}
+      case Event.ViewInstalled _, Event.SessionsChanged _, Event.LeaseChanged _ -> {}
       case Event.KernelReported(KernelReport.Recalled(var stored)) -> recalled = stored;
       case Event.RestartRequested _ -> restarting = true;
       case Event.KernelReported(KernelReport.Support next) -> {

@@ -34,7 +34,7 @@ final class ResetRequests {
       Assignment assignment,
       List<BgpStatus.Route> routes,
       Set<String> members,
-      boolean permitHeld) {
+      boolean leaseHeld) {
     boolean holds(KeptIp ip) {
       return serving.contains(ip.ip()) || draining.contains(ip.ip());
     }
@@ -62,7 +62,7 @@ final class ResetRequests {
   long follow(State state, long nowNanos, StepEffects out) {
     // A lone node that finds several hosts silent is more likely cut off itself.
     boolean trusted =
-        state.permitHeld
+        state.leaseHeld
             && (state.members.size() > 1
                 || peers.absent().stream().filter(AbsentHolder::isDead).count() == 1);
     Set<String> dead = new HashSet<>();
@@ -117,7 +117,7 @@ final class ResetRequests {
       if (state.holds(ip)) {
         hosts.add(node);
       }
-      boolean reachable = state.permitHeld && (owner != null || !elected);
+      boolean reachable = state.leaseHeld && (owner != null || !elected);
       places.put(
           ip.ip(),
           new Departures.Place(hosts, reachable, state.serving.contains(ip.ip()), ip.managed()));

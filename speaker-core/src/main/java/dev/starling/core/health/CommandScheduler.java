@@ -82,7 +82,7 @@ public final class CommandScheduler<T> {
   private ElectionState observed = ElectionState.NONE;
   private boolean leased;
   private final Lapses lapses = new Lapses();
-  private boolean awaitsPermit;
+  private boolean awaitsLease;
   private boolean begun;
   private boolean stopping;
   private boolean stopped;
@@ -173,21 +173,22 @@ public final class CommandScheduler<T> {
   }
 
   /** Returns this node's role for a service, as its commands see it. */
-  public Tenure tenure(String name, boolean permitHeld) {
+  public ExpectedRole tenure(String name, boolean leaseHeld) {
     Entry entry = entries.get(name);
     if (entry == null) {
-      return Tenure.NONE;
+      return ExpectedRole.NONE;
     }
     Transitions transitions = entry.tracker.transitions();
     if (entry.service.ips().stream().map(transitions::owns).noneMatch(Boolean.TRUE::equals)) {
-      return Tenure.NONE;
+      return ExpectedRole.NONE;
     }
     boolean calm =
-        permitHeld
+        leaseHeld
             && transitions.isIdle()
             && !running.containsKey(entry)
             && !entry.tracker.hasDoubts();
-    return new Tenure(calm ? Tenure.Phase.SERVING : Tenure.Phase.CHANGING, entry.term);
+    return new ExpectedRole(
+        calm ? ExpectedRole.Phase.SERVING : ExpectedRole.Phase.CHANGING, entry.term);
   }
 
   /** Gives each later release the reason {@link #STOP}, and makes the stop the next state. */
@@ -228,12 +229,12 @@ public final class CommandScheduler<T> {
    *
    * @return false if the command must not run; a later update asks again if it is still due
    */
-  public boolean confirm(Start<T> start, boolean permitHeld) {
+  public boolean confirm(Start<T> start, boolean leaseHeld) {
     for (var each : running.entrySet()) {
       Transitions transitions = each.getKey().tracker.transitions();
       if (each.getValue().equals(start)
           && start.run.change().owned()
-          && (!permitHeld
+          && (!leaseHeld
               || !transitions.isCurrent(start.run)
               || start.run.ips().stream().anyMatch(ip -> isInDoubt(each.getKey(), ip)))) {
         transitions.putBack(start.run);
@@ -318,10 +319,10 @@ public final class CommandScheduler<T> {
    * and {@link #nextReports} should replace the next one, which would visit every service.
    */
   @SuppressWarnings("ReferenceEquality") // equality would compare the owner of each IP
-  public boolean hasBacklog(ElectionState election, boolean permitHeld, long nowNanos) {
+  public boolean hasBacklog(ElectionState election, boolean leaseHeld, long nowNanos) {
     return waitingCommands.size() + waitingReports.size() > BACKLOG_MIN
         && election == observed
-        && permitHeld
+        && leaseHeld
         && leased
         && nowNanos - observedNanos < TICK_NANOS;
   }
@@ -423,7 +424,7 @@ public final class CommandScheduler<T> {
    * @param stallGraceNanos how long the peers wait for this speaker
    */
   public List<Start<T>> update(
-      ElectionState election, boolean permitHeld, long stallGraceNanos, long nowNanos) {
+      ElectionState election, boolean leaseHeld, long stallGraceNanos, long nowNanos) {
     if (election.settled() && quietUntilNanos != Instants.NEVER) {
       // A slow first check may have used up the wait for the first claim.
       decidedNanos = nowNanos + (election.standby() ? 0 : FIRST_CLAIM.toNanos());
@@ -442,15 +443,15 @@ public final class CommandScheduler<T> {
       for (Entry entry : entries.values()) {
         entry.tracker.releaseTakenOver(owners.byIp(), election.takenOver(), election.draining());
       }
-      return dispatch(permitHeld);
+      return dispatch(leaseHeld);
     }
     // A speaker has no permit to lose before its first election.
-    boolean held = election.owners() == null || permitHeld;
+    boolean held = election.owners() == null || leaseHeld;
     lapses.update(election, held, stallGraceNanos, nowNanos);
     boolean news = !election.equals(observed) || decidedNanos - observedNanos > 0;
     observed = election;
     observedNanos = nowNanos;
-    awaitsPermit = false;
+    awaitsLease = false;
     for (Entry entry : entries.values()) {
       if (!isKept(entry)) {
         follow(entry, held, news, nowNanos);
@@ -470,7 +471,7 @@ public final class CommandScheduler<T> {
           entry.tracker.transitions(), dead.test(entry.service.name()), nowNanos);
     }
     boolean lapsed = lapses.lostLease(takeover);
-    awaitsPermit |= !held && !lapsed;
+    awaitsLease |= !held && !lapsed;
     if (stopped || lapsed) {
       observe(entry, stopped ? STOP : "permit-lost", nowNanos);
     } else if (lapses.lostBacking(takeover) && !entry.tracker.transitions().owned().isEmpty()) {
@@ -484,7 +485,7 @@ public final class CommandScheduler<T> {
   /** Returns the time until the next {@link #update}. A late release prolongs two primaries. */
   public long restNanos(long nowNanos) {
     // Two stalls would count as one if no update saw the permit between them.
-    long next = nowNanos + (awaitsPermit ? TICK_NANOS / 10 : TICK_NANOS);
+    long next = nowNanos + (awaitsLease ? TICK_NANOS / 10 : TICK_NANOS);
     for (Entry entry : entries.values()) {
       long dueNanos = entry.tracker.deadlineNanos();
       // A restart suspends the updates of a tracker, and leaves its deadline in the past.
@@ -527,9 +528,9 @@ public final class CommandScheduler<T> {
     return new Roles(observed.mandate().claims(), roles);
   }
 
-  private List<Start<T>> dispatch(boolean permitHeld) {
+  private List<Start<T>> dispatch(boolean leaseHeld) {
     List<Start<T>> starts = new ArrayList<>();
-    leased = permitHeld;
+    leased = leaseHeld;
     releasing =
         entries.values().stream().filter(it -> it.tracker.transitions().isReleasing()).toList();
     // A release without a command frees a claim of another service, hence the second pass.

@@ -17,7 +17,7 @@ public final class OwnerCheck {
   private final Thresholds thresholds;
   private final Duration startup;
   private final Duration backoff;
-  private Tenure tenure = Tenure.NONE;
+  private ExpectedRole tenure = ExpectedRole.NONE;
   private Verdict verdict = Verdict.STANDBY;
   private long startupEndNanos = Instants.NEVER;
   private long backoffEndNanos = Instants.NEVER;
@@ -37,10 +37,10 @@ public final class OwnerCheck {
   /**
    * Takes the node's role, on each tick and before each result. Returns whether a run may start.
    */
-  public boolean follow(Tenure next, long nowNanos) {
-    boolean claimed = next.term() != tenure.term() || tenure.phase() == Tenure.Phase.STANDBY;
+  public boolean follow(ExpectedRole next, long nowNanos) {
+    boolean claimed = next.term() != tenure.term() || tenure.phase() == ExpectedRole.Phase.STANDBY;
     tenure = next;
-    if (next.phase() == Tenure.Phase.STANDBY) {
+    if (next.phase() == ExpectedRole.Phase.STANDBY) {
       standBy(nowNanos);
       return false;
     }
@@ -50,7 +50,7 @@ public final class OwnerCheck {
       verdict = STARTING;
       startupEndNanos = Instants.NEVER;
     }
-    if (next.phase() != Tenure.Phase.SERVING) {
+    if (next.phase() != ExpectedRole.Phase.SERVING) {
       return false;
     }
     startupEndNanos = Instants.earlier(startupEndNanos, nowNanos + startup.toNanos());
@@ -72,7 +72,7 @@ public final class OwnerCheck {
    * @param began the role at {@code startNanos}, when the run started
    * @return false if the role has changed since, so that the result says nothing
    */
-  public boolean record(CheckResult result, Tenure began, long startNanos) {
+  public boolean record(CheckResult result, ExpectedRole began, long startNanos) {
     if (!tenure.equals(began)) {
       return false;
     }

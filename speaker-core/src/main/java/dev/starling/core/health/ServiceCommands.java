@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * One service of the settings, with or without commands.
  *
- * @param watched whether a check needs its {@link Tenure}
+ * @param watched whether a check needs its {@link ExpectedRole}
  */
 public record ServiceCommands<T>(
     String name,

@@ -114,17 +114,17 @@ final class Claims {
 
   /**
    * Whether {@code node} won the IP by hash but never served it, as happens to a new IP under
-   * {@code spread: even}. A real owner lists the IP in its share, the IPs that it declares as its
-   * own.
+   * {@code spread: even}. A real owner lists the IP in its allotment, the IPs that it declares as
+   * its own.
    */
   private boolean wonWithoutServing(String node, ServiceIp ip, OwnerTable table) {
     Standings standings = table.standings();
     IpRanking ranking = table.rankings().get(ip);
     return standings.spreads(node)
-        && !standings.share(node).has(ip)
+        && !standings.allotment(node).has(ip)
         && ranking != null
-        && (standings.share(self).has(ip)
-            || ranking.demand().companions().stream().anyMatch(standings.share(self)::has));
+        && (standings.allotment(self).has(ip)
+            || ranking.demand().companions().stream().anyMatch(standings.allotment(self)::has));
   }
 
   private FlightRecord.Cause causeOfDemotion(String previous, ServiceIp ip, Standings standings) {

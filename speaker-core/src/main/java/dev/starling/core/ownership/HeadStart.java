@@ -55,7 +55,7 @@ public final class HeadStart {
   }
 
   public void handle(Event event, long nowNanos) {
-    if (event instanceof Event.PermitChanged(boolean hasLease)) {
+    if (event instanceof Event.LeaseChanged(boolean hasLease)) {
       leaseLostNanos = hasLease ? leaseLostNanos : nowNanos;
       leaseRegainedNanos = nowNanos;
     } else if (event instanceof Event.StallChanged(Stall it) && it.phase() == Stall.Phase.STALLED) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param demand which nodes may own the IP, without those that refuse it or fail its checks
  * @param hashed all nodes in the order of their hashes
  * @param order the same nodes, best first: by standing (health, preference and failback), then by
- *     their share of the even spread, then by score, then by hash
+ *     their allotment of the even spread, then by score, then by hash
  */
 public record IpRanking(
     ServicePlan service, Demand demand, List<String> hashed, List<String> order) {

@@ -116,7 +116,7 @@ public final class OwnershipReconciler implements ElectionPart {
       case Event.Unsuspected(MemberId member) -> failovers.unsuspected(members.nameOf(member));
       case Event.ForeignClaim claim when claim.states() && table.serviceOf(claim.ip()) != null ->
           claimHeard(claim, nowNanos);
-      case Event.PermitChanged _ when step.hasLease() -> takenOver.removeIf(owned()::contains);
+      case Event.LeaseChanged _ when step.hasLease() -> takenOver.removeIf(owned()::contains);
       case Event.Announced _ -> announced(nowNanos, out);
       case Event.RouteCommandEnded it when it.error().isEmpty() -> announced(nowNanos, out);
       default -> {}

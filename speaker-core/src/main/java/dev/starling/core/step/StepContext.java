@@ -64,7 +64,7 @@ public final class StepContext {
     switch (event) {
       case Event.Configured configured -> replacePlan(configured.plan());
       case Event.PlanChanged changed -> replacePlan(changed.plan());
-      case Event.PermitChanged(boolean held) -> {
+      case Event.LeaseChanged(boolean held) -> {
         hasRegainedLease = held && !hasLease;
         hasLease = held;
       }

@@ -9,10 +9,10 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.Speaker;
 import dev.starling.core.health.serviceprobe.ProbePlan;
 import dev.starling.core.ownership.HashOrders;
+import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.core.ownership.placement.PeerStandings;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
-import dev.starling.core.ownership.placement.Share;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.Protocol;
@@ -51,7 +51,7 @@ public final class StepTimes {
   private final boolean even;
   private final List<String> nodes = new ArrayList<>();
   private final List<ServicePlan> services = new ArrayList<>();
-  private final Map<String, SortedMap<ServiceIp, Integer>> shares = new HashMap<>();
+  private final Map<String, SortedMap<ServiceIp, Integer>> allotments = new HashMap<>();
   private final Map<String, Long> longestNanos = new LinkedHashMap<>();
   private final Speaker speaker =
       new Speaker(Cast.member("n0"), "n0", new Speaker.Patience(SECOND, SECOND / 5), 1, 0);
@@ -65,14 +65,15 @@ public final class StepTimes {
   private StepTimes(boolean even) {
     this.even = even;
     IntStream.range(0, NODES).forEach(i -> nodes.add("n" + i));
-    nodes.forEach(node -> shares.put(node, new TreeMap<>()));
+    nodes.forEach(node -> allotments.put(node, new TreeMap<>()));
     eligibility = Eligibility.alike(new TreeSet<>(nodes), Cast.setOf(Cast.ETH0));
     view = Cast.view(1, nodes.toArray(String[]::new));
     for (int i = 0; i < IPS; i++) {
       ServiceIp ip = addService();
       int peers = NODES - 1;
-      shareOf(nodes.get(1 + i % peers)).put(ip, Share.FIRST + i);
-      shareOf(nodes.get(1 + (i + 1 + i / peers % (peers - 1)) % peers)).put(ip, Share.STANDBY);
+      allotmentOf(nodes.get(1 + i % peers)).put(ip, Allotment.FIRST + i);
+      allotmentOf(nodes.get(1 + (i + 1 + i / peers % (peers - 1)) % peers))
+          .put(ip, Allotment.STANDBY);
     }
   }
 
@@ -111,8 +112,8 @@ public final class StepTimes {
     pass(5);
     change = "a peer dies";
     Set<ServiceIp> lost = held(nodes.getLast());
-    shareOf(nodes.getLast()).clear();
-    shares.values().forEach(share -> lost.forEach(ip -> share.replace(ip, 2 * IPS)));
+    allotmentOf(nodes.getLast()).clear();
+    allotments.values().forEach(allotment -> lost.forEach(ip -> allotment.replace(ip, 2 * IPS)));
     install(nodes.subList(0, NODES - 1));
     pass(2);
     change = "a peer's failback";
@@ -127,8 +128,8 @@ public final class StepTimes {
     return longestNanos;
   }
 
-  private SortedMap<ServiceIp, Integer> shareOf(String node) {
-    return Objects.requireNonNull(shares.get(node));
+  private SortedMap<ServiceIp, Integer> allotmentOf(String node) {
+    return Objects.requireNonNull(allotments.get(node));
   }
 
   private ServiceIp addService() {
@@ -173,8 +174,8 @@ public final class StepTimes {
   }
 
   private SortedSet<ServiceIp> held(String peer) {
-    SortedSet<ServiceIp> held = new TreeSet<>(shareOf(peer).keySet());
-    held.removeIf(ip -> !new Share(shareOf(peer)).has(ip));
+    SortedSet<ServiceIp> held = new TreeSet<>(allotmentOf(peer).keySet());
+    held.removeIf(ip -> !new Allotment(allotmentOf(peer)).has(ip));
     return held;
   }
 
@@ -183,7 +184,7 @@ public final class StepTimes {
         new PeerMessage.Described(
             ++sequence, view.id(), Cast.GOOD, true, Protocol.CURRENT.addTo(new TreeSet<>()));
     List<Byte> standing =
-        PeerStandings.field(stable, held(peer), even ? new Share(shareOf(peer)) : null);
+        PeerStandings.field(stable, held(peer), even ? new Allotment(allotmentOf(peer)) : null);
     var fields = Map.of(FieldCodec.LINK_REPORTS, List.of((byte) 0), FieldCodec.STANDING, standing);
     step(
         new Event.MessageReceived(

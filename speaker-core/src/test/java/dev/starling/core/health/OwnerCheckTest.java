@@ -102,7 +102,7 @@ class OwnerCheckTest {
   @Test
   void aPauseThatRestartsTheApplicationVoidsTheRunAndGivesANewStartupTime() {
     serve(10_000);
-    Tenure began = scheduler.tenure("web", true);
+    ExpectedRole began = scheduler.tenure("web", true);
     now += Duration.ofSeconds(20).toNanos();
     assertThat(run(5_000, DOWN)).isEqualTo("starting");
     assertThat(check.record(DOWN, began, now)).isFalse();
@@ -166,7 +166,7 @@ class OwnerCheckTest {
     for (long left = millis; left > 0; left -= 100) {
       now += Duration.ofMillis(100).toNanos();
       running.addAll(scheduler.update(election, permit, 0, now));
-      Tenure tenure = scheduler.tenure("web", permit);
+      ExpectedRole tenure = scheduler.tenure("web", permit);
       if (check.follow(tenure, now)) {
         check.record(result, tenure, now);
       }

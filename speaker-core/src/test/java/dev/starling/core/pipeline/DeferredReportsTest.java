@@ -29,7 +29,7 @@ class DeferredReportsTest {
   void laterReportsJoinTheFirstUntilItsDeadline() {
     assertThat(reports.add(REPORT, true, 0, 10 * MS)).isTrue();
     assertThat(reports.add(REPORT, true, 89 * MS, 89 * MS)).isTrue();
-    assertThat(reports.add(new Event.PermitChanged(false), true, 0, 89 * MS)).isFalse();
+    assertThat(reports.add(new Event.LeaseChanged(false), true, 0, 89 * MS)).isFalse();
     assertThat(reports.add(REPORT, true, 0, 90 * MS)).isFalse();
 
     assertThat(reports.take())

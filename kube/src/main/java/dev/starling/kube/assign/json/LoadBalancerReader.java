@@ -9,11 +9,11 @@ import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.kube.inputs.ApiObject;
+import dev.starling.kube.inputs.Interner;
 import dev.starling.kube.inputs.Json;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.ReadFault;
-import dev.starling.kube.inputs.Shared;
 import dev.starling.kube.inputs.Weight;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
 
   private static final int EXTERNAL_IP_BYTES = 250;
 
-  private final Shared<String> shared = new Shared<>();
+  private final Interner<String> shared = new Interner<>();
 
   @Override
   public @Nullable ApiObject<Service> read(JsonParser json) throws IOException {

@@ -1,9 +1,9 @@
 package dev.starling.kube.assign.json;
 
 import dev.starling.kube.inputs.ApiObject;
+import dev.starling.kube.inputs.Interner;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.ObjectReader;
-import dev.starling.kube.inputs.Shared;
 import java.io.IOException;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import tools.jackson.core.JsonParser;
 
 /** Reads the labels of namespaces. For one thread. */
 public final class NamespaceReader implements ObjectReader<SortedMap<String, String>> {
-  private final Shared<String> shared = new Shared<>();
+  private final Interner<String> shared = new Interner<>();
 
   @Override
   public @Nullable ApiObject<SortedMap<String, String>> read(JsonParser json) throws IOException {

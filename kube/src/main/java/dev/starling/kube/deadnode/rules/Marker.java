@@ -145,7 +145,7 @@ public final class Marker {
   }
 
   /** Returns the actions that are due. */
-  public List<Action> advance(Standing standing, long nowNanos) {
+  public List<Action> advance(Authority standing, long nowNanos) {
     for (Departure departure : List.copyOf(departures.values())) {
       if (handle(departure, standing, nowNanos)) {
         departures.remove(departure.node());
@@ -177,7 +177,7 @@ public final class Marker {
   }
 
   /** Returns whether the departure is over. */
-  private boolean handle(Departure departure, Standing standing, long nowNanos) {
+  private boolean handle(Departure departure, Authority standing, long nowNanos) {
     boolean responsible = hosts.isOldest() || !guards.contains(Guard.NOT_LEADER);
     if (responsible && departure.hostAnswers()) {
       return !departure.watch(nowNanos, out);
@@ -211,7 +211,7 @@ public final class Marker {
     return known != null && mark(departure, known, nowNanos);
   }
 
-  private Set<Guard> objections(Departure departure, Standing standing, long nowNanos) {
+  private Set<Guard> objections(Departure departure, Authority standing, long nowNanos) {
     Set<Guard> held = departure.objections(nowNanos);
     if (!standing.leader() || !hosts.isOldest()) {
       held.add(Guard.NOT_LEADER);

@@ -99,8 +99,8 @@ class MarkerSimTest {
       }
       case 1, 2 -> {
         int lost = random.nextInt(3);
-        node.standing = new Standing(lost != 0, lost != 1, lost != 2);
-        simulation.after(duration, () -> node.standing = new Standing(true, true, true));
+        node.standing = new Authority(lost != 0, lost != 1, lost != 2);
+        simulation.after(duration, () -> node.standing = new Authority(true, true, true));
       }
       case 3 -> {
         node.blind = true;

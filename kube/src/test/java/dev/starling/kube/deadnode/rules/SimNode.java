@@ -61,7 +61,7 @@ final class SimNode {
   Fault fault = Fault.NONE;
   List<String> view = List.of();
   List<Slice> listed = List.of();
-  Standing standing = new Standing(true, true, true);
+  Authority standing = new Authority(true, true, true);
   long dueMillis;
   long pausedPortUntilMillis;
 

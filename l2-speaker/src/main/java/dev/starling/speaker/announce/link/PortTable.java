@@ -146,7 +146,7 @@ public final class PortTable implements LinkOutput {
   }
 
   @Override
-  public boolean pollUnpermitted() {
+  public boolean pollUnleased() {
     boolean was = leaseLapsed;
     leaseLapsed = false;
     return was;

@@ -1,6 +1,6 @@
 /**
  * Network interfaces: captures, frames, multicast groups and routes. I/O only; the policy is in
- * {@code core.l2}.
+ * {@code core.announce.l2}.
  */
 @NullMarked
 package dev.starling.speaker.announce.link;

@@ -2,10 +2,10 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.CommandScheduler;
+import dev.starling.core.health.ExpectedRole;
 import dev.starling.core.health.OwnerCheck;
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.health.RunHistory;
-import dev.starling.core.health.Tenure;
 import dev.starling.settings.config.health.Check;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ final class CheckWorker {
 
   private final Check.Test test;
   private final Supplier<Prober> prober;
-  private final Function<String, Tenure> tenures;
+  private final Function<String, ExpectedRole> tenures;
   private final Runnable changed;
   private final Runnable ran;
   private final Object lock;
@@ -51,7 +51,7 @@ final class CheckWorker {
   CheckWorker(
       Check.Test test,
       Supplier<Prober> prober,
-      Function<String, Tenure> tenures,
+      Function<String, ExpectedRole> tenures,
       Object lock,
       Runnable changed,
       Runnable ran) {
@@ -164,7 +164,7 @@ final class CheckWorker {
 
   private long runOnOwner(OwnerCheck check, Check.Owner owner) throws InterruptedException {
     Prober running = open();
-    Tenure tenure = tenures.apply(owner.service());
+    ExpectedRole tenure = tenures.apply(owner.service());
     long start = System.nanoTime();
     if (!check.follow(tenure, start)) {
       ownerRunNanos = start + CommandScheduler.TICK_NANOS;

@@ -2,11 +2,11 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
+import dev.starling.core.health.ExpectedRole;
 import dev.starling.core.health.HealthRange;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.Reruns;
 import dev.starling.core.health.RunHistory;
-import dev.starling.core.health.Tenure;
 import dev.starling.core.health.Verdict;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.settings.config.SpeakerSettings;
@@ -70,7 +70,7 @@ public final class HealthMonitor {
 
   private SortedMap<String, List<Check>> services = new TreeMap<>();
   private @Nullable Consumer<Event> core;
-  private volatile Function<String, Tenure> tenures = _ -> Tenure.NONE;
+  private volatile Function<String, ExpectedRole> tenures = _ -> ExpectedRole.NONE;
   private boolean stopped;
 
   HealthMonitor(Function<Check.Test, Prober> probers) {
@@ -91,7 +91,7 @@ public final class HealthMonitor {
   }
 
   /** Sets the source of this node's role for each service. It is called without a lock. */
-  public void follow(Function<String, Tenure> source) {
+  public void follow(Function<String, ExpectedRole> source) {
     tenures = source;
   }
 

@@ -4,13 +4,13 @@ import dev.starling.core.Event;
 import dev.starling.core.Owners;
 import dev.starling.core.health.CommandScheduler;
 import dev.starling.core.health.ElectionState;
+import dev.starling.core.health.ExpectedRole;
 import dev.starling.core.health.HostState;
 import dev.starling.core.health.Mandate;
 import dev.starling.core.health.Roles;
 import dev.starling.core.health.ServiceCommands;
 import dev.starling.core.health.StateChange;
 import dev.starling.core.health.StateReport;
-import dev.starling.core.health.Tenure;
 import dev.starling.core.health.Transitions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -57,7 +57,7 @@ public final class HookRunner {
   private static final long KILL_NANOS = 300_000_000;
 
   private final String node;
-  private final BooleanSupplier permitHeld;
+  private final BooleanSupplier leaseHeld;
   private final ReportedStates states;
   private final BiFunction<Invocation, BooleanSupplier, Exit> executor;
   private final CommandScheduler<Hooks> scheduler;
@@ -92,24 +92,24 @@ public final class HookRunner {
    */
   public HookRunner(
       String node,
-      BooleanSupplier permitHeld,
+      BooleanSupplier leaseHeld,
       Predicate<String> healthy,
       Predicate<String> dead,
       Predicate<String> tested,
       ReportedStates states) {
-    this(node, permitHeld, healthy, dead, tested, states, Invocation::execute);
+    this(node, leaseHeld, healthy, dead, tested, states, Invocation::execute);
   }
 
   HookRunner(
       String node,
-      BooleanSupplier permitHeld,
+      BooleanSupplier leaseHeld,
       Predicate<String> healthy,
       Predicate<String> dead,
       Predicate<String> tested,
       ReportedStates states,
       BiFunction<Invocation, BooleanSupplier, Exit> executor) {
     this.node = node;
-    this.permitHeld = permitHeld;
+    this.leaseHeld = leaseHeld;
     this.states = states;
     this.executor = executor;
     scheduler = new CommandScheduler<>(node, healthy, dead, tested, states::get);
@@ -213,8 +213,8 @@ public final class HookRunner {
   }
 
   /** Returns this node's role for a service. */
-  public synchronized Tenure tenure(String service) {
-    return scheduler.tenure(service, permitHeld.getAsBoolean());
+  public synchronized ExpectedRole tenure(String service) {
+    return scheduler.tenure(service, leaseHeld.getAsBoolean());
   }
 
   /** Returns every command, by service. */
@@ -303,14 +303,14 @@ public final class HookRunner {
   /** Starts the commands that are due; returns false after the stop. */
   private synchronized boolean update() {
     // In this order: a permit returns only after the election of its view.
-    boolean held = permitHeld.getAsBoolean();
+    boolean held = leaseHeld.getAsBoolean();
     ElectionState latest = Objects.requireNonNull(election.get());
     scheduler
         .update(latest, held, stallGraceNanos.getAsLong(), System.nanoTime())
         .forEach(this::start);
     killOutdatedReports();
     scheduler.reports(System.nanoTime()).forEach(this::report);
-    owed.follow(name -> scheduler.tenure(name, held).phase() != Tenure.Phase.STANDBY);
+    owed.follow(name -> scheduler.tenure(name, held).phase() != ExpectedRole.Phase.STANDBY);
     unstarted.start(System.nanoTime());
     status.keySet().retainAll(scheduler.names());
     if (Instants.hasCome(claimsEndNanos, System.nanoTime())) {
@@ -334,7 +334,7 @@ public final class HookRunner {
   private void proceed() {
     long now = System.nanoTime();
     if (scheduler.hasBacklog(
-        Objects.requireNonNull(election.get()), permitHeld.getAsBoolean(), now)) {
+        Objects.requireNonNull(election.get()), leaseHeld.getAsBoolean(), now)) {
       scheduler.nextCommands().forEach(this::start);
       killOutdatedReports();
       scheduler.nextReports(now).forEach(this::report);
@@ -435,9 +435,9 @@ public final class HookRunner {
 
   private synchronized boolean confirm(CommandScheduler.Start<Hooks> start) {
     // A permit that returns during the update may belong to a later election.
-    boolean held = permitHeld.getAsBoolean();
+    boolean held = leaseHeld.getAsBoolean();
     proceed();
-    return scheduler.confirm(start, held && permitHeld.getAsBoolean());
+    return scheduler.confirm(start, held && leaseHeld.getAsBoolean());
   }
 
   private synchronized void ended(Invocation invocation, Exit exit, Runnable tellScheduler) {

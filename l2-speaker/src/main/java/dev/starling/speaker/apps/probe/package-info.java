@@ -1,5 +1,5 @@
 /**
- * Sends and observes the service probes. {@code core.probe} makes the decisions.
+ * Sends and observes the service probes. {@code core.health.serviceprobe} makes the decisions.
  *
  * <p>A standby that lacks the IP is probed at its own address, and its listening sockets show
  * whether its server would take the IP. A proof covers up to 32 ports, and a node that fails half

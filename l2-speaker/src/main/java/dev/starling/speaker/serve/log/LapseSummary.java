@@ -62,7 +62,7 @@ public final class LapseSummary {
   /** Returns whether the note begins a lapse, or ends a harmless one. */
   private boolean follow(Note note) {
     return switch (note) {
-      case Note.PermitChanged it -> it.held() ? open.remove("lease") : open.add("lease");
+      case Note.LeaseChanged it -> it.held() ? open.remove("lease") : open.add("lease");
       case Note.StateChanged it when it.from() == SpeakerState.ACTIVE ->
           it.to() == SpeakerState.LOCAL_STALL && open.add("state");
       case Note.StateChanged it -> it.to() == SpeakerState.ACTIVE && open.remove("state");
@@ -76,7 +76,7 @@ public final class LapseSummary {
   }
 
   private void count(Note note) {
-    if (note instanceof Note.PermitChanged it && it.held()) {
+    if (note instanceof Note.LeaseChanged it && it.held()) {
       omittedLapses.accept(it.lastedMillis());
     } else if (note instanceof Note.StallEnded it) {
       omittedStalls

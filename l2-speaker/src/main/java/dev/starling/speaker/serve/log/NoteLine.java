@@ -61,7 +61,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
               .says("released " + of(ip, service) + to(newOwner) + ": " + reason);
       case Note.Failover(FlightRecord flight) -> failover(flight);
       case Note.FailedInPlace failed -> failedInPlace(failed);
-      case Note.PermitChanged(boolean held, long lastedMillis) -> permitChanged(held, lastedMillis);
+      case Note.LeaseChanged(boolean held, long lastedMillis) -> leaseChanged(held, lastedMillis);
       case Note.LinkChanged changed -> linkChanged(changed);
       case Note.ConflictHeard conflict -> conflictHeard(conflict);
       case Note.AnsweredElsewhere answered -> answeredElsewhere(answered);
@@ -155,7 +155,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
         change + ", " + words(flight.cause()) + ": " + flight.ipCount() + ips + took + phases);
   }
 
-  private static NoteLine permitChanged(boolean held, long lastedMillis) {
+  private static NoteLine leaseChanged(boolean held, long lastedMillis) {
     return new Draft("permit-changed", held ? Level.INFO : Level.WARN)
         .with("held", held)
         .with("lastedMillis", lastedMillis)

@@ -68,7 +68,7 @@ public final class SpeakerMetrics {
           flights.add(flight);
         }
       }
-      case Note.PermitChanged changed -> counters.add(Metrics.PERMIT_LOST, changed.held() ? 0 : 1);
+      case Note.LeaseChanged changed -> counters.add(Metrics.PERMIT_LOST, changed.held() ? 0 : 1);
       case Note.LinkChanged changed -> links.changed(changed.link(), changed.usable());
       case Note.ConflictHeard conflict -> links.conflict(conflict.link());
       case Note.ConfigurationApplied applied -> counters.add(Metrics.CONFIG_RELOADS, 1, "applied");

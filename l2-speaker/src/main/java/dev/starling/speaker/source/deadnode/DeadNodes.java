@@ -6,12 +6,12 @@ import dev.starling.kube.KubeAccess;
 import dev.starling.kube.deadnode.MarkClient;
 import dev.starling.kube.deadnode.json.MarksCodec;
 import dev.starling.kube.deadnode.rules.Action;
+import dev.starling.kube.deadnode.rules.Authority;
 import dev.starling.kube.deadnode.rules.Input;
 import dev.starling.kube.deadnode.rules.Marker;
 import dev.starling.kube.deadnode.rules.MarkerStatus;
 import dev.starling.kube.deadnode.rules.NodeMarks;
 import dev.starling.kube.deadnode.rules.Scope;
-import dev.starling.kube.deadnode.rules.Standing;
 import dev.starling.kube.deadnode.rules.Testimony;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
@@ -112,7 +112,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   }
 
   /** Starts the thread. {@code standing} may block briefly. */
-  public void start(HostProber prober, Supplier<Standing> standing) {
+  public void start(HostProber prober, Supplier<Authority> standing) {
     peers.register(HOST_QUESTION, this::testify);
     peers.register(MARKS_NOTICE, this::copyMarks);
     Thread created =
@@ -264,7 +264,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     accept(new Input.ViewInstalled(next.stream().map(this::nameOf).distinct().toList()));
   }
 
-  private void run(HostProber prober, Supplier<Standing> source) {
+  private void run(HostProber prober, Supplier<Authority> source) {
     try {
       while (true) {
         turn(prober, source);
@@ -274,7 +274,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     }
   }
 
-  private void turn(HostProber prober, Supplier<Standing> source) throws InterruptedException {
+  private void turn(HostProber prober, Supplier<Authority> source) throws InterruptedException {
     long restMillis;
     synchronized (marker) {
       restMillis = marker.restMillis(System.nanoTime());
@@ -290,7 +290,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     synchronized (marker) {
       deciding = marker.needsStanding();
     }
-    Standing standing = deciding ? source.get() : Standing.NONE;
+    Authority standing = deciding ? source.get() : Authority.NONE;
     // The marker must know every view that the standing may belong to.
     drain();
     List<Action> actions;

@@ -15,7 +15,7 @@ import dev.starling.kube.accept.rules.IpsInUse;
 import dev.starling.kube.accept.rules.Refusal;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.store.CacheWriter;
-import dev.starling.kube.store.HeapShare;
+import dev.starling.kube.store.HeapLimits;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.speaker.loop.GuardedExecutor;
 import java.io.IOException;
@@ -100,7 +100,7 @@ final class EditGate implements AutoCloseable {
           out.write(bytes, 0, bytes.length <= bytesMax ? bytes.length : 0);
           return bytes.length <= bytesMax;
         };
-    var writer = new CacheWriter<>(path, FILE_PAUSE_MILLIS, HeapShare.of64(2), format, LOG);
+    var writer = new CacheWriter<>(path, FILE_PAUSE_MILLIS, HeapLimits.of64(2), format, LOG);
     writer.start();
     return writer;
   }

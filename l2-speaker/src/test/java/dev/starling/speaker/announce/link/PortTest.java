@@ -153,7 +153,7 @@ class PortTest {
   }
 
   @Test
-  void announcementsGoOutWhileThePermitHolds() {
+  void announcementsGoOutWhileTheLeaseHolds() {
     port.seen(UP, 0);
     InMemoryLink link = opener.opened.getFirst();
 

@@ -77,7 +77,7 @@ class HookRunnerTest {
   }
 
   @Test
-  void aClaimThatIsLateWaitsForThePermit() throws InterruptedException {
+  void aClaimThatIsLateWaitsForTheLease() throws InterruptedException {
     runner.tolerate(() -> TimeUnit.MINUTES.toNanos(1));
     runner.beforeClaim(() -> permit = false);
     runner.configure(config(web(BOTH)));
@@ -89,7 +89,7 @@ class HookRunnerTest {
   }
 
   @Test
-  void aPermitThatStaysLostReleases() throws InterruptedException {
+  void aLeaseThatStaysLostReleases() throws InterruptedException {
     finish.release(100);
     runner.configure(config(web(BOTH)));
     own("n1");
@@ -104,7 +104,7 @@ class HookRunnerTest {
   }
 
   @Test
-  void aPermitThatIsLostReleasesOnlyAfterTheStallGrace() throws InterruptedException {
+  void aLeaseThatIsLostReleasesOnlyAfterTheStallGrace() throws InterruptedException {
     long graceNanos = 3 * Delays.RECLAIM_NANOS / 2;
     finish.release(100);
     runner.tolerate(() -> graceNanos);

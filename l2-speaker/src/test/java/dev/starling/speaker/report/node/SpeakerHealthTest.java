@@ -16,7 +16,7 @@ import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
-import dev.starling.speaker.loop.FramePermit;
+import dev.starling.speaker.loop.FrameLease;
 import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.NotificationDispatcher;
@@ -44,7 +44,7 @@ class SpeakerHealthTest {
   private final EventQueue queue = new EventQueue(this::now, broken::add);
   private final ScriptedMembership membership =
       new ScriptedMembership(self, new MembershipEvents(queue));
-  private final FramePermit permit = new FramePermit(membership::permitUntilNanos, 0);
+  private final FrameLease permit = new FrameLease(membership::leaseUntilNanos, 0);
   private final PortTable table = new PortTable(this::now, permit);
   private final NoteReporter reporter =
       new NoteReporter(Instant.now(), () -> joinings.add("joined"));

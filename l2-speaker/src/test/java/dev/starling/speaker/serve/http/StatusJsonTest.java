@@ -74,7 +74,7 @@ class StatusJsonTest {
             false,
             1,
             false,
-            new SpeakerStatus.PermitStatus(false, -1),
+            new SpeakerStatus.LeaseStatus(false, -1),
             null,
             List.of(),
             List.of(),

@@ -17,7 +17,7 @@ class LapseSummaryTest {
   private final LapseSummary summary = new LapseSummary((line, _) -> lines.add(line));
 
   private void lose(long nanos) {
-    summary.write(new Note.PermitChanged(false, 900), nanos);
+    summary.write(new Note.LeaseChanged(false, 900), nanos);
     summary.write(
         new Note.StateChanged(SpeakerState.ACTIVE, SpeakerState.LOCAL_STALL, "", 900), nanos);
   }
@@ -26,7 +26,7 @@ class LapseSummaryTest {
   void lapseTwentyTimes() {
     for (int i = 0; i < 20; i++) {
       lose(i * SECOND);
-      summary.write(new Note.PermitChanged(true, i), i * SECOND);
+      summary.write(new Note.LeaseChanged(true, i), i * SECOND);
       summary.write(
           new Note.StateChanged(SpeakerState.LOCAL_STALL, SpeakerState.ACTIVE, "", i), i * SECOND);
     }
@@ -48,9 +48,9 @@ class LapseSummaryTest {
 
   @Test
   void aPeersShortStallsAreCountedAlsoDuringALapseAndAtAStop() {
-    summary.write(new Note.PermitChanged(false, 900), 30 * SECOND);
+    summary.write(new Note.LeaseChanged(false, 900), 30 * SECOND);
     stall("resumed", 300);
-    summary.write(new Note.PermitChanged(true, 5), 30 * SECOND);
+    summary.write(new Note.LeaseChanged(true, 5), 30 * SECOND);
     stall("resumed", 250);
     summary.flush(31 * SECOND);
 

@@ -147,7 +147,7 @@ class LinkMetricsTest {
             new TreeMap<>(),
             new TreeSet<>(wanted),
             0);
-    var permit = new SpeakerStatus.PermitStatus(true, -1);
+    var permit = new SpeakerStatus.LeaseStatus(true, -1);
     return new SpeakerStatus(
         "n1",
         0,

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.core.step.problems.Problem;
+import dev.starling.kube.deadnode.rules.Authority;
 import dev.starling.kube.deadnode.rules.Scope;
-import dev.starling.kube.deadnode.rules.Standing;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.ObjectName;
@@ -99,7 +99,7 @@ class DeadNodesTest {
               throw new IllegalStateException("a defect");
             },
             0);
-    deadNodes.start(broken, () -> Standing.NONE);
+    deadNodes.start(broken, () -> Authority.NONE);
     deadNodes.snapshot(snapshot(Map.of()));
     List<MemberId> members = Stream.of("n1", "n2").map(node -> MemberId.of(node, 1)).toList();
     deadNodes.viewInstalled(new View(new ViewId(members.getFirst(), 1), members, List.of()), 0);

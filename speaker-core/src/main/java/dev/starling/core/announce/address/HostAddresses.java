@@ -82,7 +82,7 @@ public final class HostAddresses implements Part {
   public void record(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.PlanChanged changed -> plan(changed);
-      case Event.HealthChanged _, Event.Paused _, Event.AddressesRefused _, Event.PermitChanged _ ->
+      case Event.HealthChanged _, Event.Paused _, Event.AddressesRefused _, Event.LeaseChanged _ ->
           stale = true;
       case Event.LinkSeen _ -> stale |= !cards.isEmpty();
       case Event.AddressesSet(long request) -> gate.confirmed(request);

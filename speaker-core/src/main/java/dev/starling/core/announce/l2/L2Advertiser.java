@@ -156,7 +156,7 @@ public final class L2Advertiser implements Advertiser {
           segment.reserve(addresses, ip -> assignment.services().apply(ip) != null);
       case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos);
       // Announce again: while the lease was lost, a peer may have probed and claimed the IPs.
-      case Event.PermitChanged _ when step.hasRegainedLease() -> announcer.announceAgain(nowNanos);
+      case Event.LeaseChanged _ when step.hasRegainedLease() -> announcer.announceAgain(nowNanos);
       case Event.OutsiderHeard(var outsider) -> segment.groupHeard(outsider.view());
       case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
       case Event.BondPortsChanged changed -> links.bondPorts(changed.macs());

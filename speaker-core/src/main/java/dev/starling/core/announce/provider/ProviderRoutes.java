@@ -94,7 +94,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
         Optional.ofNullable(ips.get(ip)).ifPresent(it -> it.ended(error, nowNanos));
       }
       case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos);
-      case Event.PermitChanged _ when step.hasRegainedLease() ->
+      case Event.LeaseChanged _ when step.hasRegainedLease() ->
           ips.values().forEach(it -> it.schedule.doubt(nowNanos));
       default -> {}
     }

@@ -54,7 +54,7 @@ public final class PeerHolders {
   }
 
   public void handle(Event event) {
-    if (event instanceof Event.PermitChanged(boolean held)) {
+    if (event instanceof Event.LeaseChanged(boolean held)) {
       exits.leaseChanged(held);
     }
     if (event instanceof Event.StallChanged(Stall stall)

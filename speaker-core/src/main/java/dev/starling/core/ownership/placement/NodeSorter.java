@@ -76,14 +76,14 @@ public final class NodeSorter {
     NodeOrder.Declared worst = null;
     for (Standing standing : standings.versions(node)) {
       // An IP that joins a service must follow the others before any node has declared it.
-      int generation = standing.share().of(ip);
+      int generation = standing.allotment().of(ip);
       if (demand.companions().size() > 1) {
         for (ServiceIp companion : demand.companions()) {
-          generation = Math.max(generation, standing.share().of(companion));
+          generation = Math.max(generation, standing.allotment().of(companion));
         }
       }
-      if (generation == Share.STANDBY && !standings.spreads(self)) {
-        // The standby withdraws in the step in which it learns that this node has no share.
+      if (generation == Allotment.STANDBY && !standings.spreads(self)) {
+        // The standby withdraws in the step in which it learns that this node has no allotment.
         generation = 0;
       }
       int rank = standings.bid(node, standing, ip, service).rank(standing.held().contains(ip));
@@ -146,7 +146,7 @@ public final class NodeSorter {
       for (Standing standing : standings.versions(node)) {
         sets.add(standing.entries().keySet());
         sets.add(standing.held());
-        sets.add(standing.share().generations().keySet());
+        sets.add(standing.allotment().generations().keySet());
       }
       return sets;
     }

@@ -64,9 +64,9 @@ public final class Placement implements Part, FieldSource {
   private long healthRevision = -1;
 
   private Standing derived = Standing.NEUTRAL;
-  private @Nullable Share share;
+  private @Nullable Allotment allotment;
   private List<ServicePlan> spreadServices = List.of();
-  private boolean shareIsNew;
+  private boolean allotmentIsNew;
   private int bytesMax;
 
   private boolean used;
@@ -191,10 +191,10 @@ public final class Placement implements Part, FieldSource {
     ownIsStale |= local.damp(next);
   }
 
-  /** Sets this node's share for the next {@link #update}; null without the even spread. */
-  public void declare(@Nullable Share next) {
-    share = next;
-    shareIsNew = true;
+  /** Sets this node's allotment for the next {@link #update}; null without the even spread. */
+  public void declare(@Nullable Allotment next) {
+    allotment = next;
+    allotmentIsNew = true;
   }
 
   /**
@@ -232,12 +232,12 @@ public final class Placement implements Part, FieldSource {
       var election =
           new Holds.Election(owned::contains, ip -> elected.get(ip) != null, inherited::contains);
       derived = local.derive(election, room, nowNanos);
-      shareIsNew = true;
+      allotmentIsNew = true;
       comparisonIsStale = true;
     }
-    if (shareIsNew) {
-      shareIsNew = false;
-      Standing whole = share == null ? derived : derived.with(share, room);
+    if (allotmentIsNew) {
+      allotmentIsNew = false;
+      Standing whole = allotment == null ? derived : derived.with(allotment, room);
       standingsAreStale |= own.replace(whole, nowNanos);
     }
     if (comparisonIsStale || Instants.hasCome(comparison.deadlineNanos(), nowNanos)) {
@@ -260,17 +260,17 @@ public final class Placement implements Part, FieldSource {
     return names;
   }
 
-  /** Returns the IPs that a peer holds by a failback time, or has in its share. */
+  /** Returns the IPs that a peer holds by a failback time, or has in its allotment. */
   public List<ServiceIp> heldBy(String peer) {
     Standing standing = peers.getOrDefault(peer, Standing.NEUTRAL);
     SortedSet<ServiceIp> ips = new TreeSet<>(standing.held());
-    standing.share().generations().keySet().stream()
-        .filter(standing.share()::has)
+    standing.allotment().generations().keySet().stream()
+        .filter(standing.allotment()::has)
         .forEach(ip -> ips.add(ip));
     return List.copyOf(ips);
   }
 
-  /** Whether an owner keeps IPs by declaring them: for a failback time, or in its share. */
+  /** Whether an owner keeps IPs by declaring them: for a failback time, or in its allotment. */
   public boolean declaresIps() {
     return !spreadServices.isEmpty() || local.hasFailback();
   }

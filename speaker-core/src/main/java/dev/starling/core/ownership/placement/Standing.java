@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * bytes), the number of entries (2 bytes), each entry as a bid and a list of IPs, and the list of
  * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together, 16 weighted, 64
  * probe failed, 128 probe pending) and a byte for the preference. The weight of each weighted entry
- * follows the held IPs, as one byte. A {@link Share} comes last if the fallback bid has the flag
- * 32.
+ * follows the held IPs, as one byte. A {@link Allotment} comes last if the fallback bid has the
+ * flag 32.
  */
 final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
@@ -36,7 +36,7 @@ final class Standing {
   private static final int STABLE = 4;
   private static final int TOGETHER = 8;
   private static final int WEIGHTED = 16;
-  private static final int SHARE = 32;
+  private static final int ALLOTMENT = 32;
   private static final int PROBE_FAILED = 64;
   private static final int PROBE_PENDING = 128;
   private static final int COUNT_BYTES = 2;
@@ -64,7 +64,7 @@ final class Standing {
   private final int digest;
   private final SortedMap<ServiceIp, Entry> entries = new TreeMap<>();
   private final SortedSet<ServiceIp> held;
-  private final @Nullable Share share;
+  private final @Nullable Allotment allotment;
 
   private Standing(List<Byte> field, ByteBuffer in) {
     this.field = field;
@@ -81,7 +81,7 @@ final class Standing {
     held = Collections.unmodifiableSortedSet(new TreeSet<>(IpListCodec.read(in)));
     weighted.stream().forEach(i -> read.set(i, read.get(i).withWeight(in.get())));
     read.forEach(entry -> entry.ips.forEach(ip -> entries.putIfAbsent(ip, entry)));
-    share = (field.getFirst() & SHARE) != 0 ? Share.read(in) : null;
+    allotment = (field.getFirst() & ALLOTMENT) != 0 ? Allotment.read(in) : null;
   }
 
   /** Reads a field; returns null if it is malformed. */
@@ -157,29 +157,29 @@ final class Standing {
         (flags & PROBE_FAILED) != 0 ? Unfitness.PROBE_FAILED : probed);
   }
 
-  /** Appends as much of a share as fits into {@code bytesMax}. */
-  Standing with(Share wanted, int bytesMax) {
+  /** Appends as much of an allotment as fits into {@code bytesMax}. */
+  Standing with(Allotment wanted, int bytesMax) {
     if (bytesMax < field.size() + COUNT_BYTES) {
       return this;
     }
     ByteBuffer out = ByteBuffer.allocate(bytesMax);
     field.forEach(out::put);
-    wanted.write(out.put(0, (byte) (field.getFirst() | SHARE)));
+    wanted.write(out.put(0, (byte) (field.getFirst() | ALLOTMENT)));
     return Objects.requireNonNull(parse(FieldCodec.written(out)));
   }
 
   /** Whether the node takes part in the even spread. */
   boolean spreads() {
-    return share != null;
+    return allotment != null;
   }
 
-  Share share() {
-    return share == null ? Share.EMPTY : share;
+  Allotment allotment() {
+    return allotment == null ? Allotment.EMPTY : allotment;
   }
 
-  /** Returns what is left without the entries, the held IPs and the share. */
+  /** Returns what is left without the entries, the held IPs and the allotment. */
   Standing withoutIps() {
-    return entries.isEmpty() && held.isEmpty() && share == null
+    return entries.isEmpty() && held.isEmpty() && allotment == null
         ? this
         : of(fallback, stableMillis, digest, List.of(), new TreeSet<>(), BYTES_MIN);
   }

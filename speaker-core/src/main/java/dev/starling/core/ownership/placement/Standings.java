@@ -148,9 +148,9 @@ public final class Standings {
     return versions(node).getLast().spreads();
   }
 
-  /** Returns the latest share of a node. */
-  public Share share(String node) {
-    return versions(node).getLast().share();
+  /** Returns the latest allotment of a node. */
+  public Allotment allotment(String node) {
+    return versions(node).getLast().allotment();
   }
 
   /** Returns the IPs that any node keeps together with this one; empty if none does. */
@@ -188,7 +188,7 @@ public final class Standings {
   /** Whether a peer declares the IP as its own. */
   public boolean isHeldBy(String peer, ServiceIp ip) {
     Standing standing = peers.getOrDefault(peer, Standing.NEUTRAL);
-    return standing.held().contains(ip) || standing.share().has(ip);
+    return standing.held().contains(ip) || standing.allotment().has(ip);
   }
 
   /** Returns the weight of a node's failing checks for an IP; 0 if it is healthy. */
@@ -252,7 +252,7 @@ public final class Standings {
     String winner = candidates.getFirst();
     Standing mine = own.getLast();
     int best = bid(winner, of(winner, mine), ip, service).preference();
-    boolean hashedBefore = share(winner).of(ip) == 0;
+    boolean hashedBefore = allotment(winner).of(ip) == 0;
     for (String node : hashed(ip, plain, mine)) {
       hashedBefore &= !node.equals(winner);
       int preference = bid(node, of(node, mine), ip, service).preference();
@@ -303,9 +303,9 @@ public final class Standings {
 
   /** Returns false if the two differ for all IPs. */
   private static boolean addDifferences(Standing one, Standing other, SortedSet<ServiceIp> ips) {
-    Stream.of(one.share(), other.share())
-        .flatMap(share -> share.generations().keySet().stream())
-        .filter(ip -> one.share().of(ip) != other.share().of(ip))
+    Stream.of(one.allotment(), other.allotment())
+        .flatMap(allotment -> allotment.generations().keySet().stream())
+        .filter(ip -> one.allotment().of(ip) != other.allotment().of(ip))
         .forEach(ip -> ips.add(ip));
     Stream.concat(one.entries().keySet().stream(), other.entries().keySet().stream())
         .filter(ip -> !Objects.equals(one.entries().get(ip), other.entries().get(ip)))

@@ -33,7 +33,7 @@ final class Distribution {
     loads = new int[nodes.size()];
     Map<ServiceIp, Unit> byIp = group(rankings, List.copyOf(facts.values()), standings);
     for (int i = 0; i < loads.length; i++) {
-      for (var declared : standings.share(nodes.get(i)).generations().entrySet()) {
+      for (var declared : standings.allotment(nodes.get(i)).generations().entrySet()) {
         Unit unit = byIp.get(declared.getKey());
         if (unit == null) {
           hasUnknownIps = true;

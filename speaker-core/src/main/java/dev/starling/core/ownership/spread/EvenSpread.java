@@ -6,9 +6,9 @@ import dev.starling.core.cluster.LocalMemberState;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.ownership.OwnershipReconciler;
+import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.ownership.placement.PlacementRules;
-import dev.starling.core.ownership.placement.Share;
 import dev.starling.core.ownership.placement.Standings;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
@@ -50,15 +50,15 @@ public final class EvenSpread implements Part {
   private final Placement placement;
   private final OwnershipReconciler ownership;
   private final BooleanSupplier anyRestart;
-  private final LocalShare local;
+  private final LocalAllotment local;
   private final NewIps newIps = new NewIps();
   private final Rebalancing rebalancing = new Rebalancing();
   private PlacementRules rules = PlacementRules.NONE;
   private Set<ServiceIp> reserved = Set.of();
   private Map<ServiceIp, String> owners = Map.of();
-  private Map<String, Share> peerShares = Map.of();
+  private Map<String, Allotment> peerAllotments = Map.of();
   private List<String> lacking = List.of();
-  private @Nullable Share declared;
+  private @Nullable Allotment declared;
   private @Nullable Input input;
 
   /** The first half of a review, until an input changes. */
@@ -72,7 +72,7 @@ public final class EvenSpread implements Part {
   private long formedNanos = Instants.NEVER;
   private int room;
 
-  /** With the plan and the owners, all that the share depends on. */
+  /** With the plan and the owners, all that the allotment depends on. */
   private record Input(
       long members,
       Standings standings,
@@ -100,7 +100,7 @@ public final class EvenSpread implements Part {
     own = self.own();
     this.placement = placement;
     this.ownership = ownership;
-    local = new LocalShare(node);
+    local = new LocalAllotment(node);
   }
 
   /** Follows the plans, after the owner table has. */
@@ -112,7 +112,7 @@ public final class EvenSpread implements Part {
       rules = changed.placement();
       newIps.plan(changed);
       input = null;
-    } else if (event instanceof Event.PermitChanged) {
+    } else if (event instanceof Event.LeaseChanged) {
       owners = Map.of();
     } else if (event instanceof Event.AddressesReserved(var addresses)) {
       reserved = addresses.keySet();
@@ -120,7 +120,7 @@ public final class EvenSpread implements Part {
     }
   }
 
-  /** Adds the share to the standing that {@code placement} has just brought up to date. */
+  /** Adds the allotment to the standing that {@code placement} has just brought up to date. */
   @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
   public void update(int bytesMax, long nowNanos) {
     room = bytesMax;
@@ -168,20 +168,20 @@ public final class EvenSpread implements Part {
   private void readPeers(Standings standings) {
     Set<String> heard = members.nodesWithFields();
     lacking = heard.stream().filter(peer -> !standings.spreads(peer)).toList();
-    Map<String, Share> shares = new HashMap<>();
+    Map<String, Allotment> allotments = new HashMap<>();
     for (String peer : heard) {
-      Share share = standings.share(peer);
-      shares.put(peer, share);
-      if (!share.equals(peerShares.get(peer))) {
-        local.observe(share);
+      Allotment allotment = standings.allotment(peer);
+      allotments.put(peer, allotment);
+      if (!allotment.equals(peerAllotments.get(peer))) {
+        local.observe(allotment);
       }
     }
-    peerShares = shares;
+    peerAllotments = allotments;
   }
 
   private void follow(Input now, long nowNanos) {
     for (ServiceIp ip : now.inherited) {
-      if (lacking.isEmpty() && peerShares.values().stream().noneMatch(peer -> peer.has(ip))) {
+      if (lacking.isEmpty() && peerAllotments.values().stream().noneMatch(peer -> peer.has(ip))) {
         local.inherit(ip);
       }
     }
@@ -203,13 +203,14 @@ public final class EvenSpread implements Part {
     } else {
       suspend();
     }
-    declare(local.share(), nowNanos);
+    declare(local.allotment(), nowNanos);
   }
 
   /** A group that has formed but placed nothing yet may count on this node to take its part. */
   private boolean peersHaveIps() {
     return members.isEstablished()
-        && peerShares.values().stream().anyMatch(share -> !share.equals(Share.EMPTY));
+        && peerAllotments.values().stream()
+            .anyMatch(allotment -> !allotment.equals(Allotment.EMPTY));
   }
 
   private void suspend() {
@@ -252,7 +253,7 @@ public final class EvenSpread implements Part {
       List<Unit> taken = usable(Balancer.place(all, newIps.open(all), all.nodes.indexOf(node)));
       local.take(taken, nowNanos);
       newIps.taken(taken);
-      declare(local.share(), nowNanos);
+      declare(local.allotment(), nowNanos);
     }
     newIps.update(ownership.isEstablished(), nowNanos);
   }
@@ -281,7 +282,7 @@ public final class EvenSpread implements Part {
         unit -> isUsable(unit) && all.nodes.get(unit.owner).equals(owners.get(unit.ip()));
     local.take(rebalancing.review(all, self, rules, takable, nowNanos), nowNanos);
     local.standBy(usable(Balancer.standby(all, self)));
-    declare(local.share(), nowNanos);
+    declare(local.allotment(), nowNanos);
     return rebalancing.isWaiting();
   }
 
@@ -302,7 +303,7 @@ public final class EvenSpread implements Part {
         && Collections.disjoint(reserved, unit.ranking.demand().companions());
   }
 
-  private void declare(@Nullable Share next, long nowNanos) {
+  private void declare(@Nullable Allotment next, long nowNanos) {
     if (!Objects.equals(next, declared)) {
       declared = next;
       placement.declare(next);
@@ -323,7 +324,7 @@ public final class EvenSpread implements Part {
     }
     boolean cut =
         declared != null
-            && placement.standings().share(node).generations().size()
+            && placement.standings().allotment(node).generations().size()
                 < declared.generations().size();
     return cut ? List.of(TOO_LARGE) : List.of();
   }

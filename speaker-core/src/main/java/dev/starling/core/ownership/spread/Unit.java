@@ -1,11 +1,11 @@
 package dev.starling.core.ownership.spread;
 
 import dev.starling.core.ownership.IpRanking;
-import dev.starling.core.ownership.placement.Share;
+import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 
-/** An IP with the IPs that must share its owner, as the shares of the members declare it. */
+/** An IP with the IPs that must share its owner, as the allotments of the members declare it. */
 final class Unit {
   static final int NONE = -1;
 
@@ -26,7 +26,7 @@ final class Unit {
   }
 
   void declaredBy(List<String> nodes, int node, int declared) {
-    if (declared == Share.STANDBY) {
+    if (declared == Allotment.STANDBY) {
       standby = standby == NONE ? node : standby;
     } else if (declared > generation || (declared == generation && precedesOwner(nodes, node))) {
       owner = node;

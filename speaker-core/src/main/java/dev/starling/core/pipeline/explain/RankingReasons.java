@@ -23,7 +23,7 @@ public record RankingReasons(IpRanking ranking, Standings standings, boolean any
   /** What puts the first candidate ahead of the others. */
   public enum Decider {
     HASH,
-    /** Its share under {@code spread: even}. */
+    /** Its allotment under {@code spread: even}. */
     SPREAD,
     /** A setting, or the health of the nodes. */
     PLACEMENT
@@ -69,7 +69,7 @@ public record RankingReasons(IpRanking ranking, Standings standings, boolean any
     if (candidates.size() < 2) {
       return Decider.HASH;
     }
-    if (winsByShare(candidates.getFirst(), candidates.get(1))) {
+    if (winsByAllotment(candidates.getFirst(), candidates.get(1))) {
       return Decider.SPREAD;
     }
     // The first candidate still wins from the last place of the hash.
@@ -79,11 +79,11 @@ public record RankingReasons(IpRanking ranking, Standings standings, boolean any
     return first.equals(candidates.getFirst()) ? Decider.PLACEMENT : Decider.HASH;
   }
 
-  private boolean winsByShare(String first, String second) {
+  private boolean winsByAllotment(String first, String second) {
     ServiceIp ip = ranking.ip();
     ServicePlan service = ranking.service();
     List<String> swapped = List.of(second, first);
-    return standings.share(first).has(ip)
+    return standings.allotment(first).has(ip)
         && Rendezvous.preferring(swapped, service.eligibility()).equals(swapped)
         && standings.rank(second, ip, service, true) == standings.rank(first, ip, service, true);
   }

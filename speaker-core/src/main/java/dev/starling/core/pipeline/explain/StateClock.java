@@ -10,12 +10,12 @@ final class StateClock {
   private SpeakerState state = SpeakerState.SETTLING;
   private String why = "started";
   private long sinceNanos;
-  private boolean permitHeld = true;
-  private long permitNanos;
+  private boolean leaseHeld = true;
+  private long leaseNanos;
 
   StateClock(long nowNanos) {
     sinceNanos = nowNanos;
-    permitNanos = nowNanos;
+    leaseNanos = nowNanos;
   }
 
   SpeakerState state() {
@@ -49,12 +49,12 @@ final class StateClock {
    * @param settled false suppresses the note, because the leases of members that have just met flap
    */
   List<Note> permit(boolean held, boolean settled, long nowNanos) {
-    if (held == permitHeld) {
+    if (held == leaseHeld) {
       return List.of();
     }
-    var note = new Note.PermitChanged(held, Instants.millisBetween(permitNanos, nowNanos));
-    permitHeld = held;
-    permitNanos = nowNanos;
+    var note = new Note.LeaseChanged(held, Instants.millisBetween(leaseNanos, nowNanos));
+    leaseHeld = held;
+    leaseNanos = nowNanos;
     return settled ? List.of(note) : List.of();
   }
 }

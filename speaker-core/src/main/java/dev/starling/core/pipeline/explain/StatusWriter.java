@@ -45,7 +45,7 @@ public record StatusWriter(
             quorum.hasQuorum(),
             quorum.expected(),
             quorum.witnessed(),
-            new SpeakerStatus.PermitStatus(held, endless ? -1 : Math.max(0, left)),
+            new SpeakerStatus.LeaseStatus(held, endless ? -1 : Math.max(0, left)),
             view(step.viewNanos(), nowNanos),
             linkStatuses(links),
             List.of(),

@@ -45,7 +45,7 @@ class NodeSorterTest {
       var now =
           new Standings(
               "a",
-              List.of(Standing.NEUTRAL.with(Share.EMPTY, 99)),
+              List.of(Standing.NEUTRAL.with(Allotment.EMPTY, 99)),
               new TreeMap<>(peers),
               new TreeMap<>(),
               true);
@@ -62,7 +62,7 @@ class NodeSorterTest {
                             service,
                             peers.getOrDefault(node, Standing.NEUTRAL).held().contains(ip)))
                 .thenComparingLong(node -> -Objects.requireNonNull(terms.get(node)).score())
-                .thenComparingInt(node -> -now.share(node).of(ip)));
+                .thenComparingInt(node -> -now.allotment(node).of(ip)));
         orders.put(
             ip,
             sorter.order(
@@ -77,16 +77,16 @@ class NodeSorterTest {
   }
 
   @Test
-  void aShareThatDoesNotFitKeepsItsOldestIps() {
+  void aAllotmentThatDoesNotFitKeepsItsOldestIps() {
     SortedMap<ServiceIp, Integer> generations = new TreeMap<>();
-    IPS.forEach(ip -> generations.put(ip, Share.STANDBY));
+    IPS.forEach(ip -> generations.put(ip, Allotment.STANDBY));
     generations.putAll(Map.of(IPS.get(3), Integer.MAX_VALUE, IPS.get(7), 300, IPS.get(9), 2));
-    var share = new Share(generations);
+    var allotment = new Allotment(generations);
 
-    assertThat(Standing.NEUTRAL.with(share, 200).share()).isEqualTo(share);
-    assertThat(Standing.NEUTRAL.with(share, 30).share().generations())
+    assertThat(Standing.NEUTRAL.with(allotment, 200).allotment()).isEqualTo(allotment);
+    assertThat(Standing.NEUTRAL.with(allotment, 30).allotment().generations())
         .isEqualTo(Map.of(IPS.get(7), 300, IPS.get(9), 2));
-    assertThat(Standing.NEUTRAL.with(share, 0).spreads()).isFalse();
+    assertThat(Standing.NEUTRAL.with(allotment, 0).spreads()).isFalse();
   }
 
   private Standing anyStanding() {
@@ -104,7 +104,7 @@ class NodeSorterTest {
             List.of(entry),
             new TreeSet<>(someIps()),
             999)
-        .with(new Share(generations), 999);
+        .with(new Allotment(generations), 999);
   }
 
   private Bid anyBid(ServiceHealth health) {

@@ -13,16 +13,18 @@ public final class PeerStandings {
   private PeerStandings() {}
 
   /** Returns the standings of peers that declare only these shares. */
-  public static Standings of(String self, Map<String, SortedMap<ServiceIp, Integer>> shares) {
+  public static Standings of(String self, Map<String, SortedMap<ServiceIp, Integer>> allotments) {
     SortedMap<String, Standing> peers = new TreeMap<>();
-    shares.forEach((peer, ips) -> peers.put(peer, Standing.NEUTRAL.with(new Share(ips), 16_000)));
+    allotments.forEach(
+        (peer, ips) -> peers.put(peer, Standing.NEUTRAL.with(new Allotment(ips), 16_000)));
     return new Standings(self, List.of(Standing.NEUTRAL), peers, new TreeMap<>(), true);
   }
 
   /** Returns the field of a node with a failback time; {@code share} is null without the spread. */
-  public static List<Byte> field(boolean stable, SortedSet<ServiceIp> held, @Nullable Share share) {
+  public static List<Byte> field(
+      boolean stable, SortedSet<ServiceIp> held, @Nullable Allotment allotment) {
     var bid = new Bid(ServiceHealth.HEALTHY, stable, Bid.UNLISTED);
     Standing plain = Standing.of(bid, Standing.LONG_AGO, 0, List.of(), held, 16_000);
-    return (share == null ? plain : plain.with(share, 16_000)).field();
+    return (allotment == null ? plain : plain.with(allotment, 16_000)).field();
   }
 }

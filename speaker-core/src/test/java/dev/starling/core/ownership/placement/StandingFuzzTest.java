@@ -22,7 +22,8 @@ class StandingFuzzTest {
         Standing.of(
             read.fallback(), read.stableMillis(), 0, List.of(), read.held(), 17 * bytes.length);
     assertThat(again.held()).isEqualTo(read.held());
-    assertThat(again.with(read.share(), 34 * bytes.length).share()).isEqualTo(read.share());
+    assertThat(again.with(read.allotment(), 34 * bytes.length).allotment())
+        .isEqualTo(read.allotment());
     assertThat(again.fallback()).isEqualTo(read.fallback());
     assertThat(again.stableMillis()).isEqualTo(read.stableMillis());
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Cast;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.ownership.IpRanking;
+import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.core.ownership.placement.PeerStandings;
-import dev.starling.core.ownership.placement.Share;
 import dev.starling.election.Demand;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 
 class BalancerTest {
   @Test
-  void anEmptyNodeAmongManyTakesItsShareAndStandsByForFewIps() {
+  void anEmptyNodeAmongManyTakesItsAllotmentAndStandsByForFewIps() {
     var facts = Cast.facts(IntStream.range(10, 50).mapToObj(i -> "n" + i).toArray(String[]::new));
     ServicePlan service = Cast.service(false);
     List<IpRanking> rankings = new ArrayList<>();
-    Map<String, SortedMap<ServiceIp, Integer>> shares = new HashMap<>();
+    Map<String, SortedMap<ServiceIp, Integer>> allotments = new HashMap<>();
     for (int i = 0; i < 4_000; i++) {
       ServiceIp ip = ServiceIp.of("10.1." + i / 250 + "." + i % 250);
       rankings.add(
@@ -34,9 +34,11 @@ class BalancerTest {
               new Demand(ip, service.eligibility(), Collections.emptySortedSet()),
               List.of(),
               List.of()));
-      shares.computeIfAbsent("n" + (11 + i % 39), _ -> new TreeMap<>()).put(ip, Share.FIRST + i);
+      allotments
+          .computeIfAbsent("n" + (11 + i % 39), _ -> new TreeMap<>())
+          .put(ip, Allotment.FIRST + i);
     }
-    var all = new Distribution(rankings, facts, PeerStandings.of("n10", shares));
+    var all = new Distribution(rankings, facts, PeerStandings.of("n10", allotments));
 
     assertThat(Balancer.rebalance(all, all.units, (_, _, _) -> true, 0))
         .containsExactlyInAnyOrderElementsOf(all.units.subList(3_900, 4_000));

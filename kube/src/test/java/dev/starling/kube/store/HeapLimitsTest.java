@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.kube.KubeSource;
 import org.junit.jupiter.api.Test;
 
-class HeapShareTest {
+class HeapLimitsTest {
   /** A quarter of the heap may be the nursery's; of the rest a quarter is for plans and keys. */
   @Test
   void whatIsKnownOfAClusterFitsIntoTheHeapWithAllThatIsMadeOfIt() {
@@ -14,6 +14,6 @@ class HeapShareTest {
                 + KubeSource.SLICES_BYTES
                 + KubeSource.NODES_BYTES
                 + 3 * KubeSource.OTHERS_BYTES)
-        .isLessThanOrEqualTo(HeapShare.of64(64 * 3 / 4 * 3 / 4));
+        .isLessThanOrEqualTo(HeapLimits.of64(64 * 3 / 4 * 3 / 4));
   }
 }

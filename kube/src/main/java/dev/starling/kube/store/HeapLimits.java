@@ -1,10 +1,10 @@
 package dev.starling.kube.store;
 
 /** Limits that grow with the heap. */
-public final class HeapShare {
+public final class HeapLimits {
   private static final int PARTS = 64;
 
-  private HeapShare() {}
+  private HeapLimits() {}
 
   /** Returns {@code parts}/64 of the heap in bytes, so one part is 1 MiB at the default size. */
   public static long of64(int parts) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * repeated value keeps its slot while it is referenced, which bounds the memory that {@link Weight}
  * does not count.
  */
-public final class Shared<T> {
+public final class Interner<T> {
   private static final int SLOTS = 1 << 13;
 
   private final List<@Nullable Slot<T>> slots = new ArrayList<>(Collections.nCopies(SLOTS, null));
@@ -25,7 +25,7 @@ public final class Shared<T> {
     }
   }
 
-  public Shared() {}
+  public Interner() {}
 
   /** Returns an equal interned instance, or else {@code value} itself. */
   public T one(T value) {

@@ -5,7 +5,7 @@ package dev.starling.kube.deadnode.rules;
  *
  * @param leader whether it has settled and is the oldest member of its view
  */
-public record Standing(boolean leader, boolean majority, boolean permit) {
+public record Authority(boolean leader, boolean majority, boolean permit) {
   /** The standing of a speaker that may do nothing. */
-  public static final Standing NONE = new Standing(false, false, false);
+  public static final Authority NONE = new Authority(false, false, false);
 }

@@ -5,8 +5,8 @@ package dev.starling.core.health;
  *
  * @param term changes with each claim and release, whose command may restart the application
  */
-public record Tenure(Phase phase, long term) {
-  public static final Tenure NONE = new Tenure(Phase.STANDBY, 0);
+public record ExpectedRole(Phase phase, long term) {
+  public static final ExpectedRole NONE = new ExpectedRole(Phase.STANDBY, 0);
 
   /** The node's role for the service. */
   public enum Phase {

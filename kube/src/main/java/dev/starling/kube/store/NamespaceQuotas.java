@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * largest namespace loses objects to a smaller one, so a tenant that fills it loses only its own.
  * Unused objects have no share and are evicted first. Not thread-safe.
  */
-public final class FairShares<V> {
+public final class NamespaceQuotas<V> {
   /** Exceeds the limit on service IPs, and suffices for the EndpointSlices of a large cluster. */
   public static final int OBJECTS_MAX = 50_000;
 
@@ -45,7 +45,7 @@ public final class FairShares<V> {
    * @param weight returns an object's size in bytes, which must not change
    * @param inUse whether anything depends on an object now
    */
-  FairShares(ToLongFunction<V> weight, Predicate<V> inUse) {
+  NamespaceQuotas(ToLongFunction<V> weight, Predicate<V> inUse) {
     this.weight = weight;
     this.inUse = inUse;
   }

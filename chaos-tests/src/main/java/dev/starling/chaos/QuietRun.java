@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Breaks nothing for some minutes, and counts the failovers that happen all the same. */
-final class Hold {
+final class QuietRun {
   private static final int SECONDS_PER_MINUTE = 60;
   private static final int EVENTS_SHOWN = 40;
 
@@ -21,7 +21,7 @@ final class Hold {
   private final long sinceNanos = System.nanoTime();
   private final DoubleSummaryStatistics load = new DoubleSummaryStatistics();
 
-  Hold(Lab lab, Screen screen) {
+  QuietRun(Lab lab, Screen screen) {
     this.lab = lab;
     this.screen = screen;
   }

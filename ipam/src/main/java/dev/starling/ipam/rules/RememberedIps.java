@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The IPs that are remembered for a Service's name: it has given them up, or their claims name it.
  * Another Service gets one only on request, or if it can have no other.
  */
-public final class Holds {
+public final class RememberedIps {
   /** The IP with the oldest hold comes first. */
   private final SequencedMap<ServiceIp, Set<ServiceKey>> byIp = new LinkedHashMap<>();
 
@@ -30,7 +30,7 @@ public final class Holds {
   private final Consumer<ServiceIp> ended;
   private int size;
 
-  Holds(Consumer<ServiceIp> ended) {
+  RememberedIps(Consumer<ServiceIp> ended) {
     this.ended = ended;
   }
 

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * its capture answers what has piled up before the loop has looked. So that permit ends unless the
  * loop goes on turning.
  */
-public final class FramePermit implements LongSupplier {
+public final class FrameLease implements LongSupplier {
   /** How long the loop may stand still: twice its longest rest. */
   static final long LONE_NANOS = 500_000_000L;
 
@@ -20,7 +20,7 @@ public final class FramePermit implements LongSupplier {
    *
    * @param ofGroup until when the group permits it; {@link Long#MAX_VALUE} for always
    */
-  public FramePermit(LongSupplier ofGroup, long nowNanos) {
+  public FrameLease(LongSupplier ofGroup, long nowNanos) {
     this.ofGroup = ofGroup;
     this.turnedNanos = nowNanos;
   }

@@ -1,7 +1,7 @@
 package dev.starling.core.ownership.spread;
 
 import dev.starling.core.ownership.OwnerTable;
-import dev.starling.core.ownership.placement.Share;
+import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.core.ownership.placement.Standings;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
@@ -17,10 +17,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * This node's share. An IP stays in it until another owner declares that IP, so the owners survive
- * an outage of the whole network. Generations are a Lamport clock: a later owner has a higher one.
+ * This node's allotment. An IP stays in it until another owner declares that IP, so the owners
+ * survive an outage of the whole network. Generations are a Lamport clock: a later owner has a
+ * higher one.
  */
-final class LocalShare {
+final class LocalAllotment {
   /** A node that takes an IP is its owner after the wait for acknowledgements, at the latest. */
   private static final long TAKE_NANOS = 2 * Delays.GAIN_NANOS;
 
@@ -28,20 +29,20 @@ final class LocalShare {
   private final Map<ServiceIp, Integer> generations = new HashMap<>();
   private final Set<ServiceIp> taking = new HashSet<>();
 
-  /** When each lost IP leaves the share. */
+  /** When each lost IP leaves the allotment. */
   private final Map<ServiceIp, Long> leavingNanos = new HashMap<>();
 
   private Set<ServiceIp> standby = new HashSet<>();
   private long takenNanos = Instants.NEVER;
   private long leaveNanos = Instants.NEVER;
-  private int clock = Share.FIRST;
+  private int clock = Allotment.FIRST;
 
-  LocalShare(String node) {
+  LocalAllotment(String node) {
     this.node = node;
   }
 
-  /** Advances the clock past a peer's share. */
-  void observe(Share peer) {
+  /** Advances the clock past a peer's allotment. */
+  void observe(Allotment peer) {
     for (int generation : peer.generations().values()) {
       clock = Math.max(clock, generation);
     }
@@ -133,13 +134,13 @@ final class LocalShare {
                 .findFirst()
                 .orElse(ip);
     String owner = table.owners().getOrDefault(owned, node);
-    return !owner.equals(node) && standings.share(owner).has(owned);
+    return !owner.equals(node) && standings.allotment(owner).has(owned);
   }
 
-  Share share() {
+  Allotment allotment() {
     SortedMap<ServiceIp, Integer> all = new TreeMap<>(generations);
-    standby.forEach(ip -> all.putIfAbsent(ip, Share.STANDBY));
-    return new Share(all);
+    standby.forEach(ip -> all.putIfAbsent(ip, Allotment.STANDBY));
+    return new Allotment(all);
   }
 
   long deadlineNanos() {

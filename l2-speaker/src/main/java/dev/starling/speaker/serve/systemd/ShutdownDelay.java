@@ -17,16 +17,16 @@ import org.slf4j.LoggerFactory;
  * starling-shutdown creates a file, stops the speaker, and delays all other units while the file
  * exists.
  */
-public final class ShutdownHold {
+public final class ShutdownDelay {
   /** The longest wait for open connections. */
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);
 
-  private static final Logger LOG = LoggerFactory.getLogger(ShutdownHold.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ShutdownDelay.class);
   private static final long POLL_NANOS = 50_000_000L;
 
   private final @Nullable Path file;
 
-  public ShutdownHold(Map<String, String> environment) {
+  public ShutdownDelay(Map<String, String> environment) {
     String folder = environment.getOrDefault(ControlRequest.FOLDER_VARIABLE, "");
     file = folder.isEmpty() ? null : Path.of(folder, "shutdown");
   }
@@ -55,7 +55,7 @@ public final class ShutdownHold {
                       () ->
                           ProcessHandle.current()
                               .descendants()
-                              .noneMatch(ShutdownHold::isSystemctl)));
+                              .noneMatch(ShutdownDelay::isSystemctl)));
     }
   }
 

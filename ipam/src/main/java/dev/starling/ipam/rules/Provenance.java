@@ -15,30 +15,30 @@ import java.util.Set;
  * @param cleared the last IPs of a Service that has none. Cilium clears the status when its pool is
  *     deleted
  */
-record Tenure(boolean inherited, boolean requestChanged, List<ServiceIp> cleared) {
+record Provenance(boolean inherited, boolean requestChanged, List<ServiceIp> cleared) {
 
-  static Tenure of(Service service) {
+  static Provenance of(Service service) {
     Origin origin = Origin.of(service);
     // The pool annotation on a Service of kube-vip or Cilium may date from a time with MetalLB.
     boolean accepted =
         origin == null
             ? !service.recordedPool().isEmpty()
             : origin.record(service.ips()).equals(service.recordedOrigin());
-    return new Tenure(!accepted && !service.ips().isEmpty(), false, List.of());
+    return new Provenance(!accepted && !service.ips().isEmpty(), false, List.of());
   }
 
   /** An accepted Service stays so when {@code kubectl replace} removes its annotations. */
-  Tenure after(Service before, Service service) {
+  Provenance after(Service before, Service service) {
     if (!before.ips().equals(service.ips())) {
       // Cilium may clear the status after the acceptance. Starling would remove the pool's name
       // too.
       boolean byAnother = inherited || !service.recordedPool().isEmpty();
       return byAnother && service.ips().isEmpty() && Origin.CILIUM.markOn(service) != null
-          ? new Tenure(false, false, before.ips())
+          ? new Provenance(false, false, before.ips())
           : of(service);
     }
     return inherited
-        ? new Tenure(
+        ? new Provenance(
             of(service).inherited,
             requestChanged || !request(before).equals(request(service)),
             cleared)

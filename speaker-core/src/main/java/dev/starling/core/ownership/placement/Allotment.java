@@ -18,19 +18,19 @@ import java.util.TreeMap;
  *
  * @param generations not copied
  */
-public record Share(SortedMap<ServiceIp, Integer> generations) {
+public record Allotment(SortedMap<ServiceIp, Integer> generations) {
   /** The generation of an IP that the node takes if the owner fails. */
   public static final int STANDBY = 1;
 
   /** The lowest generation of an owner. */
   public static final int FIRST = 2;
 
-  public static final Share EMPTY = new Share(Collections.emptySortedMap());
+  public static final Allotment EMPTY = new Allotment(Collections.emptySortedMap());
 
   private static final int MORE = 128;
   private static final int BITS = 7;
 
-  /** Returns the generation of an IP; 0 if the share lacks it. */
+  /** Returns the generation of an IP; 0 if the allotment lacks it. */
   public int of(ServiceIp ip) {
     return generations.getOrDefault(ip, 0);
   }
@@ -82,8 +82,8 @@ public record Share(SortedMap<ServiceIp, Integer> generations) {
     return part;
   }
 
-  /** Reads a share, and signals a malformed one as {@code FieldCodec.read} expects. */
-  static Share read(ByteBuffer in) {
+  /** Reads an allotment, and signals a malformed one as {@code FieldCodec.read} expects. */
+  static Allotment read(ByteBuffer in) {
     SortedMap<ServiceIp, Integer> generations = new TreeMap<>();
     for (ServiceIp ip : IpListCodec.read(in)) {
       long generation = 0;
@@ -97,6 +97,6 @@ public record Share(SortedMap<ServiceIp, Integer> generations) {
       }
       generations.put(ip, (int) generation);
     }
-    return new Share(generations);
+    return new Allotment(generations);
   }
 }
