@@ -86,7 +86,7 @@ public final class Bench implements AutoCloseable {
    * Sees to it that every product can run here; none runs yet.
    *
    * @param home the project's folder
-   * @param nodes how many, 3 to 9
+   * @param nodes how many, 2 to 9
    * @param say is told what happens, line by line
    * @throws LabException if a product cannot run here
    */

@@ -58,7 +58,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       defaultValue = "5",
-      paramLabel = "3..9",
+      paramLabel = "2..9",
       description = "On how many nodes (default: ${DEFAULT-VALUE}).")
   private int nodes;
 
@@ -155,8 +155,8 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (runs < 0 || nodes < 3 || nodes > 9) {
-      System.err.println("--nodes is from 3 to 9 and --runs at least 0; see bin/bench --help");
+    if (runs < 0 || nodes < 2 || nodes > 9) {
+      System.err.println("--nodes is from 2 to 9 and --runs at least 0; see bin/bench --help");
       return 2;
     }
     if (Math.min(restMinutes, loadMinutes) < 0

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class DoctorVerdictTest {
   private static final String TABLE = "doctor-verdict.txt";
   private static final String TOPIC = "dev/starling/cli/doctor/rules/Topic";
-  private static final String TOOLS = "dev/starling/speaker/(cli|doctor)/.*";
+  private static final String TOOLS = "dev/starling/cli/.*";
 
   /** A place in the doctor's code, and its causes or the reason why it has none. */
   private record Row(String place, String decision) {

@@ -44,7 +44,7 @@ final class ProductClasses {
   static Set<String> strings() throws IOException {
     Set<String> strings = new HashSet<>();
     for (ClassModel model : all()) {
-      if (model.thisClass().asInternalName().matches(".*/speaker/(status|cli|doctor)/.*")) {
+      if (model.thisClass().asInternalName().matches("dev/starling/(status|cli)/.*")) {
         model.findAttribute(Attributes.record()).stream()
             .flatMap(record -> record.components().stream())
             .forEach(component -> strings.add(component.name().stringValue()));
@@ -61,7 +61,7 @@ final class ProductClasses {
       if (entry instanceof StringEntry string) {
         strings.add(string.stringValue());
       } else if (entry instanceof FieldRefEntry field
-          && field.owner().asInternalName().endsWith("/ProblemCode")
+          && field.owner().asInternalName().matches(".*/(ProblemCode|PeerProblem.Cause)")
           && !field.owner().equals(model.thisClass())) {
         strings.add(ProblemCode.valueOf(field.name().stringValue()).word());
       }

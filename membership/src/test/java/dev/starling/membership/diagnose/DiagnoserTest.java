@@ -38,24 +38,24 @@ final class DiagnoserTest {
       delimiter = '|',
       textBlock =
           """
-          STALE       | 300     | clock_offset      | n2 (192.0.2.2) is 300 s ahead of this host's
-          STALE       | -7260   | clock_offset      | is 2 h 1 min behind this host's
-          STALE       | -172800 | clock_offset      | is 2 d 0 h behind this host's
-          UNKNOWN_KEY | 0       | key_mismatch      | uses another key or another cluster name
-          BAD_TAG     | 0       | datagrams_altered | fail authentication
-          BAD_VERSION | 0       | other_protocol    | another protocol
+          STALE       | 300     | CLOCK_OFFSET      | n2 (192.0.2.2) is 300 s ahead of this host's
+          STALE       | -7260   | CLOCK_OFFSET      | is 2 h 1 min behind this host's
+          STALE       | -172800 | CLOCK_OFFSET      | is 2 d 0 h behind this host's
+          UNKNOWN_KEY | 0       | KEY_MISMATCH      | uses another key or another cluster name
+          BAD_TAG     | 0       | DATAGRAMS_ALTERED | fail authentication
+          BAD_VERSION | 0       | OTHER_PROTOCOL    | another protocol
           """)
   void refusedDatagramsAreAHintUntilThePeerIsHeard(
       DropReason reason, int ahead, String cause, String words) {
     PeerProblem problem = only(run(4, () -> refuse(reason, ahead)));
-    assertThat(problem.cause()).isEqualTo(cause);
+    assertThat(problem.cause().name()).isEqualTo(cause);
     assertThat(problem.peer()).isEqualTo("n2");
     assertThat(problem.message()).contains(words, "this is a hint");
     assertThat(run(0.25, () -> hear(0))).isEmpty();
   }
 
   @ParameterizedTest
-  @CsvSource({"blue, key_mismatch, a key that", "red, cluster_mismatch, another cluster name"})
+  @CsvSource({"blue, KEY_MISMATCH, a key that", "red, CLUSTER_MISMATCH, another cluster name"})
   void aNoticeTellsAnotherKeyFromAnotherCluster(String cluster, String cause, String words) {
     Runnable sends =
         () -> {
@@ -63,7 +63,7 @@ final class DiagnoserTest {
           evidence.noticed(ip(N2), ClusterNotice.of(7946, cluster), now);
         };
     PeerProblem problem = only(run(4, sends));
-    assertThat(problem.cause()).isEqualTo(cause);
+    assertThat(problem.cause().name()).isEqualTo(cause);
     assertThat(problem.message()).contains(words);
     assertThat(rounds.getLast().notices()).containsExactly(N2.address());
   }
@@ -84,7 +84,7 @@ final class DiagnoserTest {
     evidence.foreignHostSeen(ip(peer(9)), now);
     run(5, () -> {});
     assertThat(rounds.stream().flatMap(round -> round.problems().stream()))
-        .allMatch(problem -> problem.cause().equals("peer_silent"));
+        .allMatch(problem -> problem.cause().name().equals("PEER_SILENT"));
   }
 
   @Test
@@ -137,13 +137,13 @@ final class DiagnoserTest {
     run(1, () -> hear(0));
     assertThat(rounds).allMatch(round -> round.problems().isEmpty());
     role = Role.ABSENT;
-    assertThat(only(run(4, () -> {})).cause()).isEqualTo("peer_silent");
+    assertThat(only(run(4, () -> {})).cause().name()).isEqualTo("PEER_SILENT");
   }
 
   @Test
   void aPeerThatIsHeardAndStaysOutsideIsReportedLate() {
     assertThat(run(9, () -> hear(0))).isEmpty();
-    assertThat(only(run(2, () -> hear(0))).cause()).isEqualTo("peer_not_joined");
+    assertThat(only(run(2, () -> hear(0))).cause().name()).isEqualTo("PEER_NOT_JOINED");
   }
 
   @Test

@@ -47,8 +47,8 @@ final class DiagnosisIT {
   private static void anotherKey(Cluster cluster) {
     Speaker first = cluster.start(1, Cluster.KEYS);
     Speaker second = cluster.start(2, Cluster.ring(9));
-    awaitProblem(first, "key_mismatch n2", "n2 (127.0.44.2) uses a key that");
-    awaitProblem(second, "key_mismatch n1", "n1 (127.0.44.1) uses a key that");
+    awaitProblem(first, "KEY_MISMATCH n2", "n2 (127.0.44.2) uses a key that");
+    awaitProblem(second, "KEY_MISMATCH n1", "n1 (127.0.44.1) uses a key that");
     second.membership.install(Cluster.KEYS);
     awaitNone(cluster);
   }
@@ -59,16 +59,16 @@ final class DiagnosisIT {
     Speaker red = new Speaker(cluster.config("red", 2, Cluster.ring(9), Config.Policy.standard()));
     cluster.speakers.add(red);
     red.start();
-    awaitProblem(first, "cluster_mismatch n2", "another cluster name than \"diagnosis\"");
-    awaitProblem(red, "cluster_mismatch n1", "another cluster name than \"red\"");
+    awaitProblem(first, "CLUSTER_MISMATCH n2", "another cluster name than \"diagnosis\"");
+    awaitProblem(red, "CLUSTER_MISMATCH n1", "another cluster name than \"red\"");
   }
 
   private static void oneWay(Cluster cluster) {
     Speaker first = cluster.start(1, Cluster.KEYS);
     Speaker second = joinSecond(cluster);
     second.faults.loseFrom(List.of(first));
-    awaitProblem(first, "udp_blocked_outbound n2", "from this host to n2");
-    awaitProblem(second, "udp_blocked_inbound n1", "from n1 (127.0.44.1) to this host");
+    awaitProblem(first, "UDP_BLOCKED_OUTBOUND n2", "from this host to n2");
+    awaitProblem(second, "UDP_BLOCKED_INBOUND n1", "from n1 (127.0.44.1) to this host");
     second.faults.heal();
     awaitNone(cluster);
   }
@@ -77,8 +77,8 @@ final class DiagnosisIT {
     Speaker first = cluster.prepare(1, Cluster.KEYS, Config.Policy.standard());
     Speaker second = cluster.prepare(2, Cluster.KEYS, Config.Policy.standard());
     cluster.startApart(List.of(first), List.of(second));
-    awaitProblem(first, "peer_silent n2", "in both directions");
-    awaitProblem(second, "peer_silent n1", "in both directions");
+    awaitProblem(first, "PEER_SILENT n2", "in both directions");
+    awaitProblem(second, "PEER_SILENT n1", "in both directions");
     cluster.speakers.forEach(speaker -> speaker.faults.heal());
     awaitNone(cluster);
   }
@@ -88,8 +88,8 @@ final class DiagnosisIT {
     Speaker second = cluster.prepareNamed("n2.example.com", 2);
     second.membership.expect(cluster.peers.subList(0, 1));
     second.start();
-    awaitProblem(first, "node_name_mismatch n2", "\"n2.example.com\", but this host lists it as");
-    awaitProblem(second, "node_name_mismatch n1", "lists it as \"n2\"");
+    awaitProblem(first, "NODE_NAME_MISMATCH n2", "\"n2.example.com\", but this host lists it as");
+    awaitProblem(second, "NODE_NAME_MISMATCH n1", "lists it as \"n2\"");
     first.membership.expect(List.of(new Peer(second.node(), second.config.bind())));
     awaitNone(cluster);
   }
@@ -103,10 +103,10 @@ final class DiagnosisIT {
     Speaker copy = cluster.prepareNamed("n2", 3);
     copy.membership.expect(List.of(all.getFirst(), new Peer("n3", second.config.bind())));
     copy.start();
-    awaitProblem(first, "duplicate_node_name n3", "belongs to 127.0.44.2, and the speaker at");
-    awaitProblem(copy, "duplicate_node_name n1", "lists this one as \"n3\"");
+    awaitProblem(first, "DUPLICATE_NODE_NAME n3", "belongs to 127.0.44.2, and the speaker at");
+    awaitProblem(copy, "DUPLICATE_NODE_NAME n1", "lists this one as \"n3\"");
     awaitProblem(
-        second, "duplicate_node_name n3", "by this host, and by the speaker at 127.0.44.3");
+        second, "DUPLICATE_NODE_NAME n3", "by this host, and by the speaker at 127.0.44.3");
   }
 
   private static void missingEntry(Cluster cluster) {
@@ -114,8 +114,8 @@ final class DiagnosisIT {
     first.membership.expect(List.of(Speaker.peer(cluster.port, 3)));
     first.start();
     Speaker second = cluster.start(2, Cluster.KEYS);
-    awaitProblem(second, "peer_silent n1", "");
-    awaitProblem(first, "unexpected_sender 127.0.44.2", "is not among its peers");
+    awaitProblem(second, "PEER_SILENT n1", "");
+    awaitProblem(first, "UNEXPECTED_SENDER 127.0.44.2", "is not among its peers");
     first.membership.expect(cluster.peers);
     awaitNone(cluster);
   }
@@ -126,8 +126,8 @@ final class DiagnosisIT {
     first.membership.expect(List.of());
     try (var _ = new DatagramSocket(first.config.bind())) {
       first.start();
-      awaitProblem(first, "cannot_bind ", "cannot join from");
-      awaitProblem(first, "cannot_bind ", "another speaker probably runs");
+      awaitProblem(first, "CANNOT_BIND ", "cannot join from");
+      awaitProblem(first, "CANNOT_BIND ", "another speaker probably runs");
       assertThat(first.membership.activity()).isEqualTo(Membership.Activity.NONE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

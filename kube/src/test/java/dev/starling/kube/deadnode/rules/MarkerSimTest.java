@@ -54,7 +54,7 @@ class MarkerSimTest {
 
   /**
    * A paused port also stands for a firewall reload that drops the TCP probes of a routed cluster.
-   * Where ARP passes, a reload is {@link Fault#FROZEN}. The host probe evicts after 50 ms.
+   * Where ARP passes, a reload is {@link Fault#FROZEN}. Short timers evict after 50 ms.
    */
   @Test
   void aPauseOfUpToASecondMarksNoPod() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.doctor.rules.Topic;
 import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.membership.PeerProblem;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.settings.PageTable;
 import java.io.IOException;
@@ -13,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ProblemCodeTest {
   private static final Path SOURCE =
-      Path.of("../membership/src/main/java/dev/starling/membership/ProblemCode.java");
+      Path.of("../speaker-core/src/main/java/dev/starling/core/step/problems/ProblemCode.java");
   private static final Pattern TABLE = Pattern.compile("(?s)// Table: (\\S+)(.*?)(?=\n  // )");
   private static final Pattern ROW = Pattern.compile("(?s)/\\*\\*(.*?)\\*/([^/]*)");
   private static final Pattern NAME = Pattern.compile("(\\w+)\\(");
@@ -70,5 +73,12 @@ class ProblemCodeTest {
       causes = causes.stream().flatMap(it -> it.explainedBy().stream()).distinct().toList();
     }
     assertThat(causes).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachProblemOfTheMembershipHasAnEntry(PeerProblem.Cause cause) {
+    assertThat(ProblemCode.of(cause.about("n2", "message", "remedy")).code().name())
+        .isEqualTo(cause.name());
   }
 }

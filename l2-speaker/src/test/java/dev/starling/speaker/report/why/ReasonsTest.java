@@ -48,7 +48,8 @@ class ReasonsTest {
   @Test
   void everyPlacementWordIsExplained() throws IOException {
     String core = "speaker-core/src/main/java/dev/starling/core/";
-    for (String file : List.of("explain/RankingReasons.java", "placement/Standings.java")) {
+    for (String file :
+        List.of("pipeline/explain/RankingReasons.java", "ownership/placement/Standings.java")) {
       assertExplained(literals(core + file, "\"([A-Z_]{4,})\""), ElectionReasons::exclusion);
     }
   }
