@@ -53,7 +53,7 @@ final class HeadlineTable {
     StringBuilder out =
         header(
             List.of(
-                "Starling: default / fast (90 ms)",
+                "Starling: default / fast (12 ms)",
                 "MetalLB",
                 "keepalived: default (1 s) / fastest (10 ms)"));
     for (TableRow row : SUMMARY_ROWS) {

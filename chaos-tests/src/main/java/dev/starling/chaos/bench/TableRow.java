@@ -1,6 +1,7 @@
 package dev.starling.chaos.bench;
 
 import dev.starling.chaos.netns.Disturbance;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -53,7 +54,11 @@ record TableRow(
 
   static TableRow falseFailovers(JsonNode results) {
     String minutes =
-        results.at("/fullLoad/0/minutes").decimalValue().stripTrailingZeros().toPlainString();
+        results
+            .at("/fullLoad/0/minutes")
+            .decimalValue(BigDecimal.ZERO)
+            .stripTrailingZeros()
+            .toPlainString();
     return new TableRow(
         "false failovers in %s minutes of full load".formatted(minutes),
         "fullLoad",

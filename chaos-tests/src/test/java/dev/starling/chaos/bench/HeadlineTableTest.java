@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 class HeadlineTableTest {
@@ -65,6 +66,14 @@ class HeadlineTableTest {
             "| crash of the daemon: client's wait, ms | not measured / not measured |",
             "1 s: TCP connections reset (2 runs) | not measured / not measured | 3 of 1,200 |",
             "| CPU at rest, % of a core (2 periods) | 1.5 / not measured |");
+  }
+
+  @Test
+  void thePagesMarksAreCheckedBeforeAnythingIsMeasured() {
+    assertThat(
+            HeadlineTable.in(
+                Path.of("../docs/explanation/measurements.md"), MissingNode.getInstance()))
+        .contains("## BGP");
   }
 
   @Test
