@@ -1,5 +1,7 @@
+# shellcheck shell=bash disable=SC2154
 # Sourced by the keepalived files, which set advert_int, advert_title and script_interval:
 # keepalived 2.2 as Debian packages it.
+# shellcheck source=chaos-tests/bench/product.sh
 . "$(dirname "$0")/../product.sh"
 
 needs() {

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by each product's file: what a product does if its file does not say otherwise, and the
 # dispatcher. chaos-tests/bench/README.md tells when bin/bench asks for what, and what it hands over.
 

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # MetalLB's own speaker in layer 2 mode, everything at its default.
 set -euo pipefail
+# shellcheck source=chaos-tests/bench/product.sh
 . "$(dirname "$0")/../product.sh"
 
 pod_labels='{app: metallb, component: speaker}'
+# shellcheck source=chaos-tests/bench/kubernetes.sh
 . "$(dirname "$0")/../kubernetes.sh"
 
 needs() { needs_kubernetes; }

@@ -7,10 +7,7 @@ import { createServer } from "node:http";
 import { largeCluster, manyIps, why } from "./large-cluster.js";
 
 const PREFIX = "/some/proxy/";
-const FILES = new URL(
-  "../../src/main/resources/dev/starling/speaker/serve/http/",
-  import.meta.url,
-);
+const FILES = new URL("../../src/main/resources/dev/starling/speaker/serve/http/", import.meta.url);
 const TYPES = new Map([
   ["html", "text/html"],
   ["js", "text/javascript"],

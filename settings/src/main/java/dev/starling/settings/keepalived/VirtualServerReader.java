@@ -207,8 +207,8 @@ final class VirtualServerReader {
     }
     report.changed(
         persistence,
-        "it became hash: client, which remembers nothing: when a host joins or leaves, some"
-            + " clients' new connections go to another host");
+        "it became hash: client, whose time is fixed: when a host joins or leaves, a client"
+            + " stays with its host until it has not connected for 3 hours");
     return true;
   }
 }
