@@ -150,7 +150,7 @@ public final class CheckCommand implements Command {
 
   /** Compares good settings with this host, and returns the faults. */
   private static List<String> review(Path file, SpeakerSettings config, List<String> warnings) {
-    warnings.addAll(hostWarnings(config));
+    HostWarnings.ofThisHost(config).forEach(warning -> warnings.add(warning.text()));
     warnings.addAll(ProgramAudit.warnings(config));
     warnings.addAll(CheckWarnings.about(file, config));
     warnings.addAll(AddressWarnings.about(config));
@@ -230,14 +230,6 @@ public final class CheckCommand implements Command {
     return arguments.hasMatchedPositional(0)
         ? arguments.matchedPositionalValue(0, "")
         : defaultFile.orStaticPod().require(arguments, "FILE").toString();
-  }
-
-  private static List<String> hostWarnings(SpeakerSettings config) {
-    try {
-      return HostWarnings.ofThisHost().about(config);
-    } catch (IOException e) {
-      return List.of("cannot list this host's interfaces: " + SettingsFiles.reason(e));
-    }
   }
 
   /**

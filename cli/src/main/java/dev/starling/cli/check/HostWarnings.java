@@ -1,5 +1,8 @@
 package dev.starling.cli.check;
 
+import static dev.starling.cli.check.HostWarning.Kind.MISPLACED;
+import static dev.starling.cli.check.HostWarning.Kind.UNUSABLE;
+
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.config.Nearest;
@@ -8,6 +11,7 @@ import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.AssignReview;
 import dev.starling.settings.host.HostSubnets;
 import dev.starling.settings.host.LinkSubnets;
+import dev.starling.settings.host.SettingsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -36,21 +40,39 @@ public record HostWarnings(
   private static final int MAX_LISTED = 8;
   private static final int MAX_EXAMPLES = 3;
 
-  /** Reads this host's network. */
-  public static HostWarnings ofThisHost() throws IOException {
+  /** Compares the settings with this host's network. */
+  public static List<HostWarning> ofThisHost(SpeakerSettings config) {
     // NetworkInterface leaves out the interfaces without an address.
     try (Stream<Path> links = Files.list(Path.of("/sys/class/net"))) {
       return new HostWarnings(
-          links.filter(Files::isDirectory).map(link -> "" + link.getFileName()).sorted().toList(),
-          NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList(),
-          HostSubnets.byInterface());
+              links
+                  .filter(Files::isDirectory)
+                  .map(link -> "" + link.getFileName())
+                  .sorted()
+                  .toList(),
+              NetworkInterface.networkInterfaces()
+                  .flatMap(NetworkInterface::inetAddresses)
+                  .toList(),
+              HostSubnets.byInterface())
+          .about(config);
+    } catch (IOException e) {
+      return List.of(
+          MISPLACED.of("cannot list this host's interfaces: " + SettingsFiles.reason(e)));
     }
   }
 
   /** One line for each address or interface that the file names and this host lacks. */
-  public List<String> about(SpeakerSettings config) {
-    List<ServiceSettings> onLayer2 =
-        config.ownServices().stream().filter(each -> each.announce().l2()).toList();
+  List<HostWarning> about(SpeakerSettings config) {
+    List<HostWarning> warnings = new ArrayList<>();
+    List<Subnet> all = subnets.values().stream().flatMap(List::stream).toList();
+    unusable(config).forEach(text -> warnings.add(UNUSABLE.of(text)));
+    misplaced(config, all).forEach(text -> warnings.add(MISPLACED.of(text)));
+    var routing = new RoutingHost(interfaces, addresses, all, HostWarnings::isProgram);
+    warnings.addAll(routing.warnings(config));
+    return warnings;
+  }
+
+  private List<String> unusable(SpeakerSettings config) {
     List<String> warnings = new ArrayList<>();
     InetAddress bind = config.bind();
     // Linux answers for all of 127.0.0.0/8.
@@ -71,6 +93,13 @@ public record HostWarnings(
         warnings.add("interfaces: lo cannot answer ARP; name the interface that faces the clients");
       }
     }
+    return warnings;
+  }
+
+  private List<String> misplaced(SpeakerSettings config, List<Subnet> all) {
+    List<ServiceSettings> onLayer2 =
+        config.ownServices().stream().filter(each -> each.announce().l2()).toList();
+    List<String> warnings = new ArrayList<>();
     config.ownServices().stream()
         .flatMap(service -> service.routes().stream())
         .flatMap(route -> Stream.ofNullable(route.link()))
@@ -78,10 +107,9 @@ public record HostWarnings(
         .filter(name -> !interfaces.contains(name))
         .map(name -> "routes: this host has no interface " + name + hint(name, interfaces))
         .forEach(warnings::add);
-    List<Subnet> all = subnets.values().stream().flatMap(List::stream).toList();
-    if (addresses.contains(bind)) {
+    if (addresses.contains(config.bind())) {
       List<String> misplaced =
-          onLayer2.stream().flatMap(each -> misplaced(each, config).stream()).toList();
+          onLayer2.stream().flatMap(each -> onUnusedLink(each, config).stream()).toList();
       misplaced.stream().limit(MAX_LISTED).forEach(warnings::add);
       if (misplaced.size() > MAX_LISTED) {
         warnings.add("services: the same holds for " + (misplaced.size() - MAX_LISTED) + " more");
@@ -97,8 +125,7 @@ public record HostWarnings(
 
       AssignReview.outsideSubnets(config, all).forEach(each -> warnings.add(each.toString()));
     }
-    var routing = new RoutingHost(interfaces, addresses, all, HostWarnings::isProgram);
-    warnings.addAll(routing.warnings(config));
+
     return warnings;
   }
 
@@ -109,7 +136,7 @@ public record HostWarnings(
   /**
    * An IP in no subnet may be routed here; one in the subnet of an unused interface is a mistake.
    */
-  private Optional<String> misplaced(ServiceSettings service, SpeakerSettings config) {
+  private Optional<String> onUnusedLink(ServiceSettings service, SpeakerSettings config) {
     for (ServiceIp ip : service.ips()) {
       Optional<String> home = new LinkSubnets(subnets).unusedHome(ip, usedBy(service, ip, config));
       if (home.isPresent()) {

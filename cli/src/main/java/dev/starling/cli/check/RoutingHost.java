@@ -1,5 +1,9 @@
 package dev.starling.cli.check;
 
+import static dev.starling.cli.check.HostWarning.Kind.BGP_PEER;
+import static dev.starling.cli.check.HostWarning.Kind.MISPLACED;
+import static dev.starling.cli.check.HostWarning.Kind.NO_FRR;
+
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.commands.Needs;
@@ -30,8 +34,8 @@ record RoutingHost(
     Predicate<String> isProgram) {
 
   /** Returns one line for each thing that the settings need and the host lacks. */
-  List<String> warnings(SpeakerSettings config) {
-    List<String> warnings = new ArrayList<>();
+  List<HostWarning> warnings(SpeakerSettings config) {
+    List<HostWarning> warnings = new ArrayList<>();
     Router router = config.router();
     List<String> folders = config.frr().programFolders();
     List<String> missing =
@@ -41,24 +45,27 @@ record RoutingHost(
             .toList();
     if (!missing.isEmpty() && !config.frr().external()) {
       warnings.add(
-          "bgp.frr.programs: "
-              + config.frr().programs()
-              + " has no "
-              + String.join(" and no ", missing)
-              + "; install FRR ('apt install frr' or 'dnf install frr'),"
-              + " or name the folder of its daemons");
+          NO_FRR.of(
+              "bgp.frr.programs: "
+                  + config.frr().programs()
+                  + " has no "
+                  + String.join(" and no ", missing)
+                  + "; install FRR ('apt install frr' or 'dnf install frr'),"
+                  + " or name the folder of its daemons"));
     }
     // A file for another host has its own warning.
     if (addresses.contains(config.bind())) {
-      config.bgpSection().peersOf(config.node()).forEach(entry -> peer(entry, warnings));
+      List<String> ofPeers = new ArrayList<>();
+      config.bgpSection().peersOf(config.node()).forEach(entry -> peer(entry, ofPeers));
       for (StaticBfdPeer peer : router.staticBfd()) {
-        session("bgp.staticBfd", peer.address().ip(), peer.source(), !peer.multihop(), warnings);
+        session("bgp.staticBfd", peer.address().ip(), peer.source(), !peer.multihop(), ofPeers);
       }
+      ofPeers.forEach(text -> warnings.add(BGP_PEER.of(text)));
       RoutingSummary.routed(config).stream()
           .filter(service -> !service.announce().l2())
           .forEach(service -> onLink(service, warnings));
     }
-    return RoutingWarnings.capped(warnings);
+    return RoutingWarnings.capped(warnings, MISPLACED::of);
   }
 
   private void peer(PeerEntry entry, List<String> warnings) {
@@ -93,18 +100,19 @@ record RoutingHost(
     }
   }
 
-  private void onLink(ServiceSettings service, List<String> warnings) {
+  private void onLink(ServiceSettings service, List<HostWarning> warnings) {
     service.ips().stream()
         .filter(this::isOnLink)
         .findFirst()
         .ifPresent(
             ip ->
                 warnings.add(
-                    "services: "
-                        + ip
-                        + " ("
-                        + service.name()
-                        + ") is in a subnet of this host, whose other hosts do not ask the router for it; add l2 to announce, or use an IP outside the subnet"));
+                    MISPLACED.of(
+                        "services: "
+                            + ip
+                            + " ("
+                            + service.name()
+                            + ") is in a subnet of this host, whose other hosts do not ask the router for it; add l2 to announce, or use an IP outside the subnet")));
   }
 
   private boolean isOnLink(ServiceIp ip) {

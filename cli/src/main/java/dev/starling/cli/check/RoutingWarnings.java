@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -47,16 +48,16 @@ final class RoutingWarnings {
       review.fastWithdrawal();
       review.services();
     }
-    return capped(review.warnings);
+    return capped(review.warnings, line -> line);
   }
 
-  static List<String> capped(List<String> warnings) {
+  static <T> List<T> capped(List<T> warnings, Function<String, T> ofLine) {
     int more = warnings.size() - WARNINGS_MAX;
     return more <= 0
         ? warnings
         : Stream.concat(
                 warnings.stream().limit(WARNINGS_MAX),
-                Stream.of("bgp: and " + more + " more warnings"))
+                Stream.of(ofLine.apply("bgp: and " + more + " more warnings")))
             .toList();
   }
 

@@ -81,7 +81,8 @@ final class Consultation {
       return withoutSettings(view, unreadable);
     }
     var inputs =
-        new Examination.Inputs(file, config, keys(config), hostWarnings(config), speakerRuns, view);
+        new Examination.Inputs(
+            file, config, keys(config), HostWarnings.ofThisHost(config), speakerRuns, view);
     found.addAll(Examination.run(inputs));
     return Report.of(config.node(), found, "This host's network cannot be read.");
   }
@@ -206,13 +207,5 @@ final class Consultation {
             path + ": " + fault + ".",
             "Copy the key file of a peer. For a new cluster, 'starling keygen' prints a key."));
     return List.of();
-  }
-
-  private List<String> hostWarnings(SpeakerSettings config) {
-    try {
-      return HostWarnings.ofThisHost().about(config);
-    } catch (IOException e) {
-      return List.of("cannot list this host's interfaces: " + SettingsFiles.reason(e));
-    }
   }
 }

@@ -122,7 +122,9 @@ class CheckBgpTest {
 
   private static List<String> warnings(String yaml) {
     SpeakerSettings config = Configs.extended(yaml);
-    return Stream.concat(HOST.about(config).stream(), RoutingWarnings.about(config).stream())
+    return Stream.concat(
+            HOST.about(config).stream().map(HostWarning::text),
+            RoutingWarnings.about(config).stream())
         .toList();
   }
 

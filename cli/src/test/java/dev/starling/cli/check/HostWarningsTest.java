@@ -6,7 +6,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.Configs;
 import dev.starling.settings.config.SpeakerSettings;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +34,8 @@ class HostWarningsTest {
 
     assertThat(host.about(config("10.0.0.11", "interfaces: eth1", "witness: 10.0.0.1"))).isEmpty();
     assertThat(host.about(config("10.0.0.11", "policy: available", "witness: 10.0.3.1")))
+        .allMatch(it -> it.kind() == HostWarning.Kind.MISPLACED)
+        .map(HostWarning::text)
         .containsExactly(
             "services: 10.0.0.80 (web) is in a subnet of eth1, which the service does not use; add 'interfaces: [eth1]'",
             "witness: 10.0.3.1 is in no subnet of this host, so it may never answer");
@@ -78,6 +79,7 @@ class HostWarningsTest {
         """
             .formatted(bind, assign, pool);
     return HOST.about(Configs.extended(file)).stream()
+        .map(HostWarning::text)
         .filter(line -> line.startsWith("kubernetes.pools"))
         .toList();
   }
@@ -117,14 +119,15 @@ class HostWarningsTest {
   }
 
   @Test
-  void thisHostHasLoopback() throws IOException {
-    HostWarnings host = HostWarnings.ofThisHost();
-    assertThat(host.interfaces()).contains("lo");
-    assertThat(host.addresses()).contains(InetAddress.ofLiteral("127.0.0.1"));
+  void thisHostHasLoopback() {
+    assertThat(HostWarnings.ofThisHost(config("127.0.0.1", "interfaces: lo", "")))
+        .map(HostWarning::text)
+        .contains("interfaces: lo cannot answer ARP; name the interface that faces the clients")
+        .noneMatch(line -> line.contains("this host has no"));
   }
 
   private static List<String> warnings(String bind, String service) {
-    return HOST.about(config(bind, service, ""));
+    return HOST.about(config(bind, service, "")).stream().map(HostWarning::text).toList();
   }
 
   private static SpeakerSettings config(String bind, String service, String more) {

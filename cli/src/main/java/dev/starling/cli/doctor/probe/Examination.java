@@ -1,6 +1,7 @@
 package dev.starling.cli.doctor.probe;
 
 import dev.starling.arpndp.link.NetlinkRouting;
+import dev.starling.cli.check.HostWarning;
 import dev.starling.cli.doctor.rules.AddressCheck;
 import dev.starling.cli.doctor.rules.AnnouncerCheck;
 import dev.starling.cli.doctor.rules.AnnouncerCheck.Question;
@@ -56,7 +57,7 @@ public final class Examination {
       Path file,
       SpeakerSettings config,
       List<KeyText> keys,
-      List<String> hostWarnings,
+      List<HostWarning> hostWarnings,
       boolean speakerRuns,
       @Nullable SpeakerView view) {}
 

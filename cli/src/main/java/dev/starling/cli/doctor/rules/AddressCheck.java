@@ -1,6 +1,7 @@
 package dev.starling.cli.doctor.rules;
 
 import dev.starling.arpndp.link.LinkInfo;
+import dev.starling.cli.check.HostWarning;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.ShellWords;
 import java.util.ArrayList;
@@ -27,14 +28,14 @@ public final class AddressCheck {
    * @param warnings what {@code starling check} says about this host
    */
   public static List<Finding> judge(
-      HostFacts host, List<Target> targets, Routes routes, List<String> warnings) {
+      HostFacts host, List<Target> targets, Routes routes, List<HostWarning> warnings) {
     List<Finding> found = new ArrayList<>();
-    for (String warning : warnings) {
+    for (HostWarning warning : warnings) {
       String remedy = "Correct the settings, or this host's network.";
-      if (warning.startsWith("bind:") || warning.startsWith("interfaces:")) {
-        found.add(Topic.ADDRESSES.failure(warning, remedy));
-      } else if (!BgpSessionCheck.concerns(warning)) {
-        found.add(Topic.ADDRESSES.warning(warning, remedy));
+      if (warning.kind() == HostWarning.Kind.UNUSABLE) {
+        found.add(Topic.ADDRESSES.failure(warning.text(), remedy));
+      } else if (warning.kind() == HostWarning.Kind.MISPLACED) {
+        found.add(Topic.ADDRESSES.warning(warning.text(), remedy));
       }
     }
     targets.stream()

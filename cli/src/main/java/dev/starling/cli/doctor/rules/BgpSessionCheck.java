@@ -1,5 +1,6 @@
 package dev.starling.cli.doctor.rules;
 
+import dev.starling.cli.check.HostWarning;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -10,27 +11,22 @@ import java.util.Locale;
 public final class BgpSessionCheck {
   private BgpSessionCheck() {}
 
-  /** Whether a warning of {@code starling check} is about BGP. */
-  static boolean concerns(String warning) {
-    return warning.startsWith("bgp.");
-  }
-
   /**
    * Judges FRR's installation and the routes to the routers.
    *
    * @param warnings what {@code starling check} says about this host
    * @param unreachable the routers to which the kernel has no route
    */
-  public static List<Finding> ofHost(List<String> warnings, List<ServiceIp> unreachable) {
+  public static List<Finding> ofHost(List<HostWarning> warnings, List<ServiceIp> unreachable) {
     List<Finding> found = new ArrayList<>();
-    for (String warning : warnings) {
-      if (warning.startsWith("bgp.frr.programs:")) {
+    for (HostWarning warning : warnings) {
+      if (warning.kind() == HostWarning.Kind.NO_FRR) {
         found.add(
             Topic.BGP
-                .failure(warning, "Install FRR.")
+                .failure(warning.text(), "Install FRR.")
                 .fixedBy("apt-get install frr || dnf install frr"));
-      } else if (concerns(warning)) {
-        found.add(Topic.BGP.warning(warning, "Correct the peer, or this host's network."));
+      } else if (warning.kind() == HostWarning.Kind.BGP_PEER) {
+        found.add(Topic.BGP.warning(warning.text(), "Correct the peer, or this host's network."));
       }
     }
     if (!unreachable.isEmpty()) {
