@@ -213,7 +213,7 @@
         <artifactId>jna</artifactId>
         <version>5.19.1</version>
       </dependency>
-      <!-- Only the message format. dnsjava would register a resolver ahead of OwnNameProvider. -->
+      <!-- Only the message format. dnsjava would also replace the resolver of the JVM. -->
       <dependency>
         <groupId>org.minidns</groupId>
         <artifactId>minidns-core</artifactId>

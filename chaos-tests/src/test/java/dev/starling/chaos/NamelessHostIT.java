@@ -2,6 +2,7 @@ package dev.starling.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,15 +32,17 @@ class NamelessHostIT {
   @TempDir private Path folder;
 
   @Test
-  void itsSpeakerStartsAllTheSame() throws IOException {
+  void itsSpeakerStartsWithoutAQuery() throws IOException {
     Path launcher = Needs.lab().resolve("bin/starling");
     try (DatagramSocket mute =
         new DatagramSocket(new InetSocketAddress(InetAddress.ofLiteral(ADDRESS), 53))) {
       Process speaker = start(launcher, "-u");
       try {
-        mute.setSoTimeout((int) LIMIT.toMillis());
-        mute.receive(new DatagramPacket(new byte[512], 512));
         await("the speaker joins").atMost(LIMIT).until(() -> log().contains("joined"));
+        mute.setSoTimeout(100);
+        assertThatExceptionOfType(SocketTimeoutException.class)
+            .as("the wait for a query")
+            .isThrownBy(() -> mute.receive(new DatagramPacket(new byte[512], 512)));
       } finally {
         speaker.destroyForcibly();
       }

@@ -107,12 +107,10 @@ class DnsProberTest {
     }
   }
 
-  /** The JVM uses only the first provider, so a library's could displace that of membership. */
+  /** A library's resolver would ignore the host's nsswitch.conf. */
   @Test
   void noLibraryRegistersAResolverWithTheJvm() {
-    assertThat(ServiceLoader.load(InetAddressResolverProvider.class).stream())
-        .extracting(provider -> provider.type().getSimpleName())
-        .containsExactly("OwnNameProvider");
+    assertThat(ServiceLoader.load(InetAddressResolverProvider.class).stream()).isEmpty();
   }
 
   private static String question(String name, String type) {
