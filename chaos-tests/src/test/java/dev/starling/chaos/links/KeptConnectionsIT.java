@@ -292,7 +292,9 @@ class KeptConnectionsIT extends ConnectionsCase {
       drain(owner, true);
       await("the rules", () -> forwards(owner) && forwards(heir));
       kill(owner);
-      await("their expiry", () -> !forwards(owner) && !forwards(heir) && !hasAddresses(owner));
+      await("the expiry of its rules", () -> !forwards(owner));
+      await("the expiry of its addresses", () -> !hasAddresses(owner));
+      await("the end of the successor's rules", () -> !forwards(heir));
       awaitServedBy(heir);
       assertThat(clients.broken()).containsOnly(Clients.EACH);
       clients.awaitWoken(WAKE_LIMIT);

@@ -78,7 +78,14 @@ final class Sightings {
   Forwarding forwarding(Entry own) {
     Set<Integer> arrived = new HashSet<>();
     Set<Integer> returned = new HashSet<>();
-    probes.forEach(it -> (it.from().mac().equals(own.mac()) ? returned : arrived).add(number(it)));
+    for (TcpFrame each : probes) {
+      if (!each.from().mac().equals(own.mac())) {
+        arrived.add(number(each));
+      } else if (number(each) == 2 || leaves(each, own)) {
+        // A probe that a proxy has translated returns too, but no rule for the IP matches it.
+        returned.add(number(each));
+      }
+    }
     if (!arrived.containsAll(List.of(0, 1)) || !returned.contains(2)) {
       return Forwarding.UNKNOWN;
     }

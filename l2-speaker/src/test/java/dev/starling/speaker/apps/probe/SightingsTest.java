@@ -78,6 +78,19 @@ class SightingsTest {
   }
 
   @Test
+  void aProbeThatAProxyHasTranslatedHasNotPassedTheRules() {
+    List.of(0, 1, 2).forEach(this::arrives);
+    leaves(2);
+    var from = new End(OWN.mac(), PEER.ip(), PEER.port());
+    var pod = new End(PEER.mac(), ServiceIp.of("10.244.1.7"), 80);
+    seen.addProbes(
+        List.of(
+            new TcpFrame(from, pod, ROUND, 0, TcpFrame.SYN),
+            new TcpFrame(from, pod, ROUND + 2, 0, TcpFrame.ACK)));
+    assertThat(seen.forwarding(OWN)).isEqualTo(RoundResult.Forwarding.NONE);
+  }
+
+  @Test
   void theBytesOfARequestAreReleased() {
     var request =
         new ProbeMessage(
