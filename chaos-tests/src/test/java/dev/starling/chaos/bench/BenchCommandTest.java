@@ -40,7 +40,7 @@ class BenchCommandTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--nodes=2",
+        "--nodes=1",
         "--nodes=10",
         "--runs=-1",
         "--fault=flood",
