@@ -2,7 +2,6 @@ package dev.starling.core;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.absence.restart.RestartState;
 import dev.starling.core.announce.address.CardAddress;
 import dev.starling.core.announce.address.RouteWish;
 import dev.starling.core.announce.bgp.BgpStatus;

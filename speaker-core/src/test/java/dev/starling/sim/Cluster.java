@@ -5,7 +5,7 @@ import dev.starling.core.Event;
 import dev.starling.core.LinkState;
 import dev.starling.core.Note;
 import dev.starling.core.PeerMessage;
-import dev.starling.core.absence.restart.RestartState;
+import dev.starling.core.RestartState;
 import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;

@@ -6,8 +6,8 @@ import static dev.starling.cli.check.HostWarning.Kind.NO_FRR;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.frr.commands.Needs;
 import dev.starling.frr.model.Daemon;
+import dev.starling.frr.model.Needs;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;

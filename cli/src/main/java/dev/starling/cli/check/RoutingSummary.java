@@ -2,9 +2,9 @@ package dev.starling.cli.check;
 
 import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.election.Subnet;
-import dev.starling.frr.commands.Needs;
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Daemon;
+import dev.starling.frr.model.Needs;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.StaticBfdPeer;

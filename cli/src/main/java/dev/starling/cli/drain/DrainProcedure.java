@@ -229,7 +229,7 @@ public final class DrainProcedure {
   private DrainResult withCauses(DrainResult failed) {
     DrainResult result = failed;
     for (var each : PrivateDetails.read(client).value().applications().commands()) {
-      String error = each.error().reveal();
+      String error = each.error().toString();
       if (each.command().equals("onRelease") && !error.isEmpty()) {
         result = result.with(result.outcome(), "onRelease of " + each.service() + ": " + error);
       }

@@ -1,5 +1,6 @@
 package dev.starling.frr.commands;
 
+import dev.starling.frr.model.Needs;
 import dev.starling.frr.model.Routing;
 import java.util.List;
 import java.util.function.Predicate;

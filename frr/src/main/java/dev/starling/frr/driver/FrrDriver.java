@@ -2,11 +2,11 @@ package dev.starling.frr.driver;
 
 import dev.starling.frr.commands.BfdDiffer;
 import dev.starling.frr.commands.BgpDiffer;
-import dev.starling.frr.commands.Needs;
 import dev.starling.frr.commands.Topology;
 import dev.starling.frr.commands.ZebraDiffer;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.model.Daemon;
+import dev.starling.frr.model.Needs;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.Adaptation;

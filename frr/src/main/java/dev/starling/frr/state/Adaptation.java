@@ -1,9 +1,9 @@
 package dev.starling.frr.state;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.frr.commands.Needs;
 import dev.starling.frr.commands.Topology;
 import dev.starling.frr.model.BfdProfile;
+import dev.starling.frr.model.Needs;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;

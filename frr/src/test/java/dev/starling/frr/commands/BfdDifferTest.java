@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Daemon;
+import dev.starling.frr.model.Needs;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Routing;

@@ -12,6 +12,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Export;
+import dev.starling.frr.model.Needs;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;

@@ -1,7 +1,7 @@
 package dev.starling.kube.manifest;
 
-import dev.starling.frr.commands.Needs;
 import dev.starling.frr.model.Daemon;
+import dev.starling.frr.model.Needs;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Fault;
 import dev.starling.settings.config.SpeakerSettings;

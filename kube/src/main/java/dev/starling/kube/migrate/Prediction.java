@@ -31,6 +31,7 @@ import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.model.bgp.BgpObject;
 import dev.starling.kube.model.bgp.BgpObjects;
 import dev.starling.kube.plan.ClusterRules;
+import dev.starling.kube.plan.bgp.BgpInputs;
 import dev.starling.kube.plan.bgp.BgpPlanner;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.KubernetesSection;
@@ -150,7 +151,7 @@ final class Prediction {
             base.metalLb());
     Resolution layer2 =
         new BgpPlanner()
-            .plan(snapshot, BgpObjects.NONE, ClusterRules.bgp(config, kubernetes))
+            .plan(snapshot, BgpObjects.NONE, BgpInputs.setup(config, kubernetes))
             .resolution();
     layer2
         .faults()
@@ -246,7 +247,7 @@ final class Prediction {
               .plan(
                   snapshot,
                   new BgpObjects(objects, new TreeMap<>()),
-                  ClusterRules.bgp(config, kubernetes));
+                  BgpInputs.setup(config, kubernetes));
       for (ObjectName secret : result.secrets()) {
         objects.put(
             secret.secretKey(), Trees.kept(List.of(SECRET), BgpObjectReader.ofSecrets(node)));

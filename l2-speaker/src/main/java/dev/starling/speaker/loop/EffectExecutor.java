@@ -4,7 +4,7 @@ import dev.starling.arpndp.responder.Announcements;
 import dev.starling.core.Effect;
 import dev.starling.core.Owners;
 import dev.starling.core.PeerMessage;
-import dev.starling.core.absence.restart.RestartState;
+import dev.starling.core.RestartState;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.health.serviceprobe.ProbeRound;
 import dev.starling.membership.Membership;

@@ -2,7 +2,6 @@ package dev.starling.core.ownership;
 
 import dev.starling.core.Event;
 import dev.starling.core.ServicePlan;
-import dev.starling.core.announce.l2.Announcer;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -208,7 +207,7 @@ public final class PlannedMoves {
     takenNanos = Instants.NEVER;
     SortedMap<ServiceIp, SortedSet<String>> links = new TreeMap<>();
     released.forEach((ip, each) -> links.put(ip, each.links()));
-    SortedMap<String, SortedSet<ServiceIp>> all = Announcer.byLink(usableLinks, links);
+    SortedMap<String, SortedSet<ServiceIp>> all = LinkIps.of(usableLinks, links);
     answers.forEach((link, ips) -> all.computeIfAbsent(link, _ -> new TreeSet<>()).addAll(ips));
     return all;
   }

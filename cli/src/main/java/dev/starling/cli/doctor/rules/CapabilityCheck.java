@@ -1,8 +1,8 @@
 package dev.starling.cli.doctor.rules;
 
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.frr.commands.Needs;
 import dev.starling.frr.model.Daemon;
+import dev.starling.frr.model.Needs;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import java.util.List;

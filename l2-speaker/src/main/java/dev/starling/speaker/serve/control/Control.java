@@ -3,7 +3,7 @@ package dev.starling.speaker.serve.control;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.Owners;
-import dev.starling.core.absence.restart.RestartState;
+import dev.starling.core.RestartState;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.connections.requests.RingMemory;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.serve.control;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.absence.restart.RestartState;
+import dev.starling.core.RestartState;
 import dev.starling.election.ServiceIp;
 import dev.starling.status.json.Json;
 import java.io.IOException;

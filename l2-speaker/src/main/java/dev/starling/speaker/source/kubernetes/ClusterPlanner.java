@@ -34,6 +34,7 @@ import dev.starling.kube.plan.Planned;
 import dev.starling.kube.plan.Planner;
 import dev.starling.kube.plan.ProbePlanner;
 import dev.starling.kube.plan.Unplanned;
+import dev.starling.kube.plan.bgp.BgpInputs;
 import dev.starling.kube.plan.bgp.BgpPlanner;
 import dev.starling.kube.writes.Conflict;
 import dev.starling.kube.writes.IgnoredAnnotations;
@@ -420,7 +421,7 @@ final class ClusterPlanner {
           Set.of(),
           admitted);
     }
-    BgpPlanner.Setup setup = ClusterRules.bgp(config, kubernetes).withRules(inputs.rules());
+    BgpPlanner.Setup setup = BgpInputs.setup(config, kubernetes).withRules(inputs.rules());
     BgpPlanner.Result result = bgpPlanner.plan(known, inputs.bgp(), setup, inputs.refused());
     records.needSecrets(result.secrets());
     return result;

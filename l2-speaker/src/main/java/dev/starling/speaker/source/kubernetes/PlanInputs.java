@@ -8,6 +8,7 @@ import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.model.bgp.BgpObjects;
 import dev.starling.kube.plan.ClusterRules;
+import dev.starling.kube.plan.bgp.BgpInputs;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
 import java.util.List;
@@ -38,7 +39,7 @@ record PlanInputs(Snapshot snapshot, BgpObjects bgp, Rules rules, List<Rejection
       KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
       Rules rules = ClusterRules.rules(kubernetes);
       Configuration written =
-          Configuration.of(snapshot.metalLb(), bgp, ClusterRules.advertisedPools(kubernetes));
+          Configuration.of(snapshot.metalLb(), bgp, BgpInputs.advertisedPools(kubernetes));
       EditGate.Passed passed = gate.review(written, snapshot);
       Configuration accepted = passed.outcome().accepted().configuration();
       if (assign != null && passed.fresh()) {

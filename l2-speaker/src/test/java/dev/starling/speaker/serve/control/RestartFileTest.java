@@ -3,7 +3,7 @@ package dev.starling.speaker.serve.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.absence.restart.RestartState;
+import dev.starling.core.RestartState;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package dev.starling.core.absence.restart;
 
 import dev.starling.core.Description;
 import dev.starling.core.Note;
+import dev.starling.core.RestartState;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
 import dev.starling.core.cluster.nodes.InGrace;

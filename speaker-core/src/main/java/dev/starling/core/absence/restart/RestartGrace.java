@@ -1,6 +1,7 @@
 package dev.starling.core.absence.restart;
 
 import dev.starling.core.Event;
+import dev.starling.core.RestartState;
 import dev.starling.core.cluster.DescriptionExchange;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;

@@ -1,5 +1,6 @@
 package dev.starling.core.absence.restart;
 
+import dev.starling.core.RestartState;
 import dev.starling.core.cluster.LocalMemberState;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;

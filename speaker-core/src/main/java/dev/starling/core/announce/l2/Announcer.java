@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Stores the IPs that are answered on each link, and schedules their announcements. */
@@ -130,26 +129,6 @@ public final class Announcer {
       next = Instants.earlier(next, each.deadlineNanos());
     }
     return next;
-  }
-
-  /**
-   * Returns the wanted IPs of each usable link.
-   *
-   * @param usable the usable links for each link name; the name {@code *} may stand for several
-   * @param wanted the link names of each IP
-   */
-  public static SortedMap<String, SortedSet<ServiceIp>> byLink(
-      SortedMap<String, SortedSet<String>> usable, SortedMap<ServiceIp, SortedSet<String>> wanted) {
-    SortedMap<String, SortedSet<ServiceIp>> ips = new TreeMap<>();
-    wanted.forEach(
-        (ip, names) -> {
-          for (String name : names) {
-            for (String link : usable.getOrDefault(name, Collections.emptySortedSet())) {
-              ips.computeIfAbsent(link, _ -> new TreeSet<>()).add(ip);
-            }
-          }
-        });
-    return ips;
   }
 
   /** Drops the schedules and defences of the matching links on which no IP is answered. */

@@ -14,6 +14,7 @@ import dev.starling.core.cluster.WeakEvidence;
 import dev.starling.core.ownership.Advertiser;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.LinkIps;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.PlannedMoves;
 import dev.starling.core.ownership.SegmentProbe;
@@ -359,7 +360,7 @@ public final class L2Advertiser implements Advertiser {
       SortedMap<ServiceIp, SortedSet<String>> ready = ownedLinks(configuration::linksOf);
       withheld.forEach(ip -> ready.remove(ip));
       handover.taken().forEach(ip -> ready.remove(ip));
-      if (announcer.answer(Announcer.byLink(segment.usableLinks(), ready), nowNanos)) {
+      if (announcer.answer(LinkIps.of(segment.usableLinks(), ready), nowNanos)) {
         answersChangedNanos = nowNanos;
       }
     }
@@ -456,7 +457,7 @@ public final class L2Advertiser implements Advertiser {
         names.put(ip, configuration.linksOf(ip, service));
       }
     }
-    Announcer.byLink(segment.usableLinks(), names)
+    LinkIps.of(segment.usableLinks(), names)
         .forEach((link, ips) -> out.frame(new Effect.Ask(link, List.copyOf(ips))));
   }
 

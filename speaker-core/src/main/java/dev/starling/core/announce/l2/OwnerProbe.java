@@ -2,6 +2,7 @@ package dev.starling.core.announce.l2;
 
 import dev.starling.core.Effect;
 import dev.starling.core.ServicePlan;
+import dev.starling.core.ownership.LinkIps;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
@@ -51,7 +52,7 @@ public final class OwnerProbe {
                 names.put(ip, service.linksOf(node, ip, links.ipLinks()));
               }
             });
-    Announcer.byLink(links.resolve(usableLinks), names)
+    LinkIps.of(links.resolve(usableLinks), names)
         .forEach((link, ips) -> out.frame(new Effect.Ask(link, List.copyOf(ips))));
   }
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Announcements;
 import dev.starling.core.Event;
+import dev.starling.core.ownership.LinkIps;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import java.util.List;
@@ -210,7 +211,7 @@ class AnnouncerTest {
     usable.put("eth0", setOf("eth0"));
     usable.put("eth1", setOf("eth1"));
     usable.put("*", setOf("eth1", "eth3"));
-    assertThat(Announcer.byLink(usable, owned))
+    assertThat(LinkIps.of(usable, owned))
         .isEqualTo(Map.of("eth0", ips(FOUR), "eth1", ips(FOUR, SIX, OTHER), "eth3", ips(OTHER)));
   }
 

@@ -1,11 +1,5 @@
-package dev.starling.frr.commands;
+package dev.starling.frr.model;
 
-import dev.starling.frr.model.BfdProfile;
-import dev.starling.frr.model.Daemon;
-import dev.starling.frr.model.Neighbor;
-import dev.starling.frr.model.PeerAddress;
-import dev.starling.frr.model.Router;
-import dev.starling.frr.model.StaticBfdPeer;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +42,7 @@ public final class Needs {
         && !address.ip().isIpv6();
   }
 
-  static boolean isBefore10(String version) {
+  public static boolean isBefore10(String version) {
     return version.indexOf('.') == 1;
   }
 

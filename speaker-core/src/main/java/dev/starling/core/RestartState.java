@@ -1,4 +1,4 @@
-package dev.starling.core.absence.restart;
+package dev.starling.core;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.step.time.Instants;

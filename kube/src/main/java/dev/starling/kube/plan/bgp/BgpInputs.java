@@ -1,0 +1,59 @@
+package dev.starling.kube.plan.bgp;
+
+import dev.starling.core.step.bgpplan.ClusterSettings;
+import dev.starling.election.ServiceIp;
+import dev.starling.kube.model.AddressPool;
+import dev.starling.kube.model.AdvertisedPool;
+import dev.starling.kube.model.OwnPool;
+import dev.starling.kube.model.Rules;
+import dev.starling.kube.plan.ClusterRules;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.SpeakerSettings;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Turns the settings into those inputs of the planners that involve BGP. */
+public final class BgpInputs {
+  private BgpInputs() {}
+
+  /** Returns the pools of the settings as objects, which can outlast the settings. */
+  public static List<AdvertisedPool> advertisedPools(KubernetesSection kubernetes) {
+    return kubernetes.pools().stream().map(BgpInputs::advertised).toList();
+  }
+
+  private static AdvertisedPool advertised(KubernetesSection.Pool pool) {
+    var own = new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique());
+    AddressPool object = own.object(Rules.DEFAULTS.policyAnnotation());
+    SortedMap<String, String> annotations = new TreeMap<>(object.annotations());
+    if (!pool.gateways().isEmpty()) {
+      annotations.put(
+          Rules.GATEWAY_ANNOTATION,
+          pool.gateways().stream().map(ServiceIp::text).collect(Collectors.joining(",")));
+    }
+    ClusterSettings.Pool routes = pool.routes();
+    if (routes != null) {
+      annotations.put(BgpPlanner.OWNER_ONLY_ANNOTATION, String.valueOf(routes.ownerOnly()));
+    }
+    return new AdvertisedPool(
+        new AddressPool(pool.name(), object.labels(), annotations, pool.addresses()),
+        /* inSettings= */ true,
+        routes == null || routes.layer2() ? List.of(own.advertisement()) : List.of(),
+        routes == null ? List.of() : List.of(RouteRules.objectOf(pool.name(), routes)));
+  }
+
+  public static BgpPlanner.Setup setup(SpeakerSettings config, KubernetesSection kubernetes) {
+    return new BgpPlanner.Setup(
+        ClusterRules.self(config),
+        config.bind(),
+        kubernetes.namespace(),
+        kubernetes.metallbNamespace(),
+        ClusterRules.rules(kubernetes),
+        config.bgp(),
+        config.clusterBgp(),
+        config.bgpSection().peers().stream()
+            .map(peer -> peer.candidate().neighbor().name())
+            .collect(Collectors.toSet()));
+  }
+}
