@@ -196,7 +196,9 @@ class LauncherIT {
     // The image is read-only, and these two options only keep the JVM from creating files.
     String text =
         Files.readString(Path.of("..", file))
-            .replace("-XX:+ErrorFileToStderr -XX:+DisableAttachMechanism", "");
+            .replace("-XX:+ErrorFileToStderr -XX:+DisableAttachMechanism", "")
+            // The entry point does not read this file, which is for the commands.
+            .replaceFirst("(?s)\\{[^{]*\\} >\"\\$base/shebang.args\"", "");
     assertThat(text).doesNotContainPattern("-X(X:|m[nsx]|ss)");
   }
 
