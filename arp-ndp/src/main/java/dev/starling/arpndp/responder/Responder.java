@@ -384,14 +384,14 @@ public final class Responder {
 
   private int refuse(DropReason reason, byte[] frame, byte[] out) {
     if (reason == DropReason.NO_PERMIT) {
-      var _ = unanswered.add(frame, /* unpermitted= */ true, clock.getAsLong());
+      var _ = unanswered.add(frame, /* unleased= */ true, clock.getAsLong());
       lapsed = true;
     }
     return reason == DropReason.NOT_OWNED ? remember(frame, out) : reason.verdict();
   }
 
   private int remember(byte[] frame, byte[] out) {
-    int position = unanswered.add(frame, /* unpermitted= */ false, clock.getAsLong());
+    int position = unanswered.add(frame, /* unleased= */ false, clock.getAsLong());
     // Proxying may have begun meanwhile, and answerRecent may have missed this request.
     int length = answerLate(position, captureScratch, out);
     if (length == 0) {

@@ -481,10 +481,11 @@ class AssignerIT {
         }
         await().until(() -> living.stream().filter(it -> !cluster.ips(it).isEmpty()).count() >= 4);
         for (int i = 0; i < 4; i++) {
-          // A deleted Service's IP would wait for its return.
+          // Without an external IP it would count as deleted, and its IP would wait for its return.
           cluster.server.patch(
               SERVICES + "/" + living.remove(random.nextInt(living.size())),
-              "{'spec':{'type':'ClusterIP','allocateLoadBalancerNodePorts':null}}");
+              "{'spec':{'type':'ClusterIP','allocateLoadBalancerNodePorts':null,"
+                  + "'externalIPs':['203.0.113.1']}}");
         }
       }
       assertThat(doubles.ips()).isEmpty();
