@@ -1,6 +1,7 @@
 package dev.starling.kube.model;
 
 import dev.starling.ipam.syntax.Limits;
+
 /**
  * Why no node announces a Service. The first reason that applies is reported. {@link #word} is
  * MetalLB's name for the reason, where MetalLB has one.
