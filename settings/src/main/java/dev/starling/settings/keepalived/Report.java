@@ -25,6 +25,9 @@ final class Report {
     }
   }
 
+  /** More places would bury the note. */
+  private static final int LISTED_MAX = 8;
+
   private final Map<Kind, Map<String, Set<Place>>> notes = new EnumMap<>(Kind.class);
 
   void add(Kind kind, Place place, String text) {
@@ -63,11 +66,15 @@ final class Report {
         (kind, section) -> {
           lines.add(kind.heading);
           section.forEach(
-              (text, places) -> {
-                String at = places.stream().map(Place::toString).collect(Collectors.joining(", "));
-                lines.add(Text.printable("  " + at + ": " + text));
-              });
+              (text, places) -> lines.add(Text.printable("  " + listed(places) + ": " + text)));
         });
     return lines;
+  }
+
+  private static String listed(Set<Place> places) {
+    String first =
+        places.stream().limit(LISTED_MAX).map(Place::toString).collect(Collectors.joining(", "));
+    int rest = places.size() - LISTED_MAX;
+    return rest > 0 ? first + " and " + rest + " more" : first;
   }
 }

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +41,23 @@ class ConversionTest {
 
   static String report(Result result) {
     return String.join("\n", result.report());
+  }
+
+  @Test
+  void aNoteAboutManyPlacesNamesTheFirstAndCountsTheRest() {
+    String file =
+        IntStream.rangeClosed(1, 20)
+            .mapToObj(
+                "vrrp_instance i%1$d {\nvirtual_router_id %1$d\nvirtual_ipaddress { 192.0.2.%1$d }\n}\n"
+                    ::formatted)
+            .collect(Collectors.joining());
+
+    assertThat(ImportCheck.hosts(file, file).report())
+        .filteredOn(line -> line.contains("virtual_router_id"))
+        .singleElement()
+        .asString()
+        .startsWith("  a:2, a:6, ")
+        .contains(" and 32 more: virtual_router_id");
   }
 
   @ParameterizedTest
