@@ -188,6 +188,7 @@ class ExitCodesTest {
             "n1 does not own 2001:db8::1; n3 does.",
             "{'node':'n1','ip':'192.0.2.1','owns':true,'owner':'n1'}");
     assertThat(run("owns we")).isEqualTo(4);
+    assertThat(err.toString()).contains("no elected IP of a service 'we'; similar names: web");
     assertThat(run("owns 192.0.2.9")).isEqualTo(4);
     assertThat(run("owns")).isEqualTo(2);
   }

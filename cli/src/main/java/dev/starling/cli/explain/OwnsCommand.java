@@ -12,6 +12,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
 import java.time.Duration;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
@@ -67,7 +68,7 @@ public final class OwnsCommand implements Command {
     NodeStatus status = currentStatus(speaker.client(arguments, console));
     NodeStatus.Ip ip = find(status, subject);
     if (ip == null) {
-      String text = Table.shown(status.node() + " elects no owner for '" + subject + "'");
+      String text = Table.shown(unknown(status, subject));
       console.err().println("starling owns: " + text + "; 'starling status' lists the IPs");
       return UNKNOWN;
     }
@@ -98,6 +99,15 @@ public final class OwnsCommand implements Command {
         .filter(it -> address == null ? it.service().equals(subject) : isOf(it, address))
         .findFirst()
         .orElse(null);
+  }
+
+  private static String unknown(NodeStatus status, String subject) {
+    if (ServiceIp.parse(subject) != null) {
+      return status.node() + " has no elected IP " + subject;
+    }
+    var services = new TreeSet<String>(status.ips().stream().map(NodeStatus.Ip::service).toList());
+    return "%s has no elected IP of a service '%s'%s"
+        .formatted(status.node(), subject, UnknownNames.names(subject, services));
   }
 
   private static boolean isOf(NodeStatus.Ip ip, ServiceIp address) {

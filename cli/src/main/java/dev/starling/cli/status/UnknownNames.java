@@ -71,7 +71,8 @@ public final class UnknownNames {
     return status.node() + (isStarting(status) ? " is still starting and" : "");
   }
 
-  private static String names(String typed, SortedSet<String> known) {
+  /** A clause with the names like {@code typed}, or else all names. Empty if there are none. */
+  public static String names(String typed, SortedSet<String> known) {
     List<String> near =
         known.stream().filter(it -> Nearest.to(last(typed), List.of(last(it))) != null).toList();
     List<String> all = near.isEmpty() ? List.copyOf(known) : near;
