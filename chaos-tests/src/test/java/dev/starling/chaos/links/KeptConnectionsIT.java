@@ -288,6 +288,8 @@ class KeptConnectionsIT extends ConnectionsCase {
   @Test
   @Tag("long")
   void aSpeakerThatStaysDeadLeavesNoRulesAndNoHangingClients() {
+    // Rules that lead to an older holder last for a whole drain.
+    awaitNoDrain();
     try (Clients clients = idleClientsOf(owner)) {
       drain(owner, true);
       await("the rules", () -> forwards(owner) && forwards(heir));
