@@ -53,6 +53,7 @@ final class KindWatch<T> implements ObjectSink<T> {
       KubeResource<T> resource,
       long bytesMax,
       ApiConnection api,
+      ApiHealth health,
       KubeTimes times,
       ReentrantLock lock,
       Runnable wakeUp) {
@@ -61,9 +62,7 @@ final class KindWatch<T> implements ObjectSink<T> {
     kind = resource.name();
     // The store's own signal is not needed.
     store = new ObjectStore<>(kind, bytesMax, _ -> null, lock, lock.newCondition());
-    reflector =
-        new Reflector<>(
-            resource, this, api, new ApiHealth(() -> "IP assignment is suspended"), times);
+    reflector = new Reflector<>(resource, this, api, health, times);
     reflector.onStatusChange(wakeUp);
   }
 

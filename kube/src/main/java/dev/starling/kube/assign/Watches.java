@@ -4,6 +4,7 @@ import dev.starling.ipam.Input;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.kube.ApiConnection;
+import dev.starling.kube.ApiHealth;
 import dev.starling.kube.KubeResource;
 import dev.starling.kube.assign.json.LoadBalancerReader;
 import dev.starling.kube.assign.json.NamespaceReader;
@@ -69,11 +70,17 @@ final class Watches {
   }
 
   private <T> KindWatch<T> openSmall(KubeResource<T> resource) {
-    return open(resource, PODS_BYTES);
+    return open(
+        resource, PODS_BYTES, "the allocator cannot see whether another load balancer runs");
   }
 
   private <T> KindWatch<T> open(KubeResource<T> resource, long bytesMax) {
-    var watch = new KindWatch<>(resource, bytesMax, api, options.times(), lock, wakeUp);
+    return open(resource, bytesMax, "IP assignment is suspended");
+  }
+
+  private <T> KindWatch<T> open(KubeResource<T> resource, long bytesMax, String onFailure) {
+    var health = new ApiHealth(() -> onFailure);
+    var watch = new KindWatch<>(resource, bytesMax, api, health, options.times(), lock, wakeUp);
     watch.start();
     return watch;
   }

@@ -3,6 +3,7 @@ package dev.starling.kube.assign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.kube.ApiConnection;
+import dev.starling.kube.ApiHealth;
 import dev.starling.kube.KubeAccess;
 import dev.starling.kube.KubeResource;
 import dev.starling.kube.KubeTimes;
@@ -28,7 +29,14 @@ class KindWatchTest {
             new KubeAccess.Server("http://127.0.0.1:1", null, null), KubeTimes.DEFAULTS);
     KubeResource<String> resource = KubeResource.all("services", "/none", _ -> null);
     watch =
-        new KindWatch<>(resource, 4_000, api, KubeTimes.DEFAULTS, new ReentrantLock(), () -> {});
+        new KindWatch<>(
+            resource,
+            4_000,
+            api,
+            new ApiHealth(() -> ""),
+            KubeTimes.DEFAULTS,
+            new ReentrantLock(),
+            () -> {});
   }
 
   @AfterEach
