@@ -89,7 +89,10 @@ class AssigningSpeakersIT extends SpeakersCase {
   }
 
   @Test
-  void anIpThatKubeVipSharedIsServedForItsYoungerServiceOfAnotherClass() {
+  void anIpThatKubeVipSharedIsServedForItsYoungerServiceOfAnotherClass() throws IOException {
+    // A migration from kube-vip needs this right. The file ends with the account that gets it.
+    Path rights = plane.setup().tools().home().resolve("kustomize/components/read-pods/rbac.yaml");
+    plane.kubectl().apply(Files.readString(rights) + "    namespace: starling-system\n");
     String pin = "kube-vip.io/loadbalancerIPs";
     String ips = String.join(",", lab.plan().serviceIps());
     undo.add(() -> cluster.annotate("service", "web", pin + "-"));
