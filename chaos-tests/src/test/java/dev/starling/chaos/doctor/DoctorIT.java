@@ -180,6 +180,8 @@ final class DoctorIT {
     lab.files().giveKeys(third, List.of(lab.files().firstKey()));
     doctor(third).passes("addresses", "kernel-arp", "announcers", "peer-key");
 
+    findsWhatTheSpeakerWould();
+
     Diagnosis lost =
         Diagnosis.of(
             inside(third, "setpriv", "--bounding-set=-net_raw"),
@@ -188,6 +190,25 @@ final class DoctorIT {
     lost.has("capabilities", "failure", "CAP_NET_RAW");
     lost.has("announcers", "skipped", "CAP_NET_RAW");
     lost.has("peer-path", "skipped");
+  }
+
+  /** A local route, an address on a card that the service does not use, and a peer's service. */
+  private void findsWhatTheSpeakerWould() {
+    sh(third, "ip link add other type veth peer name other2; ip address add 10.77.0.202 dev other");
+    sh(third, "ip route add local 10.77.0.201 dev lo; ip route add default via 10.77.0.203");
+    sh(third, "sysctl -w net.ipv4.conf.all.arp_announce=0 net.ipv4.conf.eth0.arp_announce=0");
+    String services =
+        """
+        services:
+          - {name: routed, ips: [10.77.0.201]}
+          - {name: managed, ips: [10.77.0.202], address: owner}
+          - {name: elsewhere, ips: [10.77.0.203], nodes: [%s]}"""
+            .formatted(owner);
+    Diagnosis sick = Diagnosis.of(inside(third), edited("services:", services));
+    sick.has("kernel-arp", "failure", "other has 10.77.0.202");
+    sick.has("addresses", "warning", "default gateway", "10.77.0.203");
+    sh(third, sick.has("kernel-arp", "failure", "10.77.0.201", "arp_announce is 0"));
+    sh(third, "ip link del other; ip route del local 10.77.0.201 dev lo; ip route del default");
   }
 
   @Test

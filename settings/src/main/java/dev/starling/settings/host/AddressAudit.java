@@ -62,13 +62,21 @@ public final class AddressAudit {
     if (config.services().isEmpty()) {
       return List.of();
     }
+    AddressAudit audit = ofAll(host, config, gateways, asSpeaker);
+    return audit.bindLinks().isEmpty() ? List.of() : audit.problems();
+  }
+
+  /** Audits the managed IPs too, whichever host the file is for. */
+  public static AddressAudit ofAll(
+      HostNetwork host, SpeakerSettings config, Gateways.Source gateways, boolean asSpeaker)
+      throws IOException {
     AddressAudit audit = ofRunning(host, config, gateways);
     List<ServiceSettings> managed = services(config, true);
     boolean denied = asSpeaker && !managed.isEmpty() && !host.mayChange();
     for (ServiceSettings service : managed) {
       service.ips().forEach(ip -> audit.managed(ip, denied));
     }
-    return audit.bindLinks().isEmpty() ? List.of() : audit.problems();
+    return audit;
   }
 
   /** Returns the managed or the unmanaged services that this node may own. */
@@ -171,6 +179,10 @@ public final class AddressAudit {
       findings.add(
           device.resolves() ? AddressFindings.onCard(name) : AddressFindings.permanent(name), ip);
     }
+  }
+
+  public AddressFindings findings() {
+    return findings;
   }
 
   public List<Problem> problems() {

@@ -3,11 +3,13 @@ package dev.starling.settings.host;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /** Words the findings about addresses, and merges those that differ only in the IP. */
 public final class AddressFindings {
@@ -132,6 +134,11 @@ public final class AddressFindings {
 
   public void add(Kind kind, ServiceIp ip) {
     found.computeIfAbsent(kind, _ -> new TreeSet<>()).add(ip);
+  }
+
+  /** Passes on each problem with all of its IPs. */
+  public void forEach(BiConsumer<Problem, Collection<ServiceIp>> taker) {
+    found.forEach((kind, ips) -> taker.accept(problem(kind, ips), ips));
   }
 
   public List<Problem> problems() {

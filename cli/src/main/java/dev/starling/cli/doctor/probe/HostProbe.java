@@ -4,12 +4,14 @@ import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Interfaces;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.link.NetlinkRouting;
-import dev.starling.cli.doctor.rules.AddressCheck;
 import dev.starling.cli.doctor.rules.HostFacts;
 import dev.starling.cli.doctor.rules.ReversePathCheck;
 import dev.starling.cli.doctor.rules.Target;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.host.AddressAudit;
+import dev.starling.settings.host.AddressFindings;
 import dev.starling.settings.host.Gateways;
 import dev.starling.settings.host.HostSubnets;
 import dev.starling.settings.host.ReplyRoutes;
@@ -17,7 +19,6 @@ import dev.starling.settings.host.Sysctls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads this host's links, addresses and routes. It sends no packet. For one thread. */
 final class HostProbe {
-  /** Each lookup of a route is a request of its own. */
-  private static final int LOOKUPS_MAX = 1_024;
-
   private final Netlink netlink = new Netlink();
   private final HostFacts facts;
 
@@ -52,22 +50,9 @@ final class HostProbe {
         .forEach(name -> facts.links().computeIfAbsent(name, Interfaces::read));
   }
 
-  /** On Kubernetes kube-proxy takes the packets, so no IP has to be local. */
-  AddressCheck.Routes routes(List<Target> targets, boolean kubernetes) throws IOException {
-    Set<ServiceIp> present = new HashSet<>();
-    facts.addresses().forEach(address -> present.add(new ServiceIp(address.ip())));
-    Set<ServiceIp> gateways = new HashSet<>();
-    Gateways.read().values().forEach(ips -> ips.forEach(ip -> gateways.add(new ServiceIp(ip))));
-    List<ServiceIp> notLocal = new ArrayList<>();
-    int lookups = 0;
-    for (Target target : targets) {
-      boolean doubtful = !kubernetes && !target.managed() && !present.contains(target.ip());
-      if (doubtful && lookups++ < LOOKUPS_MAX && !netlink.isLocal(target.ip().address())) {
-        notLocal.add(target.ip());
-      }
-    }
-    return new AddressCheck.Routes(
-        notLocal, targets.stream().map(Target::ip).filter(gateways::contains).toList());
+  /** Runs the speaker's audit. The capabilities have a check of their own. */
+  AddressFindings audit(SpeakerSettings config) throws IOException {
+    return AddressAudit.ofAll(netlink, config, Gateways::read, /* asSpeaker= */ false).findings();
   }
 
   /** Returns the routers to which there is no route. */

@@ -2,9 +2,12 @@ package dev.starling.cli.doctor.rules;
 
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.cli.check.HostWarning;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.ShellWords;
+import dev.starling.settings.host.AddressFindings;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
@@ -15,20 +18,13 @@ public final class AddressCheck {
   private AddressCheck() {}
 
   /**
-   * The service IPs that the kernel treats in a special way.
-   *
-   * @param notLocal those whose packets it would not accept
-   * @param gateways those that are a default gateway
-   */
-  public record Routes(List<ServiceIp> notLocal, List<ServiceIp> gateways) {}
-
-  /**
    * Judges the host.
    *
+   * @param audited what the speaker's own audit finds now
    * @param warnings what {@code starling check} says about this host
    */
   public static List<Finding> judge(
-      HostFacts host, List<Target> targets, Routes routes, List<HostWarning> warnings) {
+      HostFacts host, List<Target> targets, AddressFindings audited, List<HostWarning> warnings) {
     List<Finding> found = new ArrayList<>();
     for (HostWarning warning : warnings) {
       String remedy = "Correct the settings, or this host's network.";
@@ -44,16 +40,11 @@ public final class AddressCheck {
         .map(name -> host.links().getOrDefault(name, LinkInfo.absent(name)))
         .filter(link -> link.present() && !link.usable() && !link.name().equals("lo"))
         .forEach(link -> found.add(unusable(link)));
-    if (!routes.gateways().isEmpty()) {
-      found.add(
-          Topic.ADDRESSES.warning(
-              "This host's default gateway is a service IP: " + Phrases.some(routes.gateways()),
-              "Give the service an unused IP, unless the speakers' hosts are the routers."));
-    }
-    if (!routes.notLocal().isEmpty()) {
-      found.add(onNoLink(host, routes.notLocal()));
-    }
-    return Topic.ADDRESSES.orPass(found, "The addresses and interfaces of the settings exist.");
+    audited.forEach(
+        (problem, ips) -> found.add(Finding.of(problem).fixedBy(fix(host, problem, ips))));
+    // The report drops a pass beside a failure or a warning of its check.
+    found.add(Topic.ADDRESSES.pass("The addresses and interfaces of the settings exist."));
+    return found;
   }
 
   /** On Kubernetes the nodes may be in several subnets, so only the owner's subnets matter. */
@@ -92,18 +83,22 @@ public final class AddressCheck {
         .fixedBy(link.up() ? "" : "ip link set " + ShellWords.word(link.name()) + " up");
   }
 
-  private static Finding onNoLink(HostFacts host, List<ServiceIp> ips) {
+  /** No command removes an address, because clients may depend on it, as on keepalived's master. */
+  private static String fix(HostFacts host, Problem problem, Collection<ServiceIp> ips) {
+    return switch (problem.code()) {
+      case ADDRESS_ANSWERED, ADDRESS_UNSAFE -> KernelArpCheck.silencing(host);
+      case ADDRESS_MISSING -> ips.size() > COMMANDS_MAX ? "" : adding(host, ips);
+      default -> "";
+    };
+  }
+
+  private static String adding(HostFacts host, Collection<ServiceIp> ips) {
     List<String> commands = new ArrayList<>();
     if (ips.stream().anyMatch(ip -> !ip.isIpv6())) {
       commands.add(KernelArpCheck.silencing(host));
     }
     ips.forEach(
         ip -> commands.add("ip address add " + ip + (ip.isIpv6() ? "/128" : "/32") + " dev lo"));
-    return Topic.ADDRESSES
-        .warning(
-            "No link of this host has " + Phrases.some(ips) + ", so the kernel drops its packets.",
-            "Set 'address: owner' for the service ('healthy' if it is routed), or put the IP on lo."
-                + " Ignore this if nftables takes the packets.")
-        .fixedBy(ips.size() > COMMANDS_MAX ? "" : String.join(" && ", commands));
+    return String.join(" && ", commands);
   }
 }

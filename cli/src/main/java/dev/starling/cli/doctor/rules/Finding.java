@@ -1,5 +1,7 @@
 package dev.starling.cli.doctor.rules;
 
+import dev.starling.core.step.problems.Problem;
+import dev.starling.core.step.problems.ProblemCode;
 import java.util.Locale;
 
 /**
@@ -20,6 +22,18 @@ public record Finding(Topic check, Level level, String message, String remedy, S
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /** Returns a problem under the check and at the level that the catalogue gives it. */
+  static Finding of(Problem problem) {
+    return of(problem, problem.code().severity() == ProblemCode.Severity.WARNING);
+  }
+
+  static Finding of(Problem problem, boolean warning) {
+    Topic topic = Topic.valueOf(problem.code().topic().name());
+    return warning
+        ? topic.warning(problem.message(), problem.remedy())
+        : topic.failure(problem.message(), problem.remedy());
   }
 
   /** Whether it is a failure or a warning. */

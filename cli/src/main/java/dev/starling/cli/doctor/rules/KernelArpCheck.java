@@ -1,7 +1,6 @@
 package dev.starling.cli.doctor.rules;
 
 import dev.starling.arpndp.link.HostNetwork;
-import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.host.AddressFindings;
@@ -15,7 +14,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds service IPs for which the kernel answers, whichever node owns them. */
+/**
+ * Finds the Services' IPs for which the kernel answers, whichever node owns them. {@link
+ * AddressCheck} has those of a settings file.
+ */
 public final class KernelArpCheck {
   private static final String STRICT_ARP =
       "kubectl -n kube-system get configmap kube-proxy -o yaml"
@@ -47,7 +49,7 @@ public final class KernelArpCheck {
     boolean kubernetes = config.kubernetes() != null;
     boolean ipvs = kubernetes && host.devices().stream().anyMatch(KernelArpCheck::isIpvs);
     String ipvsLeak = ipvs ? check.leak(usualLinks, false) : null;
-    targets.stream().filter(target -> !target.links().isEmpty()).forEach(check::examine);
+    targets.stream().filter(_ -> kubernetes).forEach(check::examine);
     List<Finding> found = new ArrayList<>();
     check.onCards.forEach((link, ips) -> found.add(onCard(link, ips)));
     if (ipvsLeak != null) {
@@ -90,12 +92,10 @@ public final class KernelArpCheck {
     if (ip.isIpv6() || !cards.isEmpty()) {
       return;
     }
-    String leak = null;
-    if (present.stream().anyMatch(address -> !address.managed())) {
-      leak = leak(target.links(), present.stream().allMatch(HostNetwork.Address::hostScope));
-    } else if (target.managed()) {
-      leak = rules.leakAfterRaising(host.devices());
-    }
+    String leak =
+        present.isEmpty()
+            ? null
+            : leak(target.links(), present.stream().allMatch(HostNetwork.Address::hostScope));
     if (leak != null) {
       leaks.computeIfAbsent(leak, _ -> new ArrayList<>()).add(ip);
     }
@@ -130,8 +130,7 @@ public final class KernelArpCheck {
   }
 
   private static Finding strictArp(String setting) {
-    Problem problem = HostFaults.kubeProxyArp(setting);
-    return Topic.KERNEL_ARP.failure(problem.message(), problem.remedy()).fixedBy(STRICT_ARP);
+    return Finding.of(HostFaults.kubeProxyArp(setting)).fixedBy(STRICT_ARP);
   }
 
   /** Returns the command that stops ARP for addresses on lo. A link's larger value beats all's. */

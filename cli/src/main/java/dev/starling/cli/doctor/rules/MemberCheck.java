@@ -48,13 +48,8 @@ public final class MemberCheck {
   }
 
   private void problem(Problem problem, boolean warning) {
-    Topic topic = Topic.valueOf(problem.code().topic().name());
-    String message = problem.message();
-    String remedy = problem.remedy();
-    Finding finding =
-        warning || problem.code().severity() == ProblemCode.Severity.WARNING
-            ? topic.warning(message, remedy)
-            : topic.failure(message, remedy);
+    Finding finding = warning ? Finding.of(problem, /* warning= */ true) : Finding.of(problem);
+    Topic topic = finding.check();
     results.add(topic == Topic.PEER_CLOCK ? finding.fixedBy("timedatectl set-ntp true") : finding);
     reported.add(List.of(topic, problem.peer()));
     reported.add(List.of(problem.peer()));

@@ -1,6 +1,5 @@
 package dev.starling.cli.doctor.rules;
 
-import dev.starling.core.announce.address.AddressMode;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
@@ -12,16 +11,15 @@ import org.jspecify.annotations.Nullable;
  * A service IP, as far as it concerns this host.
  *
  * @param links where this host would answer for it; empty if it is only routed
- * @param managed whether the speaker puts it on {@code lo} or a card
  */
-public record Target(ServiceIp ip, List<String> links, boolean managed) {
+public record Target(ServiceIp ip, List<String> links) {
   /** Returns the IPs that this node may own: from the file, or on Kubernetes from the speaker. */
   public static List<Target> all(
       SpeakerSettings config, @Nullable SpeakerView view, HostFacts host) {
     List<Target> targets = new ArrayList<>();
     List<String> usual = usualLinks(config, view, host);
     if (config.kubernetes() != null && view != null) {
-      view.owners().keySet().forEach(ip -> targets.add(new Target(ip, usual, false)));
+      view.owners().keySet().forEach(ip -> targets.add(new Target(ip, usual)));
     }
     for (ServiceSettings service : config.services()) {
       if (service.nodes() == null || service.nodes().contains(config.node())) {
@@ -29,8 +27,8 @@ public record Target(ServiceIp ip, List<String> links, boolean managed) {
           List<String> own = List.copyOf(service.interfacesOf(ip));
           List<String> named = own.isEmpty() ? usual : own;
           List<String> links = service.announce().l2() ? named : List.of();
-          boolean managed = service.address() != AddressMode.NONE;
-          targets.add(new Target(ip, links, managed));
+
+          targets.add(new Target(ip, links));
         }
       }
     }

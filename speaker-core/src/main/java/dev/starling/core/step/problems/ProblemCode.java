@@ -170,7 +170,7 @@ public enum ProblemCode {
   /** Grant `CAP_NET_ADMIN`, and restart the speaker. */
   ADDRESS_DENIED(Topic.CAPABILITIES, Severity.FAILURE),
   /** Correct [the ARP sysctls](../guides/addresses.md#arp-settings). */
-  ADDRESS_UNSAFE(Topic.ADDRESSES, Severity.FAILURE),
+  ADDRESS_UNSAFE(Topic.KERNEL_ARP, Severity.FAILURE),
   /** Enable IPv6 on `lo`, or allow netlink in the security policy. */
   ADDRESS_FAILED(Topic.ADDRESSES, Severity.FAILURE),
   /** [Put the IPs into the VRF](../guides/bonds.md#vrfs). */
@@ -180,13 +180,13 @@ public enum ProblemCode {
    * it](../guides/keepalived.md#switch-over).
    */
   ADDRESS_PERMANENT(Topic.ADDRESSES, Severity.WARNING),
-  ADDRESS_ON_CARD(Topic.ADDRESSES, Severity.FAILURE),
+  ADDRESS_ON_CARD(Topic.KERNEL_ARP, Severity.FAILURE),
   /** The host lacks an unmanaged IP; at most 256 are tested. */
   ADDRESS_MISSING(Topic.ADDRESSES, Severity.WARNING),
   /** The ARP sysctls let the kernel answer for an unmanaged IP. */
-  ADDRESS_ANSWERED(Topic.ADDRESSES, Severity.WARNING),
+  ADDRESS_ANSWERED(Topic.KERNEL_ARP, Severity.FAILURE),
   /** The kernel answers for an IPv6 service IP on a VRF device. */
-  ADDRESS_ON_VRF(Topic.ADDRESSES, Severity.WARNING),
+  ADDRESS_ON_VRF(Topic.KERNEL_ARP, Severity.WARNING),
   /** The IP is in the subnet of a link that its service does not use. Correct `interfaces`. */
   ADDRESS_OTHER_LINK(Topic.ADDRESSES, Severity.WARNING),
   /** The IP is the host's default gateway. */
@@ -451,8 +451,8 @@ public enum ProblemCode {
   public boolean isFoundOnHost() {
     return switch (this) {
       case ADDRESS_ANSWERED, ADDRESS_ON_CARD, ADDRESS_UNSAFE, ADDRESS_MISSING -> true;
-      case ADDRESS_IS_GATEWAY, ADDRESS_OTHER_LINK, KUBE_PROXY_ARP -> true;
-      case RP_FILTER_STRICT, CONNECTIONS_TABLE_FULL, INTERFACE_MISSING -> true;
+      case ADDRESS_IS_GATEWAY, ADDRESS_OTHER_LINK, ADDRESS_PERMANENT, ADDRESS_ON_VRF -> true;
+      case KUBE_PROXY_ARP, RP_FILTER_STRICT, CONNECTIONS_TABLE_FULL, INTERFACE_MISSING -> true;
       default -> false;
     };
   }
