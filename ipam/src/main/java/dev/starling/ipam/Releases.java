@@ -52,7 +52,7 @@ final class Releases {
   }
 
   /**
-   * Has the claim of a held IP name its last Service. An IP that another allocator gave has no
+   * Has the claim of a retained IP name its last Service. An IP that another allocator gave has no
    * claim yet, and the next leader would not know of it.
    */
   void record(ServiceIp ip, Claim.Holder last) {
@@ -86,8 +86,8 @@ final class Releases {
     }
     for (var each = queue.iterator(); each.hasNext() && calls.hasRoomInBackground(); ) {
       ServiceIp ip = each.next();
-      if (book.holds().has(ip)) {
-        each.remove(); // The end of the hold queues it again.
+      if (book.remembered().has(ip)) {
+        each.remove(); // The end of the retention queues it again.
         create(ip, unrecorded.remove(ip));
       } else if (locks.tryLock(List.of(ip))) {
         each.remove();
@@ -120,7 +120,7 @@ final class Releases {
   }
 
   private boolean explains(ServiceIp ip, Claim.Holder entry) {
-    return book.holds().has(ip)
+    return book.remembered().has(ip)
         || book.users(ip).stream().anyMatch(service -> service.uid().equals(entry.uid()));
   }
 

@@ -27,26 +27,26 @@ import java.util.function.LongSupplier;
  */
 final class Restores {
   /** How long an IP waits for its Service. */
-  static final Duration HOLD = Duration.ofMinutes(10);
+  static final Duration RETENTION = Duration.ofMinutes(10);
 
   /**
    * How long the IP of a deleted Service is no last resort for others. A forced sync takes less.
    */
-  static final Duration FIRM_HOLD = Duration.ofSeconds(30);
+  static final Duration FIRM_RETENTION = Duration.ofSeconds(30);
 
   /** How long a Service waits for its claim, if it records a pool but not its IPs. */
   static final Duration WAIT = Duration.ofSeconds(30);
 
   private static final long LIST_GAP_NANOS = Duration.ofSeconds(2).toNanos();
   private static final int LIST_TRIES = 5;
-  private static final int HOLDS_MAX = 20_000;
+  private static final int RETENTIONS_MAX = 20_000;
 
   /** A Service that appeared with an allocator's annotation and without IPs. */
   private record Arrival(long nanos, long listsBefore, boolean told) {}
 
-  private record Hold(ServiceKey key, ServiceIp ip) implements Comparable<Hold> {
+  private record Retention(ServiceKey key, ServiceIp ip) implements Comparable<Retention> {
     @Override
-    public int compareTo(Hold other) {
+    public int compareTo(Retention other) {
       int byKey = key.compareTo(other.key);
       return byKey != 0 ? byKey : ip.compareTo(other.ip);
     }
@@ -60,13 +60,13 @@ final class Restores {
   private final LongSupplier clock;
   private final Map<ServiceKey, Arrival> arrivals = new HashMap<>();
   private final Set<ServiceKey> waiting = new TreeSet<>();
-  private final Timers<Hold> holds = new Timers<>();
-  private final Timers<ServiceIp> firmHolds = new Timers<>();
+  private final Timers<Retention> retentions = new Timers<>();
+  private final Timers<ServiceIp> firmRetentions = new Timers<>();
 
-  /** The holds that have ended; the latest last. */
-  private final SequencedSet<Hold> ended = new LinkedHashSet<>();
+  /** The retentions that have ended; the latest last. */
+  private final SequencedSet<Retention> ended = new LinkedHashSet<>();
 
-  /** Whether there may be claims to hold that no list has shown. */
+  /** Whether there may be claims to retain that no list has shown. */
   private boolean unlisted = true;
 
   private long listsBegun;
@@ -108,16 +108,16 @@ final class Restores {
     for (ServiceIp ip : service.ips()) {
       // The IP now belongs to this name. Only a partner may still come back to it.
       List<ServiceKey> names =
-          service.sharingKey().isEmpty() ? book.holds().on(ip) : List.of(service.key());
-      names.forEach(name -> endHold(new Hold(name, ip)));
+          service.sharingKey().isEmpty() ? book.remembered().on(ip) : List.of(service.key());
+      names.forEach(name -> endRetention(new Retention(name, ip)));
     }
   }
 
   /** {@code before} has given up {@code ip}. Only an IP of the pools is worth a claim. */
   void released(Service before, ServiceIp ip, boolean inPool) {
     if (!remembering) {
-      recordEnd(new Hold(before.key(), ip));
-    } else if (beginHold(Claim.Holder.of(before), ip) && inPool) {
+      recordEnd(new Retention(before.key(), ip));
+    } else if (beginRetention(Claim.Holder.of(before), ip) && inPool) {
       releases.record(ip, Claim.Holder.of(before));
     }
   }
@@ -125,23 +125,23 @@ final class Restores {
   /** Call it after {@link #released}. */
   void deleted(Service service) {
     for (ServiceIp ip : service.ips()) {
-      book.holds().makeFirm(service.key(), ip);
-      if (book.holds().has(service.key(), ip)) {
-        firmHolds.set(ip, clock.getAsLong() + FIRM_HOLD.toNanos());
+      book.remembered().makeFirm(service.key(), ip);
+      if (book.remembered().has(service.key(), ip)) {
+        firmRetentions.set(ip, clock.getAsLong() + FIRM_RETENTION.toNanos());
       }
     }
   }
 
   /** Keeps the IPs of a Service that the allocator leaves alone until {@code untilNanos}. */
   void prolong(ServiceKey key, long untilNanos) {
-    for (ServiceIp ip : book.holds().of(key)) {
-      holds.set(new Hold(key, ip), untilNanos + WAIT.toNanos());
+    for (ServiceIp ip : book.remembered().of(key)) {
+      retentions.set(new Retention(key, ip), untilNanos + WAIT.toNanos());
     }
   }
 
-  private void recordEnd(Hold hold) {
-    ended.addLast(hold);
-    if (ended.size() > HOLDS_MAX) {
+  private void recordEnd(Retention retention) {
+    ended.addLast(retention);
+    if (ended.size() > RETENTIONS_MAX) {
       ended.removeFirst();
     }
   }
@@ -151,22 +151,22 @@ final class Restores {
     waiting.remove(key);
   }
 
-  private boolean beginHold(Claim.Holder holder, ServiceIp ip) {
-    if (book.holds().size() >= HOLDS_MAX) {
+  private boolean beginRetention(Claim.Holder holder, ServiceIp ip) {
+    if (book.remembered().size() >= RETENTIONS_MAX) {
       return false;
     }
-    book.holds().add(holder.key(), ip, holder.version());
-    holds.set(new Hold(holder.key(), ip), clock.getAsLong() + HOLD.toNanos());
+    book.remembered().add(holder.key(), ip, holder.version());
+    retentions.set(new Retention(holder.key(), ip), clock.getAsLong() + RETENTION.toNanos());
     return true;
   }
 
-  private void endHold(Hold hold) {
-    holds.cancel(hold);
-    if (book.holds().remove(hold.key, hold.ip)) {
-      recordEnd(hold);
-      // The hold has also kept the obsolete entries of other Services.
-      releases.vacated(hold.ip);
-      if (book.holders(hold.ip).isEmpty()) {
+  private void endRetention(Retention retention) {
+    retentions.cancel(retention);
+    if (book.remembered().remove(retention.key, retention.ip)) {
+      recordEnd(retention);
+      // The retention has also kept the obsolete entries of other Services.
+      releases.vacated(retention.ip);
+      if (book.holders(retention.ip).isEmpty()) {
         agenda.addressesChanged();
       }
     }
@@ -187,11 +187,11 @@ final class Restores {
     if (arrival == null || service.recordedPool().isEmpty()) {
       return false;
     }
-    List<Family> claimed = book.holds().of(service.key()).stream().map(Family::of).toList();
+    List<Family> claimed = book.remembered().of(service.key()).stream().map(Family::of).toList();
     boolean listed = newestList > arrival.listsBefore;
     boolean recorded = !service.recordedIps().isEmpty();
     // Without a list or a record of its own, the Service would certainly lose its IP.
-    Duration limit = listed || recorded ? WAIT : HOLD;
+    Duration limit = listed || recorded ? WAIT : RETENTION;
     if (claimed.containsAll(service.spec().families())
         || (listed && recorded)
         || clock.getAsLong() - arrival.nanos >= limit.toNanos()) {
@@ -223,7 +223,7 @@ final class Restores {
     nextListNanos = clock.getAsLong() + LIST_GAP_NANOS;
     if (reply instanceof Reply.Claims(List<Claim> claims)) {
       newestList = Math.max(newestList, number);
-      claims.forEach(this::hold);
+      claims.forEach(this::retain);
     }
     waiting.forEach(agenda::now);
     waiting.clear();
@@ -231,10 +231,10 @@ final class Restores {
 
   /** Takes in a single claim. If that is a restored one, others may have come with it. */
   void read(Claim claim) {
-    unlisted |= hold(claim);
+    unlisted |= retain(claim);
   }
 
-  private boolean hold(Claim claim) {
+  private boolean retain(Claim claim) {
     boolean begun = false;
     for (Claim.Holder entry : claim.holders()) {
       Service service = book.get(entry.key());
@@ -242,20 +242,20 @@ final class Restores {
       boolean awaited = service == null || service.isPending();
       // A claim that shows up after its release has been restored.
       boolean leftOver =
-          ended.contains(new Hold(entry.key(), claim.ip())) && releases.isDue(claim.ip());
-      if (awaited && !leftOver && !book.holds().has(entry.key(), claim.ip())) {
-        begun |= beginHold(entry, claim.ip());
+          ended.contains(new Retention(entry.key(), claim.ip())) && releases.isDue(claim.ip());
+      if (awaited && !leftOver && !book.remembered().has(entry.key(), claim.ip())) {
+        begun |= beginRetention(entry, claim.ip());
       }
     }
     return begun;
   }
 
   void expire() {
-    holds.fire(clock.getAsLong(), this::endHold);
-    firmHolds.fire(
+    retentions.fire(clock.getAsLong(), this::endRetention);
+    firmRetentions.fire(
         clock.getAsLong(),
         ip -> {
-          if (book.holds().loosen(ip)) {
+          if (book.remembered().loosen(ip)) {
             agenda.addressesChanged();
           }
         });
@@ -274,7 +274,7 @@ final class Restores {
   long deadlineNanos() {
     // A list that is overdue lacks room, and the reply or timer that makes room causes a poll.
     boolean later = wantsList() && nextListNanos - clock.getAsLong() > 0;
-    long hold = Timers.earlier(holds.deadlineNanos(), firmHolds.deadlineNanos());
-    return Timers.earlier(hold, later ? nextListNanos : Long.MAX_VALUE);
+    long retention = Timers.earlier(retentions.deadlineNanos(), firmRetentions.deadlineNanos());
+    return Timers.earlier(retention, later ? nextListNanos : Long.MAX_VALUE);
   }
 }

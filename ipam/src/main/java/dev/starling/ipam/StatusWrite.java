@@ -86,7 +86,7 @@ final class StatusWrite {
 
   private List<ServiceIp> heldForOthers() {
     return gained(service, write).stream()
-        .filter(ip -> rules.get().book().holds().excludes(service.key(), ip))
+        .filter(ip -> rules.get().book().remembered().excludes(service.key(), ip))
         .toList();
   }
 

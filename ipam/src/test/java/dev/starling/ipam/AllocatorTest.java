@@ -78,7 +78,7 @@ class AllocatorTest {
     server.delete(web.key());
     run(1_000);
     assertThat(server.usage).containsEntry("lan", new Usage(0, 0, 3, 0));
-    run(Restores.HOLD.toMillis());
+    run(Restores.RETENTION.toMillis());
     assertThat(server.claims).isEmpty();
   }
 
@@ -99,7 +99,7 @@ class AllocatorTest {
         .hasSize(2);
 
     server.delete(all.getFirst().key());
-    run(Restores.FIRM_HOLD.toMillis());
+    run(Restores.FIRM_RETENTION.toMillis());
     assertThat(all.get(2).ips).isEqualTo(ips("10.0.0.2"));
     assertThat(causes()).isEmpty();
   }
@@ -121,7 +121,7 @@ class AllocatorTest {
     run(0);
     assertThat(both).extracting(service -> service.ips).containsOnly(ips("10.0.0.1"));
     server.delete(both.getFirst().key());
-    run(Restores.HOLD.toMillis());
+    run(Restores.RETENTION.toMillis());
     assertThat(server.claims.firstEntry().getValue().holders())
         .extracting(Claim.Holder::key)
         .containsExactly(both.getLast().key());

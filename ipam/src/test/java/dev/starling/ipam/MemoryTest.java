@@ -92,7 +92,7 @@ class MemoryTest {
     server.pools(ranked(pool("a", "10.0.0.1"), 1), ranked(pool("b", "10.0.1.1"), priority));
     create(service("old"));
     delete("old");
-    run(Restores.FIRM_HOLD.toMillis());
+    run(Restores.FIRM_RETENTION.toMillis());
     assertThat(create(service("new")).ips).isEqualTo(ips(priority == 1 ? "10.0.1.1" : "10.0.0.1"));
   }
 
@@ -220,7 +220,7 @@ class MemoryTest {
         .allMatch(text -> text.contains("kubectl -n default edit service old"));
     assertThat(server.notices).extracting(Notice::reason).contains("DeletionBlocked");
     delete("old");
-    run(request.isEmpty() ? Restores.FIRM_HOLD.toMillis() : 0);
+    run(request.isEmpty() ? Restores.FIRM_RETENTION.toMillis() : 0);
     assertThat(next.ips).isEqualTo(ips("10.0.0.1"));
   }
 }

@@ -147,7 +147,7 @@ class RestoreTest {
     Draft old = create(service("b"));
     run(0);
     server.delete(old.key());
-    run(Restores.HOLD.toMillis());
+    run(Restores.RETENTION.toMillis());
     claim(server, "10.0.0.1", "b");
     Draft fresh = create(service("new"));
     run(0);

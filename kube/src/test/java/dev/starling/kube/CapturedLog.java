@@ -23,6 +23,12 @@ public final class CapturedLog implements AutoCloseable {
     return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
+  public List<String> withLevels() {
+    return appender.list.stream()
+        .map(it -> it.getLevel() + " " + it.getFormattedMessage())
+        .toList();
+  }
+
   /** Returns the structured fields of each line. */
   public List<String> fields() {
     return appender.list.stream().map(line -> line.getKeyValuePairs().toString()).toList();

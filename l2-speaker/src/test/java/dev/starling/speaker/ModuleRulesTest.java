@@ -399,7 +399,8 @@ final class ModuleRulesTest {
               "dev.starling.speaker.app..",
               "dev.starling.speaker.report..",
               "dev.starling.speaker.serve..",
-              "dev.starling.speaker.source..")
+              "dev.starling.speaker.source..",
+              "dev.starling.kube.source")
           .should()
           .accessTargetWhere(
               JavaAccess.Predicates.targetOwner(Predicates.type(Fault.class))

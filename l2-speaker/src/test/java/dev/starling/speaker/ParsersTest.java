@@ -246,7 +246,7 @@ class ParsersTest {
           Map.entry("dev.starling.kube.model.BalanceFacts", "splits the words that it has joined"),
           Map.entry("dev.starling.kube.model.KubeService", "at most five digits, by a pattern"),
           Map.entry("dev.starling.kube.plan.PingPlan", "three digits by a pattern, and ServiceIp"),
-          Map.entry(SPEAKER + "source.kubernetes.ProxyChecks", "makes a URI of a node's address"),
+          Map.entry("dev.starling.kube.source.ProxyChecks", "makes a URI of a node's address"),
           Map.entry("dev.starling.cli.status.StatusView", "splits a message into words"),
           Map.entry("dev.starling.status.why.SharedCheck", "splits a check's name from its error"),
           Map.entry(

@@ -32,7 +32,7 @@ public final class AddressBook {
   private final Map<String, Set<ServiceKey>> bySharingKey = new HashMap<>();
   private final Map<ServiceIp, SortedSet<ServiceKey>> byExternalIp = new HashMap<>();
   private final SortedSet<ServiceKey> deleted = new TreeSet<>();
-  private final RememberedIps holds = new RememberedIps(this::searchAgainFrom);
+  private final RememberedIps remembered = new RememberedIps(this::searchAgainFrom);
   private final Set<ServiceIp> blocked = new HashSet<>();
   private final SortedMap<ServiceIp, String> inUse = new TreeMap<>();
   private final Consumer<ServiceIp> vacated;
@@ -200,8 +200,8 @@ public final class AddressBook {
     return inUse.get(ip);
   }
 
-  public RememberedIps holds() {
-    return holds;
+  public RememberedIps remembered() {
+    return remembered;
   }
 
   /** Returns the Services that have {@code ip} in {@code spec.externalIPs}, by name. */
@@ -293,7 +293,7 @@ public final class AddressBook {
         || blocked.contains(ip)
         || inUse.containsKey(ip)
         || byExternalIp.containsKey(ip)
-        || holds.has(ip);
+        || remembered.has(ip);
   }
 
   private Entry entry(ServiceKey key) {

@@ -30,7 +30,7 @@ final class Chooser {
   /** What the Service gets if it can: the IPs that it had, and its external IPs. */
   private final List<ServiceIp> preferred;
 
-  private final List<ServiceIp> held;
+  private final List<ServiceIp> retained;
 
   Chooser(Service service, Rules rules) {
     this.service = service;
@@ -39,7 +39,7 @@ final class Chooser {
     namespaces = rules.namespaces();
     book = rules.book();
     ipsOfPartners = book.ipsOfPartners(service);
-    held = book.holds().of(service.key());
+    retained = book.remembered().of(service.key());
     external = new ExternalIps(rules).wanted(service);
     preferred = Stream.concat(former(), external.stream()).toList();
   }
@@ -53,8 +53,8 @@ final class Chooser {
         RequestedIps.split(service.recordedIps()).stream()
             .flatMap(text -> Stream.ofNullable(ServiceIp.parse(text)))
             .toList();
-    return Stream.concat(recorded.stream(), held.stream())
-        .sorted(Comparator.comparing(ip -> !held.contains(ip)));
+    return Stream.concat(recorded.stream(), retained.stream())
+        .sorted(Comparator.comparing(ip -> !retained.contains(ip)));
   }
 
   Decision choose(List<ServiceIp> requested) {
@@ -71,7 +71,7 @@ final class Chooser {
     if (!cleared.isEmpty() && requestedIps(cleared) instanceof Decision.Write write) {
       return write;
     }
-    if (service.ips().isEmpty() && held.stream().anyMatch(this::isUnsettled)) {
+    if (service.ips().isEmpty() && retained.stream().anyMatch(this::isUnsettled)) {
       return new Decision.Wait();
     }
     if (!service.requestedPool().isEmpty()) {
@@ -89,14 +89,14 @@ final class Chooser {
         return Refuse.failed(
             Cause.NO_ADDRESS,
             "%s waits a moment for the deleted Service %s to return"
-                .formatted(ip, book.holds().firmHolder(ip)));
+                .formatted(ip, book.remembered().firmlyRetainedFor(ip)));
       }
     }
     return choice;
   }
 
   boolean isFirmlyHeld(ServiceIp ip) {
-    return book.holds().firmHolder(ip) != null && isHeldForAnother(ip);
+    return book.remembered().firmlyRetainedFor(ip) != null && isRetainedForAnother(ip);
   }
 
   /** Returns whether another Service's attempt is in the way. It will meet the claim and end. */
@@ -105,7 +105,7 @@ final class Chooser {
         && (book.isBlocked(ip)
             || book.users(ip).stream()
                 .filter(other -> !other.requestsIps() && !other.spec().externalIps().contains(ip))
-                .anyMatch(other -> book.holds().excludes(other.key(), ip)));
+                .anyMatch(other -> book.remembered().excludes(other.key(), ip)));
   }
 
   /** A preferred IP selects its pool, as a requested one does. */
@@ -239,7 +239,7 @@ final class Chooser {
     return null;
   }
 
-  /** Among pools of one rank, an IP that is held for another Service is the last resort. */
+  /** Among pools of one rank, an IP that is retained for another Service is the last resort. */
   private Decision.@Nullable Write firstWith(List<Family> families, List<Pool> pools) {
     Decision.Write lastResort = null;
     long rank = 0;
@@ -253,7 +253,7 @@ final class Chooser {
         continue;
       }
       var write = new Decision.Write(ips, pool.name(), null);
-      if (ips.stream().noneMatch(this::isHeldForAnother)) {
+      if (ips.stream().noneMatch(this::isRetainedForAnother)) {
         return write;
       }
       if (lastResort == null) {
@@ -272,11 +272,11 @@ final class Chooser {
   /**
    * Returns an address of a pool, or null. The Service's own comes first, then a preferred or
    * former one, then that of an earlier attempt, whose claim may exist, then a sharing partner's,
-   * then the first free one. One that is held for another Service comes last.
+   * then the first free one. One that is retained for another Service comes last.
    */
   @Nullable ServiceIp pick(Pool pool, Family family) {
     for (List<ServiceIp> ips :
-        List.of(service.ips(), preferred, held, book.planned(service.key()), ipsOfPartners)) {
+        List.of(service.ips(), preferred, retained, book.planned(service.key()), ipsOfPartners)) {
       ServiceIp ip = firstUsable(ips, pool, family);
       if (ip != null) {
         return ip;
@@ -288,7 +288,7 @@ final class Chooser {
         return ip;
       }
     }
-    return book.holds()
+    return book.remembered()
         .ips()
         .filter(ip -> fits(ip, pool, family) && book.holders(ip).isEmpty())
         .findFirst()
@@ -297,7 +297,7 @@ final class Chooser {
 
   private @Nullable ServiceIp firstUsable(List<ServiceIp> ips, Pool pool, Family family) {
     return ips.stream()
-        .filter(ip -> fits(ip, pool, family) && !isHeldForAnother(ip))
+        .filter(ip -> fits(ip, pool, family) && !isRetainedForAnother(ip))
         .findFirst()
         .orElse(null);
   }
@@ -314,8 +314,8 @@ final class Chooser {
     return book.otherHost(ip) != null && book.holders(ip).isEmpty();
   }
 
-  private boolean isHeldForAnother(ServiceIp ip) {
-    return book.holds().excludes(service.key(), ip)
+  private boolean isRetainedForAnother(ServiceIp ip) {
+    return book.remembered().excludes(service.key(), ip)
         && book.holders(ip).isEmpty()
         && !external.contains(ip);
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Another Service gets one only on request, or if it can have no other.
  */
 public final class RememberedIps {
-  /** The IP with the oldest hold comes first. */
+  /** The IP with the oldest retention comes first. */
   private final SequencedMap<ServiceIp, Set<ServiceKey>> byIp = new LinkedHashMap<>();
 
   private final Map<ServiceKey, SortedMap<ServiceIp, Long>> byService = new HashMap<>();
@@ -34,7 +34,7 @@ public final class RememberedIps {
     this.ended = ended;
   }
 
-  /** Adds or renews a hold. {@code version} is one at which the Service had or got the IP. */
+  /** Adds or renews a retention. {@code version} is one at which the Service had or got the IP. */
   public void add(ServiceKey key, ServiceIp ip, long version) {
     Set<ServiceKey> keys = byIp.getOrDefault(ip, new TreeSet<>());
     size += keys.add(key) ? 1 : 0;
@@ -42,7 +42,7 @@ public final class RememberedIps {
     byService.computeIfAbsent(key, _ -> new TreeMap<>()).put(ip, version);
   }
 
-  /** Returns whether the hold existed. */
+  /** Returns whether the retention existed. */
   public boolean remove(ServiceKey key, ServiceIp ip) {
     if (!has(key, ip)) {
       return false;
@@ -56,24 +56,24 @@ public final class RememberedIps {
     return true;
   }
 
-  /** Makes a hold firm: another Service then gets the IP only on request. */
+  /** Makes a retention firm: another Service then gets the IP only on request. */
   public void makeFirm(ServiceKey key, ServiceIp ip) {
     if (has(key, ip)) {
       firm.put(ip, key);
     }
   }
 
-  /** Returns whether the hold was firm. */
+  /** Returns whether the retention was firm. */
   public boolean loosen(ServiceIp ip) {
     return firm.remove(ip) != null;
   }
 
-  /** Returns the Service with a firm hold on {@code ip}, or null. */
-  @Nullable ServiceKey firmHolder(ServiceIp ip) {
+  /** Returns the Service with a firm retention on {@code ip}, or null. */
+  @Nullable ServiceKey firmlyRetainedFor(ServiceIp ip) {
     return firm.get(ip);
   }
 
-  /** Returns the IPs that are held for a Service, the latest first. */
+  /** Returns the IPs that are retained for a Service, the latest first. */
   public List<ServiceIp> of(ServiceKey key) {
     return byService.getOrDefault(key, Collections.emptySortedMap()).entrySet().stream()
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
@@ -81,7 +81,7 @@ public final class RememberedIps {
         .toList();
   }
 
-  /** Returns the Services for which {@code ip} is held. */
+  /** Returns the Services for which {@code ip} is retained. */
   public List<ServiceKey> on(ServiceIp ip) {
     return List.copyOf(byIp.getOrDefault(ip, Set.of()));
   }
@@ -98,13 +98,13 @@ public final class RememberedIps {
     return size;
   }
 
-  /** Returns whether {@code ip} is held, and not for this Service. */
+  /** Returns whether {@code ip} is retained, and not for this Service. */
   public boolean excludes(ServiceKey key, ServiceIp ip) {
     Set<ServiceKey> keys = byIp.get(ip);
     return keys != null && !keys.contains(key);
   }
 
-  /** Returns the held IPs, the one that was given up first at the front. */
+  /** Returns the retained IPs, the one that was given up first at the front. */
   Stream<ServiceIp> ips() {
     return byIp.keySet().stream();
   }

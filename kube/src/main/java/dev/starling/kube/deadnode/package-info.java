@@ -1,4 +1,4 @@
-/** Performs the API requests that marking the Pods of a dead node needs. */
+/** Marks the Pods of a dead node: the thread, the probes of hosts, and the API requests. */
 @NullMarked
 package dev.starling.kube.deadnode;
 

@@ -18,6 +18,7 @@ import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.plan.FilePlan;
+import dev.starling.settings.plan.PlanTargets;
 import dev.starling.speaker.announce.address.AddressWorker;
 import dev.starling.speaker.announce.bgp.BgpBackend;
 import dev.starling.speaker.announce.bgp.observe.BgpMonitor;
@@ -180,7 +181,7 @@ final class RunningSpeaker {
     var self = new Control.Identity(config.node(), config.cluster(), config.http().address());
     control = new Control(System.getenv(), self, queue::post);
     var targets =
-        new PlanSource.Targets(
+        new PlanTargets(
             membership::expect,
             finalDrains,
             () -> membership.start(new PeerSeeker(config.bind(), ports)));

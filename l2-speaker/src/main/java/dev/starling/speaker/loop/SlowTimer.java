@@ -1,5 +1,6 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.membership.threads.GuardedExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

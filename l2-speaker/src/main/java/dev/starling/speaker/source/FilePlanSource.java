@@ -5,15 +5,16 @@ import dev.starling.core.step.bgpplan.Peering;
 import dev.starling.membership.Peer;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.plan.FilePlan;
+import dev.starling.settings.plan.PlanTargets;
 import java.util.List;
 
 /** Takes the peers and the services from the settings file. */
 public final class FilePlanSource implements PlanSource {
   private final SpeakerSettings first;
-  private final Targets targets;
+  private final PlanTargets targets;
   private Peering peering = Peering.NONE;
 
-  public FilePlanSource(SpeakerSettings first, Targets targets) {
+  public FilePlanSource(SpeakerSettings first, PlanTargets targets) {
     this.first = first;
     this.targets = targets;
   }

@@ -6,12 +6,12 @@ import dev.starling.core.Owners;
 import dev.starling.core.announce.l2.ReservedAddresses;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.membership.Peer;
+import dev.starling.kube.deadnode.DeadNodes;
+import dev.starling.kube.source.ClusterService;
 import dev.starling.membership.View;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.source.deadnode.DeadNodes;
-import dev.starling.speaker.source.deadnode.DeadPods;
+import dev.starling.speaker.connections.deadpods.DeadPods;
 import dev.starling.status.node.KubernetesStatus;
 import java.util.List;
 import java.util.Map;
@@ -25,15 +25,6 @@ import org.jspecify.annotations.Nullable;
  * source posts each plan straight to the loop.
  */
 public interface PlanSource extends AutoCloseable {
-  /**
-   * The receivers of a source.
-   *
-   * @param expect receives the other speakers
-   * @param plans receives each new plan
-   * @param join joins the group. It runs once, when the peers are known: a speaker that joined
-   *     earlier would be alone, and claim every IP
-   */
-  record Targets(Consumer<List<Peer>> expect, Consumer<Event.PlanChanged> plans, Runnable join) {}
 
   /** Does the part of the start that needs no I/O. It runs first, so that the join begins early. */
   void start();

@@ -8,6 +8,7 @@ import dev.starling.election.Eligibility;
 import dev.starling.membership.Peer;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
+import dev.starling.settings.plan.PlanTargets;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ class FilePlanSourceTest {
   private final PlanSource source =
       new FilePlanSource(
           Configs.extended(Configs.THREE),
-          new PlanSource.Targets(calls::add, calls::add, () -> calls.add("join")));
+          new PlanTargets(calls::add, calls::add, () -> calls.add("join")));
 
   @Test
   void theStartJoinsAndPostsThePlan() {

@@ -123,13 +123,13 @@ public final class IpsInUse {
       Cause cause = having == null ? Cause.NO_POOL : null;
       if (now != null && lostAdvertisement(was, now)) {
         long end = graceEnds.getOrDefault(uid, nowNanos + ADVERTISEMENT_GRACE.toNanos());
-        Cause hold = holdOf(was, now, awaitsSuccessor);
-        if (hold == Cause.GRACE) {
+        Cause lost = causeOf(was, now, awaitsSuccessor);
+        if (lost == Cause.GRACE) {
           ends.put(uid, end);
         }
-        if (hold != Cause.GRACE || end - nowNanos > 0) {
+        if (lost != Cause.GRACE || end - nowNanos > 0) {
           pool = bridged(pools.refreshed(was), now);
-          cause = Objects.requireNonNullElse(cause, hold);
+          cause = Objects.requireNonNullElse(cause, lost);
         }
       }
       if (cause != null) {
@@ -181,7 +181,7 @@ public final class IpsInUse {
             || (now.routes().isEmpty() && !was.routes().isEmpty()));
   }
 
-  private static Cause holdOf(AdvertisedPool was, AdvertisedPool now, boolean awaitsSuccessor) {
+  private static Cause causeOf(AdvertisedPool was, AdvertisedPool now, boolean awaitsSuccessor) {
     if (!now.isVersionOf(was) && !now.isAdvertised()) {
       return Cause.UNADVERTISED_POOL;
     }

@@ -5,7 +5,7 @@ import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.LinkWatcher;
 import dev.starling.core.Effect;
 import dev.starling.core.announce.l2.ReservedAddresses;
-import dev.starling.speaker.loop.GuardedExecutor;
+import dev.starling.membership.threads.GuardedExecutor;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;

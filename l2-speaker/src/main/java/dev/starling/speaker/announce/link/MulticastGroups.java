@@ -3,7 +3,7 @@ package dev.starling.speaker.announce.link;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.SolicitedNodeGroups;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.loop.GuardedExecutor;
+import dev.starling.membership.threads.GuardedExecutor;
 import java.net.Inet6Address;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.report.overview;
 
 import dev.starling.core.connections.pathtest.PathStatus;
-import dev.starling.speaker.report.overview.peers.PeerQueries;
+import dev.starling.membership.PeerQueries;
 import dev.starling.speaker.serve.http.BadRequest;
 import dev.starling.speaker.serve.http.Query;
 import dev.starling.speaker.serve.http.Reply;

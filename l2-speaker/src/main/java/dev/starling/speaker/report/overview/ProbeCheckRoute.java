@@ -2,7 +2,7 @@ package dev.starling.speaker.report.overview;
 
 import dev.starling.core.health.serviceprobe.ProbeStatus;
 import dev.starling.core.step.time.Instants;
-import dev.starling.speaker.report.overview.peers.PeerQueries;
+import dev.starling.membership.PeerQueries;
 import dev.starling.speaker.serve.http.Query;
 import dev.starling.speaker.serve.http.Reply;
 import dev.starling.speaker.serve.http.Route;

@@ -2,8 +2,8 @@ package dev.starling.speaker.report.why;
 
 import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.source.ClusterService;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.source.ClusterService;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

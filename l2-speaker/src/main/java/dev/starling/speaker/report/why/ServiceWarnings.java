@@ -1,7 +1,7 @@
 package dev.starling.speaker.report.why;
 
 import dev.starling.core.Owners;
-import dev.starling.speaker.loop.GuardedExecutor;
+import dev.starling.membership.threads.GuardedExecutor;
 import dev.starling.status.why.WarningSchedule;
 import java.util.Map;
 import java.util.function.Consumer;

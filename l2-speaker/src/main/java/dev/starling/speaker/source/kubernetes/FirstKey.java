@@ -5,6 +5,8 @@ import dev.starling.kube.ApiConnection;
 import dev.starling.kube.KubeAccess;
 import dev.starling.kube.KubeTimes;
 import dev.starling.kube.SecretWatch;
+import dev.starling.kube.source.ClusterConnection;
+import dev.starling.kube.source.KeyProblems;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.settings.config.KubernetesSection;

@@ -8,26 +8,35 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.kube.KubeAccess;
 import dev.starling.kube.assign.Assigner;
+import dev.starling.kube.deadnode.DeadNodes;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.plan.Unplanned;
+import dev.starling.kube.source.AssignFeed;
+import dev.starling.kube.source.ClusterConnection;
+import dev.starling.kube.source.ClusterPlanner;
+import dev.starling.kube.source.ClusterService;
+import dev.starling.kube.source.EditGate;
+import dev.starling.kube.source.NodeAddressWatch;
+import dev.starling.kube.source.PlanInputs;
+import dev.starling.kube.source.ProxyChecks;
 import dev.starling.kube.termination.Termination;
 import dev.starling.kube.writes.Conflict;
 import dev.starling.kube.writes.IgnoredAnnotations;
 import dev.starling.kube.writes.Members;
 import dev.starling.kube.writes.Ownership;
 import dev.starling.membership.View;
+import dev.starling.membership.threads.GuardedExecutor;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.plan.PlanTargets;
 import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.announce.link.AddressProbe;
 import dev.starling.speaker.announce.link.HostInterfaces;
-import dev.starling.speaker.loop.GuardedExecutor;
-import dev.starling.speaker.source.ClusterService;
+import dev.starling.speaker.connections.deadpods.DeadPods;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.source.PlanSource;
-import dev.starling.speaker.source.deadnode.DeadNodes;
-import dev.starling.speaker.source.deadnode.DeadPods;
 import dev.starling.status.node.KubernetesStatus;
 import dev.starling.status.why.Suspect;
 import java.util.ArrayList;
@@ -69,10 +78,16 @@ public final class KubernetesPlanSource implements PlanSource {
   private Consumer<Event> events = _ -> {};
 
   public KubernetesPlanSource(
-      SpeakerSettings config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
+      SpeakerSettings config,
+      PlanTargets targets,
+      Runnable restart,
+      Consumer<Throwable> fatalErrors) {
     first = config;
     this.fatalErrors = fatalErrors;
-    assign = config.assigns() ? new AssignFeed(config, AssignFeed::hostNetwork) : null;
+    assign =
+        config.assigns()
+            ? new AssignFeed(config, AssignFeed::hostNetwork, AddressProbe::hostsUsing)
+            : null;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
     var addressWatch =
@@ -297,7 +312,7 @@ public final class KubernetesPlanSource implements PlanSource {
   public void routesChanged(BgpReport report) {
     ClusterConnection open = connection;
     if (open != null) {
-      open.routesChanged(report);
+      open.routesChanged(report.status(), uids -> AnnouncedRoutes.of(first.node(), report, uids));
     }
   }
 

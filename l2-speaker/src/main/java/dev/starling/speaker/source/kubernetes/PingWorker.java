@@ -10,6 +10,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.plan.PingPlan;
+import dev.starling.kube.source.ClusterPlanner.Pings;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.PingTable;
 import dev.starling.speaker.connections.kernel.Routine;
@@ -35,15 +36,12 @@ final class PingWorker implements Upkeep.Keeper {
 
   private static final long RENEW_MILLIS = 60_000;
 
-  /** A plan, and this node's addresses in the order of preference. */
-  record Wanted(PingPlan plan, List<ServiceIp> node, Duration restartGrace) {}
-
   private final Upkeep upkeep = new Upkeep("ping");
   private List<Table> tables = List.of();
   private Supplier<List<ReservedAddresses.Withheld>> reserved = List::of;
-  private volatile Wanted wanted = new Wanted(PingPlan.NONE, List.of(), Duration.ZERO);
+  private volatile Pings wanted = new Pings(PingPlan.NONE, List.of(), Duration.ZERO);
 
-  void want(Wanted next) {
+  void want(Pings next) {
     if (!next.equals(wanted)) {
       wanted = next;
       upkeep.wake();
@@ -60,13 +58,13 @@ final class PingWorker implements Upkeep.Keeper {
   /* A listener for repairs would make the kernel describe each rule that kube-proxy writes. */
   @Override
   public long apply() throws IOException {
-    Wanted now = wanted;
+    Pings now = wanted;
     try {
       tables.getFirst().keep(now, reserved.get());
     } finally {
       tables.getLast().keep(now, reserved.get());
     }
-    return now.plan.sources().isEmpty() ? Routine.UNTIL_WOKEN : Upkeep.VERIFY_NANOS;
+    return now.plan().sources().isEmpty() ? Routine.UNTIL_WOKEN : Upkeep.VERIFY_NANOS;
   }
 
   /** Old rules may allow too many sources. */
@@ -83,7 +81,7 @@ final class PingWorker implements Upkeep.Keeper {
   List<Problem> problems() {
     List<Problem> all = new ArrayList<>();
     Stream.ofNullable(upkeep.failure()).map(PingWorker::refusal).forEach(all::add);
-    List<ObjectName> beyond = wanted.plan.beyondLimit();
+    List<ObjectName> beyond = wanted.plan().beyondLimit();
     if (!beyond.isEmpty()) {
       all.add(
           ProblemCode.PING_RANGES_EXCEEDED.of(
@@ -124,7 +122,7 @@ final class PingWorker implements Upkeep.Keeper {
       table = new PingTable(cluster, family);
     }
 
-    void keep(Wanted now, List<ReservedAddresses.Withheld> reserved) throws IOException {
+    void keep(Pings now, List<ReservedAddresses.Withheld> reserved) throws IOException {
       List<Object> next = List.of(now, reserved);
       if (!next.equals(inputs)
           || Instants.hasCome(dueNanos, System.nanoTime())
@@ -136,8 +134,8 @@ final class PingWorker implements Upkeep.Keeper {
       }
     }
 
-    private void write(Wanted now, List<ReservedAddresses.Withheld> reserved) throws IOException {
-      Map<ServiceIp, Set<Subnet>> sources = new HashMap<>(now.plan.sources());
+    private void write(Pings now, List<ReservedAddresses.Withheld> reserved) throws IOException {
+      Map<ServiceIp, Set<Subnet>> sources = new HashMap<>(now.plan().sources());
       sources.keySet().removeIf(ip -> Family.of(ip) != family);
       reserved.forEach(it -> sources.remove(it.ip()));
       if (sources.isEmpty()) {
@@ -145,11 +143,11 @@ final class PingWorker implements Upkeep.Keeper {
         return;
       }
       ServiceIp node =
-          now.node.stream()
+          now.node().stream()
               .filter(it -> Family.of(it) == family && !it.address().isLinkLocalAddress())
               .findFirst()
               .orElse(null);
-      table.write(sources, node, LIFETIME.plus(now.restartGrace));
+      table.write(sources, node, LIFETIME.plus(now.restartGrace()));
       installed = true;
     }
 

@@ -1,4 +1,4 @@
-/** The plan source for Kubernetes: the connection to the API server, and the planner. */
+/** Connects {@code kube.source} to the daemon's links, kernel and status. */
 @NullMarked
 package dev.starling.speaker.source.kubernetes;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.NodeExclusion;
+import dev.starling.kube.source.ClusterService;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
-import dev.starling.speaker.source.ClusterService;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.why.Explanation;

@@ -2,10 +2,10 @@ package dev.starling.speaker.report.why;
 
 import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.source.ClusterService;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.report.node.StatusAssembler;
-import dev.starling.speaker.source.ClusterService;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.why.Explanation;
 import dev.starling.status.why.Subject;

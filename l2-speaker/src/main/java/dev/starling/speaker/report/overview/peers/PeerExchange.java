@@ -6,6 +6,7 @@ import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.pipeline.explain.ElectionSnapshot.Reporter;
 import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.PeerQueries;
 import dev.starling.membership.View;
 import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.status.cluster.Failover;

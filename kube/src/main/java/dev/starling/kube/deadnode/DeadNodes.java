@@ -1,0 +1,385 @@
+package dev.starling.kube.deadnode;
+
+import dev.starling.core.step.problems.Problem;
+import dev.starling.kube.ApiConnection;
+import dev.starling.kube.KubeAccess;
+import dev.starling.kube.deadnode.json.MarksCodec;
+import dev.starling.kube.deadnode.rules.Action;
+import dev.starling.kube.deadnode.rules.Authority;
+import dev.starling.kube.deadnode.rules.Input;
+import dev.starling.kube.deadnode.rules.Marker;
+import dev.starling.kube.deadnode.rules.MarkerStatus;
+import dev.starling.kube.deadnode.rules.NodeMarks;
+import dev.starling.kube.deadnode.rules.Scope;
+import dev.starling.kube.deadnode.rules.Testimony;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.Verdict;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
+import dev.starling.membership.PeerQueries;
+import dev.starling.membership.View;
+import dev.starling.settings.config.Variables;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Drives the {@link Marker} on a thread of its own. The group's threads only fill its queue, and
+ * each probe and request runs on a virtual thread, so nothing here delays a failover.
+ */
+public final class DeadNodes implements Membership.Listener, AutoCloseable {
+  /** The question about a host: the node's name, answered by a {@link Testimony}. */
+  static final String HOST_QUESTION = "deadNode";
+
+  /** The notice of a node's marks, in the form of {@link MarksCodec}. It has no answer. */
+  static final String MARKS_NOTICE = "deadNodeMarks";
+
+  private static final Logger LOG = LoggerFactory.getLogger(DeadNodes.class);
+  private static final int QUEUE_MAX = 4_096;
+
+  private final Marker marker;
+  private final String node;
+  private final boolean allServices;
+  private final boolean backends;
+  private final boolean events;
+  private final PeerQueries peers;
+  private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
+  private final AtomicBoolean overflowed = new AtomicBoolean();
+  private final ExecutorService workers =
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofVirtual()
+              .name("dead-nodes-worker")
+              .uncaughtExceptionHandler(this::failed)
+              .factory());
+
+  /** The names of the nodes, by the hash in a member's id. Only the marker's thread uses it. */
+  private final Map<Long, String> names = new HashMap<>();
+
+  /** The last speaker of each of those nodes. */
+  private final Map<Long, MemberId> speakers = new HashMap<>();
+
+  /** Guards the two inputs of the scope, which arrive on different threads. */
+  private final Object scopeLock = new Object();
+
+  private @Nullable Snapshot latestSnapshot;
+  private Map<ObjectName, Verdict> verdicts = Map.of();
+
+  private List<MemberId> members = List.of();
+  private volatile List<MemberId> latestMembers = List.of();
+  private volatile List<String> misspelt = List.of();
+  private volatile String failure = "";
+  private volatile @Nullable Scope latestScope;
+  private volatile @Nullable MarkClient client;
+  private volatile @Nullable Thread thread;
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param allServices whether a served Service is covered without an annotation
+   * @param backends whether every other Service is covered too
+   * @param events whether Kubernetes Events are allowed
+   */
+  public DeadNodes(
+      String node,
+      boolean writes,
+      boolean allServices,
+      boolean backends,
+      boolean events,
+      PeerQueries peers) {
+    this.node = node;
+    this.allServices = allServices;
+    this.backends = backends;
+    this.events = events;
+    this.peers = peers;
+    marker = new Marker(node, writes);
+  }
+
+  /** Starts the thread. {@code standing} may block briefly. */
+  public void start(HostProber prober, Supplier<Authority> standing) {
+    peers.register(HOST_QUESTION, this::testify);
+    peers.register(MARKS_NOTICE, this::copyMarks);
+    Thread created =
+        Thread.ofPlatform()
+            .daemon()
+            .name("dead-nodes")
+            .uncaughtExceptionHandler(this::failed)
+            .unstarted(() -> run(prober, standing));
+    thread = created;
+    created.start();
+  }
+
+  /** Supplies the way to the API server. Call it before the first {@link #snapshot}. */
+  public void connect(KubeAccess access, ApiConnection shared) {
+    client = new MarkClient(access, shared, node);
+  }
+
+  /** Takes a snapshot from the API server. */
+  public void snapshot(Snapshot snapshot) {
+    misspelt = Scope.misspelt(snapshot.services().values());
+    synchronized (scopeLock) {
+      latestSnapshot = snapshot;
+      updateScope(snapshot);
+    }
+  }
+
+  /** Takes the plan's verdict on each Service, which tells whether Starling serves it. */
+  public void planned(Map<ObjectName, Verdict> next) {
+    synchronized (scopeLock) {
+      verdicts = next;
+      if (allServices && latestSnapshot != null) {
+        updateScope(latestSnapshot);
+      }
+    }
+  }
+
+  private void updateScope(Snapshot snapshot) {
+    Scope served = allServices ? Scope.ofAll(snapshot, verdicts) : Scope.of(snapshot);
+    Scope scope = backends ? served.withBackends() : served;
+    if (!scope.equals(latestScope)) {
+      latestScope = scope;
+      post(() -> applyScope(scope));
+    }
+  }
+
+  @Override
+  public void viewInstalled(View view, long nanos) {
+    latestMembers = view.members();
+    post(() -> applyView(view.members()));
+  }
+
+  @Override
+  public void suspected(MemberId member, long lastHeardNanos, boolean silent, long nanos) {
+    post(() -> accept(new Input.Suspected(nameOf(member), true)));
+  }
+
+  @Override
+  public void unsuspected(MemberId member, long nanos) {
+    post(() -> accept(new Input.Suspected(nameOf(member), false)));
+  }
+
+  @Override
+  public void portClosed(MemberId member, long nanos) {
+    post(() -> accept(new Input.PortClosed(nameOf(member))));
+  }
+
+  @Override
+  public void messageReceived(MemberId from, byte[] payload, long nanos) {}
+
+  @Override
+  public void outsiderHeard(Membership.Outsider outsider, long nanos) {}
+
+  /** Returns the state for metrics and problems. */
+  public MarkerStatus status() {
+    synchronized (marker) {
+      return marker.status(System.nanoTime());
+    }
+  }
+
+  /** Returns what would keep Pods from being marked; {@code home} is the speakers' namespace. */
+  public List<Problem> problems(String home) {
+    String account = new Variables(System.getenv()).daemonSet();
+    return failure.isEmpty()
+        ? DeadNodeProblems.of(status(), misspelt, allServices, home, account)
+        : List.of(DeadNodeProblems.ended(failure));
+  }
+
+  /** An uncaught exception would end the speaker and move its IPs. Only the marking ends. */
+  private void failed(Thread source, Throwable cause) {
+    if (cause instanceof Error) {
+      Optional.ofNullable(Thread.getDefaultUncaughtExceptionHandler())
+          .ifPresent(handler -> handler.uncaughtException(source, cause));
+    }
+    LOG.error("an internal error has ended the marking of dead nodes' Pods", cause);
+    failure = cause.toString();
+    close();
+  }
+
+  private String testify(String host) {
+    if (!failure.isEmpty()) {
+      return Testimony.UNKNOWN.word();
+    }
+    post(() -> accept(new Input.Asked(host)));
+    synchronized (marker) {
+      return marker.testimony(host, System.nanoTime()).word();
+    }
+  }
+
+  private String copyMarks(String text) {
+    NodeMarks marks = MarksCodec.decode(text);
+    if (marks != null) {
+      post(() -> accept(new Input.Shared(marks)));
+    }
+    return "";
+  }
+
+  private void post(Runnable task) {
+    if (!queue.offer(task)) {
+      overflowed.set(true);
+    }
+  }
+
+  private void accept(Input input) {
+    synchronized (marker) {
+      marker.accept(input, System.nanoTime());
+    }
+  }
+
+  private String nameOf(MemberId member) {
+    return names.getOrDefault(member.node(), member.toString());
+  }
+
+  private void applyScope(Scope scope) {
+    names.keySet().retainAll(members.stream().map(MemberId::node).collect(Collectors.toSet()));
+    scope.nodes().keySet().forEach(name -> names.put(MemberId.hash(name), name));
+    speakers.keySet().retainAll(names.keySet());
+    accept(new Input.ScopeChanged(scope));
+    applyView(members);
+  }
+
+  private void applyView(List<MemberId> next) {
+    members = next;
+    for (MemberId member : next) {
+      MemberId before = speakers.put(member.node(), member);
+      if (before != null && !before.equals(member)) {
+        accept(new Input.Restarted(nameOf(member)));
+      }
+    }
+    accept(new Input.ViewInstalled(next.stream().map(this::nameOf).distinct().toList()));
+  }
+
+  private void run(HostProber prober, Supplier<Authority> source) {
+    try {
+      while (true) {
+        turn(prober, source);
+      }
+    } catch (InterruptedException | RejectedExecutionException _) {
+      LOG.debug("closed");
+    }
+  }
+
+  private void turn(HostProber prober, Supplier<Authority> source) throws InterruptedException {
+    long restMillis;
+    synchronized (marker) {
+      restMillis = marker.restMillis(System.nanoTime());
+    }
+    MarkClient connected = client;
+    long idleMillis = connected == null ? Long.MAX_VALUE : connected.millisToIdle();
+    Runnable first = queue.poll(Math.min(restMillis, idleMillis), TimeUnit.MILLISECONDS);
+    if (first != null) {
+      first.run();
+    }
+    drain();
+    boolean deciding;
+    synchronized (marker) {
+      deciding = marker.needsStanding();
+    }
+    Authority standing = deciding ? source.get() : Authority.NONE;
+    // The marker must know every view that the standing may belong to.
+    drain();
+    List<Action> actions;
+    synchronized (marker) {
+      actions = marker.advance(standing, System.nanoTime());
+    }
+    actions.forEach(action -> perform(action, prober));
+    if (connected != null) {
+      connected.closeIfIdle();
+    }
+  }
+
+  private void drain() {
+    for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
+      task.run();
+    }
+    if (overflowed.getAndSet(false)) {
+      LOG.warn("inputs about dead nodes were lost; the nodes that are missing now get no marks");
+      Optional.ofNullable(latestScope).ifPresent(this::applyScope);
+      applyView(latestMembers);
+      accept(new Input.Overflow());
+    }
+  }
+
+  private void perform(Action action, HostProber prober) {
+    switch (action) {
+      case Action.Log line -> log(line);
+      case Action.Probe probe ->
+          call(() -> new Input.Probed(probe, prober.probe(probe.addresses())));
+      case Action.Ask ask -> call(() -> new Input.Testified(ask, ask(ask)));
+      case Action.ListSlices list -> call(() -> client().list(list));
+      case Action.Mark mark -> call(() -> client().mark(mark));
+      case Action.Review review -> call(() -> client().review(review));
+      case Action.Share(NodeMarks marks) ->
+          workers.execute(() -> peers.ask(MARKS_NOTICE, MarksCodec.encode(marks)));
+      case Action.PodEvent event -> {
+        if (events) {
+          workers.execute(() -> client().event(event));
+        }
+      }
+    }
+  }
+
+  /** A member with the feature off gives no answer. */
+  private List<Testimony> ask(Action.Ask ask) {
+    return peers.ask(HOST_QUESTION, ask.node(), ask.probers()::contains).values().stream()
+        .map(Testimony::of)
+        .toList();
+  }
+
+  private MarkClient client() {
+    return Objects.requireNonNull(client, "a request before the first snapshot");
+  }
+
+  /** An action that ends with an input. */
+  @FunctionalInterface
+  private interface Work {
+    Input perform() throws InterruptedException;
+  }
+
+  private void call(Work work) {
+    workers.execute(
+        () -> {
+          try {
+            Input result = work.perform();
+            queue.put(() -> accept(result));
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          }
+        });
+  }
+
+  private static void log(Action.Log line) {
+    var event =
+        LOG.atLevel(line.warning() ? Level.WARN : Level.INFO)
+            .addKeyValue("event", line.event())
+            .addKeyValue("peer", line.node());
+    (line.reason().isEmpty() ? event : event.addKeyValue("reason", line.reason())).log(line.text());
+  }
+
+  @Override
+  public void close() {
+    Thread running = thread;
+    if (running != null) {
+      running.interrupt();
+    }
+    workers.shutdownNow();
+    MarkClient connected = client;
+    if (connected != null) {
+      connected.close();
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package dev.starling.kube.source;
+
+import dev.starling.kube.model.NodeExclusion;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.Verdict;
+import dev.starling.kube.plan.Planned;
+import dev.starling.kube.plan.Unplanned;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A Kubernetes Service, whether or not it is announced.
+ *
+ * @param ips as its status spells them
+ * @param reason why the plan leaves it out; empty if it does not
+ */
+public record ClusterService(
+    String name,
+    List<String> ips,
+    String reason,
+    String detail,
+    Map<String, NodeExclusion> excluded) {
+
+  /** Returns the Services of a snapshot, each with the verdict of the plan. */
+  public static List<ClusterService> all(Snapshot snapshot, Planned planned) {
+    Map<String, Unplanned> reports = new HashMap<>();
+    planned.unplanned().forEach(each -> reports.putIfAbsent(each.what(), each));
+    List<ClusterService> all = new ArrayList<>();
+    snapshot
+        .services()
+        .forEach(
+            (key, service) -> {
+              String name = key.toString();
+              Verdict verdict = planned.verdicts().get(key);
+              Unplanned report = reports.get(name);
+              // A Service of another type or class has a verdict, but no report.
+              if (report == null && verdict instanceof Verdict.Withheld withheld) {
+                report = new Unplanned(name, withheld.reason().word(), withheld.text());
+              }
+              all.add(
+                  new ClusterService(
+                      name,
+                      service.ingress(),
+                      report == null ? "" : report.reason(),
+                      report == null ? "" : report.detail(),
+                      verdict == null ? Map.of() : verdict.excluded()));
+            });
+    return all;
+  }
+}
