@@ -46,6 +46,13 @@ final class Comparison {
     run("seed " + seed, Collections.nCopies(length, next));
   }
 
+  /** Runs a random history; see {@link Generator#nextWithLabels}. */
+  void runWithLabels(long seed, int length, int stepsPerDelay) {
+    Generator generator = new Generator(seed, stepsPerDelay, metalLb.hasClass());
+    UnaryOperator<World> next = current -> generator.nextWithLabels(current, agreed);
+    run("labels, seed " + seed, Collections.nCopies(length, next));
+  }
+
   /** Runs a history from an empty cluster, and empties the cluster again. */
   void run(String name, List<UnaryOperator<World>> history) {
     steps.clear();

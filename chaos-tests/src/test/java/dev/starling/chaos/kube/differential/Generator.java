@@ -73,6 +73,23 @@ final class Generator {
     throw new IllegalStateException("no step is possible in " + world);
   }
 
+  /**
+   * Like {@link #next}, but takes each chance to displace a Service by a new label. Changes of the
+   * pools use up nearly all delays of an ordinary history.
+   */
+  World nextWithLabels(World world, Observed state) {
+    if (stepsSinceDelay >= stepsPerDelay && waiting(world, state).isEmpty()) {
+      for (ServiceDraft service : world.services().values()) {
+        World next = world.with(service.withTier(drafts.pick(Drafts.TIERS)));
+        if (!next.equals(world) && displaced(next, state).size() == 1) {
+          stepsSinceDelay = 0;
+          return next;
+        }
+      }
+    }
+    return next(world, state);
+  }
+
   private World propose(World world, Observed state, List<ServiceDraft> waiting) {
     if (world.pools().size() < 2 || drafts.chance(20)) {
       return changePools(world);

@@ -50,6 +50,8 @@ class MetalLbDifferentialIT {
   private static final int LONG_HISTORIES = 3;
   private static final int LONG_STEPS = 400;
   private static final int LONG_STEPS_PER_DELAY = 30;
+  private static final int LABEL_STEPS = 150;
+  private static final int LABEL_STEPS_PER_DELAY = 10;
 
   private final List<AutoCloseable> opened = new CopyOnWriteArrayList<>();
   private final List<Throwable> errors = new CopyOnWriteArrayList<>();
@@ -82,6 +84,8 @@ class MetalLbDifferentialIT {
       return;
     }
     Comparison withClass = start(CLASS);
+
+    withoutClass.runWithLabels(SHORT_SEED, LABEL_STEPS, LABEL_STEPS_PER_DELAY);
 
     for (int number = 0; number < LONG_HISTORIES; number++) {
       withoutClass.runRandom(LONG_SEED + number, LONG_STEPS, LONG_STEPS_PER_DELAY);
