@@ -99,9 +99,9 @@ public final class MetalLb {
         "its controller has made the Secret", LIMIT, () -> !secret().isEmpty(), () -> "");
   }
 
-  /** Ends its controller's process. */
+  /** Kills its controller, which ignores a SIGTERM that arrives during its start. */
   void stopController() {
-    Objects.requireNonNull(controller).stop();
+    Objects.requireNonNull(controller).kill();
   }
 
   /** Starts its speakers, for the first time or again, with a new token. */
