@@ -166,7 +166,8 @@ final class Restores {
       recordEnd(retention);
       // The retention has also kept the obsolete entries of other Services.
       releases.vacated(retention.ip);
-      if (book.holders(retention.ip).isEmpty()) {
+      // A Service that has waited for a firm retention may now take a lesser choice.
+      if (book.holders(retention.ip).isEmpty() || firmRetentions.isSet(retention.ip)) {
         agenda.addressesChanged();
       }
     }

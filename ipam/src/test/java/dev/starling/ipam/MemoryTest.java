@@ -9,9 +9,11 @@ import static dev.starling.ipam.model.Family.IPV6;
 import static dev.starling.ipam.model.Service.FamilyPolicy.PREFER_DUAL_STACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.Service;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +96,22 @@ class MemoryTest {
     delete("old");
     run(Restores.FIRM_RETENTION.toMillis());
     assertThat(create(service("new")).ips).isEqualTo(ips(priority == 1 ? "10.0.1.1" : "10.0.0.1"));
+  }
+
+  @Test
+  void whoeverWaitsForADeletedServiceIsDecidedAgainWhenThatReturns() {
+    server.pools(pool("lan", "10.0.0.1", "fd00::1"));
+    create(service("old"));
+    delete("old");
+    Draft waiting =
+        create(
+            service("new").stack(Service.FamilyPolicy.PREFER_DUAL_STACK, Family.IPV4, Family.IPV6));
+    assertThat(findings()).singleElement().asString().contains("waits a moment");
+
+    assertThat(create(service("old")).ips).isEqualTo(ips("10.0.0.1"));
+
+    assertThat(waiting.ips).isEqualTo(ips("fd00::1"));
+    assertThat(findings()).singleElement().asString().contains("no free IPv4 address");
   }
 
   @ParameterizedTest
