@@ -133,6 +133,40 @@ class GatewayPairIT {
     failPort(inner, "nomaster", inner ? "master br0" : "master back0");
   }
 
+  /** The neighbour stands for a guest of the gateway, which answers behind the dead port. */
+  @Test
+  void soDoesOneThatStillHearsANeighbourOnItsDeadSide() {
+    lab.network().onSwitch("address add 10.77.0.77/16 dev n1\n");
+    try {
+      // Its request makes it known to the gateway. The bridge takes the reply.
+      var _ = get(lab.network().node("switch"), INNER);
+      lab.network().onSwitch("link set n1 nomaster\n");
+      await("n1 hears it", () -> Ledger.page(lab, "n1", "/status").contains("witness_replaced"));
+      awaitGateway("n2");
+      assertThat(Patience.within(Duration.ofSeconds(4), () -> !leases("n1").isEmpty())).isFalse();
+    } finally {
+      lab.network().onSwitch("address del 10.77.0.77/16 dev n1\nlink set n1 master br0\n");
+    }
+    awaitSteady();
+  }
+
+  @Test
+  void aLoneGatewayResumesOnTheWordOfANeighbour() {
+    lab.network().onSwitch("address add 10.77.0.77/16 dev n1\n");
+    try {
+      var _ = get(lab.network().node("switch"), INNER);
+      lab.network().onSwitch("link set n2 down\nlink set " + Network.backPort("n2") + " down\n");
+      lab.network().onSwitch("link set n1 nomaster\n");
+      await("n1 lets a peer go first", () -> leases("n1").isEmpty());
+      await("n1 resumes", () -> leases("n1").size() == 4);
+      awaitServed(provider, OUTER, "n1");
+    } finally {
+      lab.network().onSwitch("address del 10.77.0.77/16 dev n1\nlink set n1 master br0\n");
+      lab.network().onSwitch("link set n2 up\nlink set " + Network.backPort("n2") + " up\n");
+    }
+    awaitSteady();
+  }
+
   private void failPort(boolean inner, String fault, String repair) {
     String port = inner ? "n1" : Network.backPort("n1");
     lab.network().onSwitch("link set " + port + " " + fault + "\n");

@@ -35,6 +35,9 @@ final class NeighbourMonitor {
   /** As long as the head start after any other reconnection: 1.5 s. */
   private static final int HEAD_START_ROUNDS = 15;
 
+  /** A released address stays on its card for 1.5 s, and a peer then probes twice for it. */
+  private static final int LASTING_ROUNDS = 30;
+
   /** How long a phase {@code ENDING} or {@code REVOKED} lasts: a head start, or a merge. */
   private static final long END_NANOS = 1_500_000_000L;
 
@@ -52,7 +55,7 @@ final class NeighbourMonitor {
     /* A reply counts from the next round on, so a witness that returns with it comes first. */
     void round(List<Effect> effects) {
       boolean valid = silentRounds < VALID_ROUNDS;
-      answeredRounds = valid ? Math.min(answeredRounds + 1, HEAD_START_ROUNDS) : 0;
+      answeredRounds = valid ? Math.min(answeredRounds + 1, LASTING_ROUNDS) : 0;
       if (untilProbe == 0) {
         untilProbe = ROUNDS_PER_PROBE;
         if (valid && reply != null) {
@@ -83,7 +86,7 @@ final class NeighbourMonitor {
             .filter(it -> !policy.withOnClaim().contains(it.name()))
             .flatMap(it -> it.ips().stream())
             .collect(Collectors.toCollection(TreeSet::new));
-    evidence = new WeakEvidence(evidence.phase(), evidence.links(), ips);
+    evidence = new WeakEvidence(evidence.phase(), evidence.links(), ips, evidence.lasting());
   }
 
   /** The link checks judge the reply of a peer's host. */
@@ -101,7 +104,7 @@ final class NeighbourMonitor {
     pausedUntilNanos = nowNanos + END_NANOS;
     if (evidence.phase() != Phase.NONE && evidence.phase() != Phase.REVOKED) {
       endNanos = pausedUntilNanos;
-      enter(Phase.REVOKED, Collections.emptySortedSet());
+      enter(Phase.REVOKED, Collections.emptySortedSet(), /* lasting= */ false);
     }
   }
 
@@ -154,12 +157,14 @@ final class NeighbourMonitor {
     } else if (!alone || Instants.hasCome(endNanos, nowNanos)) {
       phase = Phase.NONE;
     }
-    enter(phase, links);
+    enter(phase, links, rounds == LASTING_ROUNDS);
   }
 
-  private void enter(Phase phase, SortedSet<String> links) {
-    if (phase != evidence.phase() || !links.equals(evidence.links())) {
-      evidence = new WeakEvidence(phase, links, ips);
+  private void enter(Phase phase, SortedSet<String> links, boolean lasting) {
+    if (phase != evidence.phase()
+        || !links.equals(evidence.links())
+        || lasting != evidence.lasting()) {
+      evidence = new WeakEvidence(phase, links, ips, lasting);
     }
   }
 

@@ -11,10 +11,16 @@ import java.util.SortedSet;
  *
  * @param links the links on which only a neighbour answers
  * @param ips the IPs that need no better evidence; the same object while unchanged
+ * @param lasting whether a peer has had the time to take the IPs that this host has released
  */
-public record WeakEvidence(Phase phase, SortedSet<String> links, SortedSet<ServiceIp> ips) {
+public record WeakEvidence(
+    Phase phase, SortedSet<String> links, SortedSet<ServiceIp> ips, boolean lasting) {
   public static final WeakEvidence NONE =
-      new WeakEvidence(Phase.NONE, Collections.emptySortedSet(), Collections.emptySortedSet());
+      new WeakEvidence(
+          Phase.NONE,
+          Collections.emptySortedSet(),
+          Collections.emptySortedSet(),
+          /* lasting= */ false);
 
   /** The phases in their usual order. */
   public enum Phase {

@@ -80,6 +80,12 @@ public final class LinkTable {
         .anyMatch(names -> resolve(names).values().stream().allMatch(weak::containsAll));
   }
 
+  /** Whether the IPs of the service are on different cards. */
+  boolean spansCards(String node, ServicePlan service) {
+    return service.ips().stream().map(ip -> service.linksOf(node, ip, ipLinks())).distinct().count()
+        > 1;
+  }
+
   private List<SortedSet<ServiceIp>> lacking(Predicate<LinkState> works) {
     return cards.lacking(
         name ->

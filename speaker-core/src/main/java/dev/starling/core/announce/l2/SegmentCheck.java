@@ -170,15 +170,23 @@ public final class SegmentCheck implements SegmentProbe {
     }
   }
 
-  /* The quorum rule lets every service pass once any other link counts as working. */
+  /*
+   * The quorum rule lets every service pass once any other link counts as working. A service on
+   * several cards lets a peer go first, even on its last owner: the neighbour may be a guest
+   * behind a dead port, and the IPs on the working card would keep a peer from the whole service.
+   */
   private Set<String> unproven(ElectionInputs inputs) {
     WeakEvidence weak = inputs.weak();
     Plan plan = step.plan();
-    if (weak.links().isEmpty() || !inputs.quorum().witnessed() || plan == null) {
+    if (weak.links().isEmpty() || plan == null) {
       return Set.of();
     }
+
     return plan.services().stream()
-        .filter(service -> !weak.ips().containsAll(service.ips()))
+        .filter(
+            service ->
+                (inputs.quorum().witnessed() && !weak.ips().containsAll(service.ips()))
+                    || (!weak.lasting() && links.spansCards(step.node(), service)))
         .filter(service -> links.dependsOn(weak.links(), step.node(), service))
         .map(ServicePlan::name)
         .collect(Collectors.toSet());
