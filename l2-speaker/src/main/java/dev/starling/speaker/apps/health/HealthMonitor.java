@@ -9,6 +9,7 @@ import dev.starling.core.health.Reruns;
 import dev.starling.core.health.RunHistory;
 import dev.starling.core.health.Verdict;
 import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Check;
 import dev.starling.status.node.ApplicationStatus;
@@ -28,6 +29,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +71,10 @@ public final class HealthMonitor {
           new ThreadPoolExecutor.DiscardPolicy());
 
   private SortedMap<String, List<Check>> services = new TreeMap<>();
+
+  /** The services that this node may own. The checks of the others run for an edit of nodes. */
+  private Set<String> own = Set.of();
+
   private @Nullable Consumer<Event> core;
   private volatile Function<String, ExpectedRole> tenures = _ -> ExpectedRole.NONE;
   private boolean stopped;
@@ -102,6 +108,7 @@ public final class HealthMonitor {
     }
     services = new TreeMap<>();
     config.services().forEach(service -> services.put(service.name(), service.checks()));
+    own = config.ownServices().stream().map(ServiceSettings::name).collect(Collectors.toSet());
     health.keySet().retainAll(services.keySet());
     posted.keySet().removeIf(name -> services.getOrDefault(name, List.of()).isEmpty());
     Map<Check.Test, CheckWorker> unused = new HashMap<>(workers);
@@ -187,12 +194,12 @@ public final class HealthMonitor {
     return health.containsKey(service);
   }
 
-  /** Returns every check, by service and in the order of the file. */
+  /** Returns the checks that matter here, by service and in the order of the file. */
   public synchronized List<ApplicationStatus.Check> status() {
     List<ApplicationStatus.Check> status = new ArrayList<>();
     services.forEach(
         (service, checks) -> {
-          for (Check check : checks) {
+          for (Check check : relevant(service, checks)) {
             status.add(
                 stateOf(check)
                     .report(
@@ -204,6 +211,15 @@ public final class HealthMonitor {
           }
         });
     return status;
+  }
+
+  /** A host that {@code nodes} leaves out need not have the application. */
+  private List<Check> relevant(String service, List<Check> checks) {
+    return own.contains(service)
+        ? checks
+        : checks.stream()
+            .filter(it -> stateOf(it).verdict().state() != Verdict.State.FAILING)
+            .toList();
   }
 
   /** Stops all checks, and kills their programs. The health stays as it is. */
@@ -275,7 +291,7 @@ public final class HealthMonitor {
       return;
     }
     for (String service : usersOf(test).stream().limit(LINES_MAX).toList()) {
-      checksOf(service).stream()
+      relevant(service, checksOf(service)).stream()
           .filter(check -> check.test().equals(test))
           .forEach(check -> log(service, check, state));
     }

@@ -9,6 +9,7 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.Reruns;
+import dev.starling.settings.Configs;
 import dev.starling.settings.config.health.Probe;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -69,6 +70,26 @@ class HealthMonitorTest {
     assertThat(next()).isEqualTo("web EXCLUDED");
     monitor.configure(config(web("checks: " + ONE)));
     assertThat(next()).isEqualTo("web HEALTHY");
+  }
+
+  @Test
+  void aFailureIsReportedOnlyOnANodeThatMayOwnTheService() throws InterruptedException {
+    connect();
+    monitor.configure(
+        Configs.extended(
+            """
+            node: n1
+            keyFile: key
+            peers: [{name: n1, address: 192.0.2.1}, {name: n2, address: 192.0.2.2}]
+            services: [%s]
+            """
+                .formatted(web("nodes: [n2], checks: " + ONE))));
+    give(1, DOWN);
+    assertThat(next()).isEqualTo("web DEMOTED");
+    assertThat(monitor.status()).isEmpty();
+
+    monitor.configure(config(web("checks: " + ONE)));
+    assertThat(monitor.status()).extracting(it -> it.state()).containsExactly("failing");
   }
 
   @Test
