@@ -29,9 +29,12 @@ public final class ManyIps implements AutoCloseable {
   private final String owner;
   private final Announced announced;
 
-  /** Builds a lab of {@code setup} with one more service and waits until it is steady. */
+  /**
+   * Builds a lab of {@code setup} with one more service and waits until it is steady. The speakers
+   * add none of its IPs, so that the kernel's work is no part of a measurement.
+   */
   public ManyIps(LabSetup setup, Function<Plan, List<String>> choice) {
-    this(setup, choice, "");
+    this(setup, choice, ", address: none");
   }
 
   /** The same with {@code more} settings of that service, each after a comma. */

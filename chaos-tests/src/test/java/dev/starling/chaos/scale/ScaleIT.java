@@ -81,6 +81,17 @@ class ScaleIT {
     }
   }
 
+  /** With the default settings, each claim waits until the kernel has all addresses. */
+  @Test
+  void aThousandIpsThatTheSpeakerAddsAllMove() {
+    LabSetup five = LabSetup.of(5, Needs.lab());
+    try (ManyIps many = new ManyIps(five, plan -> Ips.ofBothOwners(plan, 1_000), "")) {
+      List<Burst> cuts = List.of(many.powerOff(), many.powerOff(), many.powerOff());
+      System.out.println("figures: " + cuts);
+      assertThat(cuts).extracting(Burst::moved).containsOnly(1_000);
+    }
+  }
+
   @Test
   void aThousandBalancedIpsMoveAtOnce() {
     LabSetup three = LabSetup.of(3, Needs.lab());
