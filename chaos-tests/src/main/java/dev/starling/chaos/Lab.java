@@ -249,6 +249,11 @@ public final class Lab implements AutoCloseable {
     return page == null ? Optional.empty() : page.last();
   }
 
+  /** Leaves each {@link #status} as it is for {@code time}, so that no speaker has to write it. */
+  public void restStatus(Duration time) {
+    pages.values().forEach(page -> page.rest(time));
+  }
+
   /** Opens status pages on the nodes that survive a fault, beginning with the next owner. */
   public OpenPages openPages(int count) {
     return new OpenPages(

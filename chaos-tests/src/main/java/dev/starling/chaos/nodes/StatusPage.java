@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -30,6 +31,7 @@ public final class StatusPage implements AutoCloseable {
   private int pageBytes;
   private volatile String lastText = "";
   private volatile boolean open = true;
+  private volatile long resumeNanos = System.nanoTime();
   private volatile Optional<NodeStatus> last = Optional.empty();
 
   /** Starts reading, with {@code periodMillis} between two looks at a short page. */
@@ -54,6 +56,11 @@ public final class StatusPage implements AutoCloseable {
     return NodeStatus.settingsLoadedAt(lastText);
   }
 
+  /** Begins no read for {@code time}. */
+  public void rest(Duration time) {
+    resumeNanos = System.nanoTime() + time.toNanos();
+  }
+
   /** Stops reading. */
   @Override
   public void close() {
@@ -64,7 +71,9 @@ public final class StatusPage implements AutoCloseable {
   private void readOn() {
     try {
       while (open) {
-        last = read();
+        if (System.nanoTime() - resumeNanos >= 0) {
+          last = read();
+        }
         long pause = (long) periodMillis * (LONG_PAGE_BYTES + pageBytes) / LONG_PAGE_BYTES;
         Patience.pause(Math.min(pause, PAUSE_LIMIT_MILLIS));
       }

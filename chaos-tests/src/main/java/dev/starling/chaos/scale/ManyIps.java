@@ -24,6 +24,9 @@ public final class ManyIps implements AutoCloseable {
   /** The last repeat of an announcement comes after 3.3 s. */
   private static final int REPEATS_MILLIS = 4_000;
 
+  /** The lab shares the cores with the speakers, so it stays idle for this long during a move. */
+  private static final Duration IDLE = Duration.ofSeconds(3);
+
   private final Lab lab;
   private final List<String> moving;
   private final String owner;
@@ -69,7 +72,7 @@ public final class ManyIps implements AutoCloseable {
     long lost = announced.lost();
     long cause;
     try (Command cable = lab.network().armPorts()) {
-      Patience.pause(100);
+      goIdle();
       cause = cable.fire(Network.cut(owner));
       speaker.end(Posix.SIGKILL);
       cable.finish();
@@ -86,6 +89,7 @@ public final class ManyIps implements AutoCloseable {
   /** The owner is told to drain; measured; it may own again. */
   public Burst drain() {
     long lost = announced.lost();
+    goIdle();
     long cause = drain(true);
     awaitMoved(cause);
     Burst burst = burst(cause, null, lost);
@@ -112,7 +116,14 @@ public final class ManyIps implements AutoCloseable {
     lab.close();
   }
 
+  private void goIdle() {
+    lab.restStatus(IDLE);
+    // A read of the status may have begun.
+    Patience.pause(500);
+  }
+
   private void awaitMoved(long cause) {
+    Patience.pause(IDLE.toMillis());
     String mac = Plan.macOf(owner);
     Patience.within(MOVE_LIMIT, () -> announced.movedSince(cause, mac) >= moving.size());
     Patience.pause(REPEATS_MILLIS);
