@@ -42,7 +42,9 @@ public final class AddressAudit {
   public static AddressAudit ofRunning(
       HostNetwork host, SpeakerSettings config, Gateways.Source gateways) throws IOException {
     AddressAudit audit = new AddressAudit(host, config);
-    audit.gateways(gateways);
+    // A claim by another node redirects this host's traffic too, so every service counts.
+    List<ServiceIp> ips = config.services().stream().flatMap(it -> it.ips().stream()).toList();
+    gateways(ips, gateways, audit.findings);
     audit.vrfDevices();
     for (ServiceSettings service : services(config, false)) {
       audit.unmanaged(service);
@@ -90,12 +92,12 @@ public final class AddressAudit {
     return now.links(new ServiceIp(config.bind()));
   }
 
-  /** Includes the services of other nodes, whose claim redirects this host's traffic too. */
-  private void gateways(Gateways.Source source) {
+  /** Reports those of the IPs that are a default gateway of this host. */
+  public static void gateways(
+      List<ServiceIp> ips, Gateways.Source source, AddressFindings findings) {
     Set<ServiceIp> gateways = new HashSet<>();
     source.read().values().forEach(ofLink -> ofLink.forEach(ip -> gateways.add(new ServiceIp(ip))));
-    config.services().stream()
-        .flatMap(service -> service.ips().stream())
+    ips.stream()
         .filter(gateways::contains)
         .forEach(ip -> findings.add(AddressFindings.GATEWAY, ip));
   }

@@ -77,6 +77,7 @@ class PoolGatewayIT extends SpeakersCase {
 
     crashWithoutTheApiServer();
     loseTheDefaultRoute();
+    makeAServiceIpTheDefaultGateway();
 
     cluster.annotate("service", "cluster", ANNOTATION + "=" + RoutedClients.GATEWAYS);
     annotatePool("-");
@@ -191,6 +192,13 @@ class PoolGatewayIT extends SpeakersCase {
         .atMost(LIMIT)
         .until(() -> Files.readString(lab.files().log(owner)).contains("needs a default route"));
     clients.run(owner, "ip route add " + route);
+  }
+
+  private void makeAServiceIpTheDefaultGateway() {
+    String route = " default via " + CLUSTER.getFirst() + " dev eth0 metric 9999";
+    clients.run(owner, "ip route add" + route);
+    clients.doctor(owner).has("addresses", "warning", "default gateway", CLUSTER.getFirst());
+    clients.run(owner, "ip route del" + route);
   }
 
   private void annotatePool(String change) {

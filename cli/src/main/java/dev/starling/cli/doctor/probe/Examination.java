@@ -154,7 +154,8 @@ public final class Examination {
     Job<AnnouncerCheck.Survey> survey =
         new Job<>("segment", () -> SegmentProbe.ask(host, questions(host, asked)));
     Set<String> running = view == null ? peers(host) : Set.of();
-    found.addAll(AddressCheck.judge(host, targets, probe.audit(config), inputs.hostWarnings()));
+    found.addAll(
+        AddressCheck.judge(host, targets, probe.audit(config, targets), inputs.hostWarnings()));
     if (kubernetes && view != null) {
       found.addAll(AddressCheck.ofOwned(host, targets, view));
     }

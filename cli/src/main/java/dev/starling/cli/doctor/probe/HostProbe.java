@@ -51,8 +51,12 @@ final class HostProbe {
   }
 
   /** Runs the speaker's audit. The capabilities have a check of their own. */
-  AddressFindings audit(SpeakerSettings config) throws IOException {
-    return AddressAudit.ofAll(netlink, config, Gateways::read, /* asSpeaker= */ false).findings();
+  AddressFindings audit(SpeakerSettings config, List<Target> targets) throws IOException {
+    AddressFindings found =
+        AddressAudit.ofAll(netlink, config, Gateways::read, /* asSpeaker= */ false).findings();
+    // The IPs of Kubernetes Services are in no file.
+    AddressAudit.gateways(targets.stream().map(Target::ip).toList(), Gateways::read, found);
+    return found;
   }
 
   /** Returns the routers to which there is no route. */
