@@ -15,6 +15,8 @@ import dev.starling.settings.host.AddressFindings;
 import dev.starling.settings.host.AddressFindings.Kind;
 import dev.starling.settings.host.ArpRules;
 import dev.starling.settings.host.HostSnapshot;
+import dev.starling.speaker.serve.log.NoteLine;
+import dev.starling.speaker.serve.log.NoteLog;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.util.ArrayList;
@@ -33,6 +35,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Brings the host's addresses in line with the core's last request. It changes only addresses of
@@ -72,6 +76,9 @@ final class AddressKeeper {
   private static final long SYSCTL_LOG_NANOS = 60_000_000_000L;
 
   private record Failure(Kind kind, long nanos) {}
+
+  /** A line for each of a thousand addresses would take CPU time from their announcements. */
+  private final NoteLog changes = new NoteLog(LOG);
 
   private final HostNetwork host;
   private final Consumer<Event> events;
@@ -170,6 +177,7 @@ final class AddressKeeper {
           new SetAddresses(appliedNumber, new TreeMap<>(), none, none, 0, Map.of(), RouteWish.NONE),
           requestNanos);
     }
+    changes.finish(clock.getAsLong());
   }
 
   /**
@@ -188,6 +196,7 @@ final class AddressKeeper {
   }
 
   private void reconcile(SetAddresses desired, boolean renew) {
+    changes.settle(clock.getAsLong());
     AddressFindings findings = new AddressFindings();
     Map<ServiceIp, Kind> obstacles = new HashMap<>();
     try {
@@ -423,11 +432,10 @@ final class AddressKeeper {
     }
   }
 
-  private static void log(String event, String text, ServiceIp ip, String link) {
-    LOG.atInfo()
-        .addKeyValue("event", event)
-        .addKeyValue("ip", ip.text())
-        .log(text, ip.text(), link);
+  private void log(String event, String text, ServiceIp ip, String link) {
+    String message = MessageFormatter.format(text, ip.text(), link).getMessage();
+    changes.write(
+        new NoteLine(event, Level.INFO, message, Map.of("ip", ip.text())), clock.getAsLong());
   }
 
   private void describe(SetAddresses desired, HostSnapshot now, AddressFindings findings) {
