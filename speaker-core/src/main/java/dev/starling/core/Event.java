@@ -259,7 +259,7 @@ public sealed interface Event {
   record ProbeAnswered(String link, ServiceIp target, MacAddress mac) implements Event {}
 
   /** The witness of a link has answered. */
-  record WitnessHeard() implements Event {}
+  record WitnessHeard(String link) implements Event {}
 
   /**
    * Another host on {@code link} uses {@code ip} with the MAC address {@code mac}.

@@ -160,7 +160,7 @@ class SpeakerSuccessionTest {
     ServiceIp ip = ipOf("a", peer);
     Hand owner = Hand.settled(plan(setOf("a", peer), service(false, ip)), "a", peer);
     owner.step(new Event.ViewInstalled(view(2, "a")));
-    owner.step(new Event.WitnessHeard());
+    owner.step(new Event.WitnessHeard(Cast.ETH0));
     owner.runMillis(200);
     View merged = viewOf(3, members(peer, "a"), List.of(members(peer), members("a")));
     owner.step(new Event.ViewInstalled(merged));
@@ -178,7 +178,7 @@ class SpeakerSuccessionTest {
     ServiceIp ip = ipOf("a", peer, "z");
     Hand owner = Hand.settled(plan(setOf("a", peer, "z"), service(false, ip)), "a", peer, "z");
     owner.step(new Event.ViewInstalled(view(2, "a")));
-    owner.step(new Event.WitnessHeard());
+    owner.step(new Event.WitnessHeard(Cast.ETH0));
     owner.runMillis(600);
     View merged = viewOf(3, members(peer, "a"), List.of(members(peer), members("a")));
     owner.step(new Event.ViewInstalled(merged));
@@ -186,7 +186,7 @@ class SpeakerSuccessionTest {
     assertThat(owner.status().state()).isEqualTo(SpeakerState.SETTLING);
 
     owner.step(new Event.ViewInstalled(view(4, "a")));
-    owner.step(new Event.WitnessHeard());
+    owner.step(new Event.WitnessHeard(Cast.ETH0));
     owner.runMillis(350);
 
     assertThat(owner.answered()).containsExactly(ip);

@@ -118,7 +118,7 @@ class SpeakerTimeTest {
     }
     assertThat(hand.runMillis(60_000)).isZero();
     hand.step(new Event.ViewInstalled(view(1, "a")));
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(Cast.ETH0));
     hand.after(40);
     assertThat(hand.speaker.isSettled()).as("the settle time begins with the view").isFalse();
   }

@@ -45,7 +45,7 @@ class SpeakerWireTest {
     assertThat(silenceOf(hand, THEIRS)).isEqualTo(Silence.ANSWERED_ELSEWHERE);
     assertThat(hand.status().why())
         .isEqualTo("no majority; others on this segment answer for 1 IPs");
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(Cast.ETH0));
     hand.runMillis(125);
     assertThat(hand.answered()).containsExactlyInAnyOrder(OURS, THEIRS);
     assertThat(hand.notes(Note.AnsweredElsewhere.class))
@@ -89,7 +89,7 @@ class SpeakerWireTest {
     Hand hand = alone();
     hand.runMillis(30);
     hand.step(new Event.ForeignClaim(THEIRS, ETH0, HIGHER, true));
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(Cast.ETH0));
     hand.runMillis(100);
     assertThat(hand.effects(Effect.Ask.class)).containsExactly(ask(THEIRS));
     hand.step(new Event.ForeignClaim(THEIRS, ETH0, HIGHER, true));
@@ -135,7 +135,7 @@ class SpeakerWireTest {
     hand.step(new Event.ViewInstalled(view(2, "a", "c")));
     assertThat(hand.answered()).isEmpty();
     assertThat(hand.effects(Effect.Ask.class)).isEmpty();
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(Cast.ETH0));
     hand.step(new Event.LeaseChanged(true));
     hand.confirmAll();
     hand.runMillis(30);
@@ -158,7 +158,7 @@ class SpeakerWireTest {
     Hand hand = Hand.settled(PAIR, "a", "b");
     hand.step(new Event.ViewInstalled(view(2, "a")));
     assertThat(hand.answered()).containsExactly(OURS);
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(Cast.ETH0));
     return hand;
   }
 

@@ -32,7 +32,7 @@ class SpeakerWitnessTest {
 
   @Test
   void whenTheWitnessAnswersItAsksOnTheFirstBeforeItClaimsThere() {
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(ETH0));
     assertThat(hand.answered()).isEmpty();
     assertThat(hand.last).contains(new Effect.Ask(ETH0, List.of(IP)));
     hand.runMillis(30);
@@ -43,7 +43,7 @@ class SpeakerWitnessTest {
   void aReplyAgesDuringAPause() {
     long arrivedNanos = hand.nowNanos;
     hand.nowNanos += 400 * Cast.MILLI_NANOS;
-    assertThat(hand.speaker.step(new Event.WitnessHeard(), arrivedNanos, hand.nowNanos))
+    assertThat(hand.speaker.step(new Event.WitnessHeard(ETH0), arrivedNanos, hand.nowNanos))
         .doesNotContain(new Effect.Ask(ETH0, List.of(IP)));
   }
 
@@ -53,7 +53,7 @@ class SpeakerWitnessTest {
     for (int i = 0; i < 3; i++) {
       work(300);
     }
-    assertThat(hand.speaker.step(new Event.WitnessHeard(), arrivedNanos, hand.nowNanos))
+    assertThat(hand.speaker.step(new Event.WitnessHeard(ETH0), arrivedNanos, hand.nowNanos))
         .contains(new Effect.Ask(ETH0, List.of(IP)));
   }
 
@@ -65,7 +65,7 @@ class SpeakerWitnessTest {
 
   @Test
   void theTimeOfItsOwnWorkIsNeitherASilenceNorAPause() {
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(ETH0));
     work(40);
     assertThat(hand.answered()).as("an answer may lie in the queue").isEmpty();
     hand.runMillis(30);
@@ -78,7 +78,7 @@ class SpeakerWitnessTest {
 
   @Test
   void workWithoutEndPutsAClaimOffByASecond() {
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(ETH0));
     for (int i = 0; i < 100; i++) {
       work(10);
     }
@@ -87,7 +87,7 @@ class SpeakerWitnessTest {
 
   @Test
   void aClaimGrowsOldAlsoWhileItWorks() {
-    hand.step(new Event.WitnessHeard());
+    hand.step(new Event.WitnessHeard(ETH0));
     hand.runMillis(30);
     work(150);
     assertThat(hand.answered()).containsExactly(IP);

@@ -415,7 +415,7 @@ final class Cluster {
     if (answers && random.nextDouble() >= loss) {
       timeline.in(
           MS + random.nextLong(delayMaxNanos + 1),
-          () -> loops.capture(node, new Event.WitnessHeard()));
+          () -> loops.capture(node, new Event.WitnessHeard(SimNode.LINK)));
     }
   }
 

@@ -88,7 +88,7 @@ class HandBackSimTest {
           // The witness's reply is the last frame before the switch pauses.
           cluster.faults.cut(0);
           cluster.faults.cut(1);
-          cluster.step(old, new Event.WitnessHeard());
+          cluster.step(old, new Event.WitnessHeard(SimNode.LINK));
           for (int ms = 0; ms < 600; ms++) {
             cluster.runMillis(1);
             assertThat(placed.answering(cluster.ips.getFirst())).doesNotContain("n1");

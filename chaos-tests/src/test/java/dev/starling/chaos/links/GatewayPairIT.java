@@ -133,6 +133,23 @@ class GatewayPairIT {
     failPort(inner, "nomaster", inner ? "master br0" : "master back0");
   }
 
+  /** That witness proves only the outer card. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void soDoesOneWhoseProviderIsAWitnessToo(boolean inner) {
+    nameWitnesses("[10.77.0.250, 10.78.0.200]");
+    try {
+      failPort(inner, "nomaster", inner ? "master br0" : "master back0");
+    } finally {
+      nameWitnesses("[10.77.0.250]");
+    }
+  }
+
+  private void nameWitnesses(String list) {
+    PLAN.nodes().forEach(node -> configure(node, settings -> settings.with("witness", list)));
+    awaitSteady();
+  }
+
   /** The neighbour stands for a guest of the gateway, which answers behind the dead port. */
   @Test
   void soDoesOneThatStillHearsANeighbourOnItsDeadSide() {

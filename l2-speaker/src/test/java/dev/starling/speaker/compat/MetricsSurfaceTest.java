@@ -81,7 +81,7 @@ class MetricsSurfaceTest {
     Map<String, Event> droppable =
         Map.of(
             "a foreign claim", new Event.ForeignClaim(ServiceIp.of("192.0.2.80"), "eth0", "", true),
-            "a witness's answer", new Event.WitnessHeard(),
+            "a witness's answer", new Event.WitnessHeard("eth0"),
             "an outsider's greeting",
                 new Event.OutsiderHeard(new Membership.Outsider(member, new ViewId(member, 1), 1)));
     List<String> lines = new ArrayList<>();

@@ -31,11 +31,12 @@ class EventQueueTest {
   @Test
   void eventsComeOutInTheOrderInWhichTheyWentIn() throws InterruptedException {
     queue.post(new Event.DrainRequested());
-    queue.offer(new Event.WitnessHeard());
+    queue.offer(new Event.WitnessHeard("eth0"));
 
     assertThat(queue.depth()).isEqualTo(2);
     assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(new Event.DrainRequested(), 42));
-    assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(new Event.WitnessHeard(), 42));
+    assertThat(queue.poll(0))
+        .isEqualTo(new EventQueue.Happened(new Event.WitnessHeard("eth0"), 42));
     assertThat(queue.poll(0)).isNull();
   }
 
@@ -77,10 +78,10 @@ class EventQueueTest {
   @Test
   void whatMayBeLostLeavesHalfOfTheRoomAndIsCountedByKind() {
     for (int i = 0; i < EventQueue.CAPACITY / 2; i++) {
-      assertThat(queue.offer(new Event.WitnessHeard())).isTrue();
+      assertThat(queue.offer(new Event.WitnessHeard("eth0"))).isTrue();
     }
 
-    assertThat(queue.offer(new Event.WitnessHeard())).isFalse();
+    assertThat(queue.offer(new Event.WitnessHeard("eth0"))).isFalse();
     assertThat(queue.ask(() -> {})).isFalse();
     assertThat(queue.ask(() -> {})).isFalse();
     assertThat(queue.lost()).isEqualTo(Map.of("WitnessHeard", 1L, "Question", 2L));
@@ -156,8 +157,9 @@ class EventQueueTest {
 
   @Test
   void aFrameKeepsTheTimeOfItsArrival() throws InterruptedException {
-    queue.offer(new Event.WitnessHeard(), 40);
+    queue.offer(new Event.WitnessHeard("eth0"), 40);
 
-    assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(new Event.WitnessHeard(), 42, 2));
+    assertThat(queue.poll(0))
+        .isEqualTo(new EventQueue.Happened(new Event.WitnessHeard("eth0"), 42, 2));
   }
 }

@@ -73,7 +73,7 @@ final class Connectivity implements Part, FieldSource {
     }
     // A witness's reply to a link check counts for the isolation detector too. The capture reports
     // only one reply of a witness in 100 ms, so the detector's own may be dropped.
-    if (event instanceof Event.WitnessHeard
+    if ((event instanceof Event.WitnessHeard(String link) && !linkChecks.isFarSide(link))
         || (event instanceof Event.ProbeAnswered reply
             && linkChecks.answered(reply, step.listeningAtArrival(nowNanos)))) {
       isolation.witnessHeard(step.listeningAtArrival(nowNanos));

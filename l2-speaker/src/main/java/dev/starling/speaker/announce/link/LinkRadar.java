@@ -24,7 +24,7 @@ record LinkRadar(String link, EventQueue queue, LongSupplier ageNanos, Consumer<
 
   @Override
   public void witnessHeard(InetAddress witness) {
-    offer(new Event.WitnessHeard());
+    offer(new Event.WitnessHeard(link));
   }
 
   @Override

@@ -204,7 +204,7 @@ class PortsTest extends PortsCase {
     assertThat(events())
         .containsExactly(
             new Event.ForeignClaim(ServiceIp.of("192.0.2.80"), "eth0", STRANGER.toString(), true),
-            new Event.WitnessHeard());
+            new Event.WitnessHeard("eth0"));
   }
 
   @Test

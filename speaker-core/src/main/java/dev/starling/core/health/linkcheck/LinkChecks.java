@@ -109,7 +109,7 @@ public final class LinkChecks {
     ServiceLink link = links.get(reply.link());
     return link != null
         && link.path.answered(reply.target(), reply.mac(), arrivedNanos)
-        && !link.witnessIsFallback();
+        && !link.witnessProvesOnlyThis();
   }
 
   private void seen(LinkState state) {
@@ -227,6 +227,12 @@ public final class LinkChecks {
         link.refresh(state, named.contains(link.name), current, owners.rankings());
       }
     }
+    Set<SortedSet<String>> cards = new HashSet<>(current.ipLinks().values());
+    boolean twoSided =
+        cards.size() > 1
+            && links.values().stream()
+                .anyMatch(it -> it.isWitnessedBindLink() && cards.stream().anyMatch(it::serves));
+    links.values().forEach(link -> link.farSide(twoSided && !link.isBound()));
     unbound =
         links.values().stream().anyMatch(ServiceLink::hasLostBindAddress)
             && links.values().stream().noneMatch(ServiceLink::isBound);
@@ -282,6 +288,16 @@ public final class LinkChecks {
         && checked.stream()
             .anyMatch(
                 link -> (link.isBound() || link.name.equals(name)) && link.hasOtherEvidence());
+  }
+
+  /**
+   * Whether a service on several cards needs the link of the heartbeats, and this is another link.
+   * Its witness still answers when that port is dead. A lone speaker that took its word would keep
+   * the IPs on this side, and these would keep the peer from the whole service.
+   */
+  public boolean isFarSide(String name) {
+    ServiceLink link = links.get(name);
+    return link != null && link.isFarSide();
   }
 
   /** Whether a witness or a gateway answers on any link. */

@@ -42,7 +42,11 @@ final class ServiceLink {
   private boolean named;
   private boolean bound;
   private boolean wasBound;
+
+  /** The link is checked against its gateway, while the settings name other witnesses. */
   private boolean witnessIsFallback;
+
+  private boolean farSide;
   private boolean checked;
   private boolean usable;
   private boolean general;
@@ -120,14 +124,28 @@ final class ServiceLink {
     return wasBound && !bound && usable;
   }
 
-  /** Whether the link is checked against its gateway, while the settings name other witnesses. */
-  boolean witnessIsFallback() {
-    return witnessIsFallback;
+  /** Whether a reply of the link's witness says nothing about the other links. */
+  boolean witnessProvesOnlyThis() {
+    return witnessIsFallback || farSide;
+  }
+
+  /** Whether the heartbeats use this link, and a witness can show that it works. */
+  boolean isWitnessedBindLink() {
+    return bound && !configured.witnesses().isEmpty();
+  }
+
+  /** See {@link LinkChecks#isFarSide}. */
+  boolean isFarSide() {
+    return farSide;
+  }
+
+  void farSide(boolean is) {
+    farSide = is;
   }
 
   /** Whether a neighbour answers that is not among the witnesses of a speaker that is alone. */
   boolean hasOtherEvidence() {
-    return path.peerAnswers() || (witnessIsFallback && path.witnessAnswers());
+    return path.peerAnswers() || (witnessProvesOnlyThis() && path.witnessAnswers());
   }
 
   boolean hasPeerReports() {
