@@ -8,6 +8,9 @@ import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.health.serviceprobe.ProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.ownership.placement.ServiceRule;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
@@ -75,7 +78,10 @@ class SpeakerCardsTest {
             policy,
             true,
             true,
-            PlacementRules.NONE,
+            new PlacementRules(
+                Preference.NONE,
+                new TreeMap<>(
+                    Map.of("web", new ServiceRule(Preference.NONE, INNER, ServiceHealth.HEALTHY)))),
             Map.of("web", AddressMode.LINK),
             BgpPlan.NONE,
             Map.of(),
