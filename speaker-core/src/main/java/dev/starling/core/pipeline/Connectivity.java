@@ -125,7 +125,7 @@ final class Connectivity implements Part, FieldSource {
         new LinkChecks.Group(members.members().size(), alone, reported, local.isCandidate());
     linkChecks.endGraces(alone, nowNanos);
     linkChecks.update(group, step.listening().at(nowNanos), out);
-    links.demote(linkChecks.demotion());
+    links.demote(linkChecks.demotion(), linkChecks.unwitnessed());
     links.reachesRouter(bgp.reachesRouter());
     awaitsReports = !reported && linkChecks.isPending();
   }

@@ -18,6 +18,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import java.util.SortedSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -333,19 +335,31 @@ public final class Port {
     }
   }
 
-  /** Sends one probe for each of {@code ips}, to find another host that answers for it. */
-  void probeIps(List<ServiceIp> ips) {
+  /**
+   * Sends one probe for each of {@code ips}, to find another host that answers for it.
+   *
+   * @param all the node's links, which lend a routable IPv6 source if this one has none
+   */
+  void probeIps(List<ServiceIp> ips, Collection<Port> all) {
     Link open = link;
     if (open != null) {
       responder().surveying(false);
       Map<Boolean, List<InetAddress>> byDeferral =
           ips.stream().map(ServiceIp::address).collect(Collectors.partitioningBy(deferral::has));
       LinkInfo now = info;
+      List<InetAddress> own = new ArrayList<>(now.addresses());
+      if (ips.stream().anyMatch(ServiceIp::isIpv6)) {
+        Stream.concat(Stream.of(this), all.stream())
+            .flatMap(port -> port.subnetAddresses().stream())
+            .filter(it -> it.ip().isIpv6())
+            .findFirst()
+            .ifPresent(it -> own.add(it.ip().address()));
+      }
       // For a deferred IP, a speaker ignores its peers' probes unless they lack a routable source.
       // Probe such an IP without one, so that a peer that also defers it still answers.
       byDeferral.forEach(
           (deferred, targets) ->
-              probeFrames(now, targets, sources(now, deferred ? List.of() : now.addresses()))
+              probeFrames(now, targets, sources(now, deferred ? List.of() : own))
                   .forEach(frame -> open.send(frame, frame.length)));
     }
   }

@@ -164,7 +164,7 @@ public final class PortTable implements LinkOutput {
   public void ask(String link, List<ServiceIp> ips) {
     Port port = ports.get(link);
     if (port != null) {
-      port.probeIps(ips);
+      port.probeIps(ips, ports.values());
     }
   }
 

@@ -227,15 +227,48 @@ class PortTest {
   void theSegmentIsAskedForServiceIpsAlsoOfAFamilyThatTheLinkDoesNotSpeak() {
     ServiceIp ipv6 = ServiceIp.of("2001:db8::80");
     List<InetAddress> linkLocal = List.of(IpAddresses.linkLocal(FakeOpener.MAC));
-    port.probeIps(List.of(IPV4));
+    port.probeIps(List.of(IPV4), List.of());
     port.seen(UP, 0);
     port.configure(WISH, List.of());
-    port.probeIps(List.of(IPV4, ipv6));
+    port.probeIps(List.of(IPV4, ipv6), List.of());
 
     assertThat(opener.opened.getFirst().takeSent())
         .containsExactly(
             WitnessProbe.frame(IPV4.address(), FakeOpener.MAC, UP.addresses()).orElseThrow(),
             WitnessProbe.frame(ipv6.address(), FakeOpener.MAC, linkLocal).orElseThrow());
+  }
+
+  /** A peer that defers the IP answers a probe from a link-local address. */
+  @Test
+  void anotherLinkLendsItsIpv6AddressToAProbe() {
+    InetAddress routable = InetAddress.ofLiteral("2001:db8::1");
+    Port other =
+        new Port(
+            "eth1",
+            new FakeOpener(),
+            new Responder(() -> 0, () -> Long.MAX_VALUE, Radar.DEAF, Responder.answerLimit()),
+            (link, end, detail) -> {});
+    other.seen(
+        new LinkInfo(
+            "eth1",
+            true,
+            8,
+            true,
+            true,
+            1,
+            FakeOpener.MAC,
+            false,
+            "",
+            1500,
+            List.of(new LinkInfo.Assigned(routable, 64))),
+        0);
+    port.seen(UP, 0);
+
+    port.probeIps(List.of(IPV6), List.of(port, other));
+
+    assertThat(opener.opened.getFirst().takeSent())
+        .containsExactly(
+            WitnessProbe.frame(IPV6.address(), FakeOpener.MAC, List.of(routable)).orElseThrow());
   }
 
   @Test

@@ -19,9 +19,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a peer outside the view take IPs if this host has no address to reply from, or no witness.
- * The two speakers cannot exchange descriptions, so this one leaves the peer's probes unanswered.
- * It goes on answering clients until the peer claims the IP, and so keeps an IP that no peer takes.
+ * Lets a peer outside the view take IPs if this host has no address to reply from, no witness, or
+ * no path to their subnet. The two speakers cannot exchange descriptions, so this one leaves the
+ * peer's probes unanswered. It goes on answering clients until the peer claims the IP, and so keeps
+ * an IP that no peer takes.
  */
 final class Deference {
   private final MemberTable members;

@@ -148,7 +148,7 @@ public final class L2Advertiser implements Advertiser {
       case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _, _, _, _, _, _, _) -> {
         replacePlan(next);
         deference.plan(next, policy);
-        links.ipLinks(policy.ipLinks());
+        links.policy(policy);
         probe.onCards(policy.cardPrefixes().keySet());
         configuration.request(next, policy, out);
       }
@@ -412,6 +412,9 @@ public final class L2Advertiser implements Advertiser {
       announcer.announceAgain(nowNanos);
     }
     SortedSet<ServiceIp> some = unanswerable.isEmpty() ? weak.provisional() : unanswerable;
+    if (some.isEmpty() && segment.isRequired()) {
+      some = links.strandedIps();
+    }
     deference.update(segment.isRequired() && lacksWitness ? deference.allIps() : some, out);
   }
 

@@ -6,6 +6,7 @@ import dev.starling.core.PeerMessage;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.health.linkcheck.Demotion;
+import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ public final class LinkTable {
 
   private final SortedMap<String, LinkState> states = new TreeMap<>();
   private final LostSubnets lost = new LostSubnets();
+  private final StrandedIps stranded = new StrandedIps();
+  private List<ServicePlan> yielding = List.of();
+  private Set<String> unwitnessed = Set.of();
   private List<ServicePlan> services = List.of();
   private SortedSet<String> named = new TreeSet<>();
   private final SortedSet<String> restored = new TreeSet<>();
@@ -48,9 +52,12 @@ public final class LinkTable {
     lost.update(all(), services);
   }
 
-  /** Sets the link names of the IPs that name their own links. Call it after {@link #plan}. */
-  void ipLinks(Map<ServiceIp, SortedSet<String>> links) {
-    cards = new IpCards(services, links);
+  /** Takes the settings of single IPs and services. Call it after {@link #plan}. */
+  void policy(LinkPolicy policy) {
+    cards = new IpCards(services, policy.ipLinks());
+    // A primary must be demoted before a peer claims its IP, so it gives way only by losing the
+    // tie.
+    yielding = services.stream().filter(it -> !policy.withOnClaim().contains(it.name())).toList();
   }
 
   /** Returns the link names of the IPs that name their own links. The map does not change. */
@@ -135,8 +142,14 @@ public final class LinkTable {
   }
 
   /** Stores the result of the link checks. */
-  public void demote(Demotion next) {
+  public void demote(Demotion next, Set<String> withoutWitness) {
     demotion = next;
+    unwitnessed = withoutWitness;
+  }
+
+  /** See {@link StrandedIps}. */
+  SortedSet<ServiceIp> strandedIps() {
+    return stranded.of(yielding, states.values(), lost.current(), unwitnessed);
   }
 
   Demotion demotion() {

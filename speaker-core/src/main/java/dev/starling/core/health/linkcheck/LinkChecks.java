@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -227,12 +228,8 @@ public final class LinkChecks {
         link.refresh(state, named.contains(link.name), current, owners.rankings());
       }
     }
-    Set<SortedSet<String>> cards = new HashSet<>(current.ipLinks().values());
-    boolean twoSided =
-        cards.size() > 1
-            && links.values().stream()
-                .anyMatch(it -> it.isWitnessedBindLink() && cards.stream().anyMatch(it::serves));
-    links.values().forEach(link -> link.farSide(twoSided && !link.isBound()));
+    boolean decides = BindLinkWitness.decides(node, fileServices, current, links.values());
+    links.values().forEach(link -> link.farSide(decides && !link.isBound()));
     unbound =
         links.values().stream().anyMatch(ServiceLink::hasLostBindAddress)
             && links.values().stream().noneMatch(ServiceLink::isBound);
@@ -290,14 +287,31 @@ public final class LinkChecks {
                 link -> (link.isBound() || link.name.equals(name)) && link.hasOtherEvidence());
   }
 
-  /**
-   * Whether a service on several cards needs the link of the heartbeats, and this is another link.
-   * Its witness still answers when that port is dead. A lone speaker that took its word would keep
-   * the IPs on this side, and these would keep the peer from the whole service.
-   */
+  /** Whether the witness of this link leaves a tie to the {@link BindLinkWitness}. */
   public boolean isFarSide(String name) {
     ServiceLink link = links.get(name);
     return link != null && link.isFarSide();
+  }
+
+  /** Returns the links of a lone speaker on which the witness and the peers have fallen silent. */
+  public Set<String> unwitnessed() {
+    return !alone
+        ? Set.of()
+        : checked.stream()
+            .filter(link -> link.path.isUnanswered() && !link.path.witnesses().isEmpty())
+            .map(link -> link.name)
+            .collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether a peer's host answers only on other links than that of the heartbeats, and no witness
+   * there can tell which end has failed.
+   */
+  public boolean isSplitUnwitnessed() {
+    return alone
+        && checked.stream()
+            .anyMatch(it -> it.isBound() && !it.isWitnessedBindLink() && !it.path.peerAnswers())
+        && checked.stream().anyMatch(it -> it.path.peerAnswers());
   }
 
   /** Whether a witness or a gateway answers on any link. */

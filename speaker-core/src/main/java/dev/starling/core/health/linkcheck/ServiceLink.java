@@ -131,7 +131,7 @@ final class ServiceLink {
 
   /** Whether the heartbeats use this link, and a witness can show that it works. */
   boolean isWitnessedBindLink() {
-    return bound && !configured.witnesses().isEmpty();
+    return bound && !witnessIsFallback && !configured.witnesses().isEmpty();
   }
 
   /** See {@link LinkChecks#isFarSide}. */
