@@ -193,7 +193,9 @@ final class Parts {
 
   private Takeovers.Surroundings surroundings() {
     return new Takeovers.Surroundings(
-        links::hasWitness, restarts::isInGrace, () -> l2.answeredElsewhere() > 0);
+        () -> links.hasWitness() && !linkChecks.isSplitUnwitnessed(),
+        restarts::isInGrace,
+        () -> l2.answeredElsewhere() > 0);
   }
 
   private ClaimRules newRules() {

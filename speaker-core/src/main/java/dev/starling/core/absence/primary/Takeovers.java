@@ -54,7 +54,7 @@ public final class Takeovers implements ElectionPart, FieldSource {
   /**
    * What other parts know.
    *
-   * @param hasWitness whether a link has a witness to probe
+   * @param hasWitness whether a witness can break a tie
    * @param restarts tests whether a node's speaker restarts, while its host answers
    * @param contested whether another host answers for an IP that this node has won
    */
@@ -264,7 +264,7 @@ public final class Takeovers implements ElectionPart, FieldSource {
       found.add(
           ProblemCode.NO_TIEBREAKER.of(
               "This node has no witness, so it is not promoted when half of the nodes fail.",
-              "Name an always-on neighbour in `witness`, or add a node."));
+              "Name an always-on neighbour on the network of `bind` in `witness`, or add a node."));
     }
     return found;
   }

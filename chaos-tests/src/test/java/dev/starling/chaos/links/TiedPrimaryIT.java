@@ -1,0 +1,107 @@
+package dev.starling.chaos.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.nodes.SpeakerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A database on a pair that serves two networks, each with a witness. */
+@Tag("links")
+@Tag("long")
+class TiedPrimaryIT extends ServedCase {
+  @TempDir static Path folder;
+
+  @Override
+  protected LabSetup setup() {
+    return LabSetup.of(2, Needs.lab())
+        .withObserver()
+        .withNetworkBehind()
+        .with(all -> database(all, "eth0"));
+  }
+
+  @BeforeAll
+  void addWitness() {
+    var _ = lab.network().attachBehind("router", 200);
+  }
+
+  /** The port carries the clients and the heartbeats. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"eth0|true", "eth0|false", "eth0, eth1|true", "eth0, eth1|false"})
+  void aPrimaryWithADeadPortIsDemotedBeforeItsPeerIsPromoted(String cards, boolean keepsCarrier)
+      throws IOException {
+    Path ran = configure(all -> database(all, cards));
+
+    var _ =
+        keepsCarrier
+            ? lab.network().rule(Network.island(List.of(owner)))
+            : lab.network().onSwitch(Network.cut(owner));
+    awaitServedBy(heir);
+
+    Awaitility.await().until(() -> Files.readAllLines(ran).contains(heir + " claim"));
+    assertThat(Files.readAllLines(ran)).containsExactly(owner + " release", heir + " claim");
+  }
+
+  @Test
+  void noStandbyIsPromotedIfOnlyTheOtherNetworkHasAWitness() throws IOException {
+    nodes.forEach(node -> lab.network().node(node).ip("route add default via 10.78.0.200\n"));
+    try {
+      Path ran = configure(all -> database(all, "eth0").without("witness"));
+      var _ = lab.network().rule(Network.island(List.of(owner)));
+      assertThat(awaitProblem(heir, "no_tiebreaker")).contains("not promoted");
+      Patience.pause(5_000);
+      assertThat(ran).isEmptyFile();
+
+      lab.network().node(owner).ip("link set eth1 down\n");
+      speaker(owner).end(Posix.SIGKILL);
+      awaitServedBy(heir);
+    } finally {
+      lab.network().node(owner).ip("link set eth1 up\n");
+      nodes.forEach(node -> lab.network().node(node).ip("route flush exact 0.0.0.0/0\n"));
+    }
+  }
+
+  /** Returns the file of the commands that run from now on. */
+  private Path configure(UnaryOperator<SpeakerSettings> change) throws IOException {
+    for (String node : nodes) {
+      lab.files().configure(node, change.apply(lab.files().settings(node)));
+      speaker(node).signal(Posix.SIGHUP);
+    }
+    Patience.pause(2_000);
+    awaitServedBy(owner);
+    return Files.writeString(folder.resolve("ran"), "");
+  }
+
+  /** The demotion takes half a second, so that a promotion at the same time comes first. */
+  private static SpeakerSettings database(SpeakerSettings all, String cards) {
+    String note = "echo $STARLING_NODE $STARLING_EVENT >>" + folder.resolve("ran");
+    String commands =
+        "onClaim: [/bin/sh, -c, '%s'], onRelease: [/bin/sh, -c, 'sleep 0.5; %s']"
+            .formatted(note, note);
+    return all.withoutServices()
+        .with("witness", "[10.77.0.250, 10.78.0.200]")
+        .withService(
+            "web",
+            Plan.of(2).serviceIps(),
+            "interfaces: [" + cards + "], failback: 0s, " + commands)
+        .withService("back", List.of("10.78.0.128"), "interfaces: [eth1]");
+  }
+}
