@@ -31,7 +31,10 @@ public final class LinkWorker implements AutoCloseable {
   private final Runnable afterTick;
   private final AtomicBoolean tickScheduled = new AtomicBoolean();
   private @Nullable AddressEvents routing;
-  private int calmTicks;
+
+  /** The idle ticks since a change. The start is one: the first tick subscribes to the routes. */
+  private int calmTicks = -1;
+
   private volatile long lastTickNanos = System.nanoTime();
 
   /**
@@ -73,7 +76,7 @@ public final class LinkWorker implements AutoCloseable {
 
   private void seen(LinkInfo link) {
     // The kernel deletes a link's IPv4 routes without an event.
-    calmTicks = 0;
+    calmTicks = -1;
     ports.seen(link);
   }
 
