@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -54,15 +55,12 @@ class TiedPrimaryIT extends ServedCase {
         keepsCarrier
             ? lab.network().rule(Network.island(List.of(owner)))
             : lab.network().onSwitch(Network.cut(owner));
-    awaitServedBy(heir);
-
-    Awaitility.await().until(() -> Files.readAllLines(ran).contains(heir + " claim"));
-    assertThat(Files.readAllLines(ran)).containsExactly(owner + " release", heir + " claim");
+    assertHandedOver(ran);
   }
 
   @Test
   void noStandbyIsPromotedIfOnlyTheOtherNetworkHasAWitness() throws IOException {
-    nodes.forEach(node -> lab.network().node(node).ip("route add default via 10.78.0.200\n"));
+    addGateway("10.78.0.200");
     try {
       Path ran = configure(all -> database(all, "eth0").without("witness"));
       var _ = lab.network().rule(Network.island(List.of(owner)));
@@ -70,13 +68,70 @@ class TiedPrimaryIT extends ServedCase {
       Patience.pause(5_000);
       assertThat(ran).isEmptyFile();
 
-      lab.network().node(owner).ip("link set eth1 down\n");
-      speaker(owner).end(Posix.SIGKILL);
+      powerOffOwner();
       awaitServedBy(heir);
     } finally {
       lab.network().node(owner).ip("link set eth1 up\n");
-      nodes.forEach(node -> lab.network().node(node).ip("route flush exact 0.0.0.0/0\n"));
+      removeGateway();
     }
+  }
+
+  /** The gateway is no named witness, but it shows which host still has its first port. */
+  @Test
+  void aGatewayBreaksTheTieIfTheWitnessIsOnTheOtherNetwork() throws IOException {
+    addGateway("10.77.0.250");
+    try {
+      Path ran = configure(all -> database(all, "eth0").with("witness", "[10.78.0.200]"));
+      var _ = lab.network().rule(Network.island(List.of(owner)));
+      assertHandedOver(ran);
+    } finally {
+      removeGateway();
+    }
+  }
+
+  @Test
+  void theOtherWitnessCountsIfThePrimaryDiesTogetherWithTheFirst() throws IOException {
+    Path ran =
+        configure(all -> database(all, "eth0").with("witness", "[10.77.0.251, 10.78.0.200]"));
+    powerOffOwner();
+    try {
+      awaitServedBy(heir);
+      Awaitility.await().until(() -> Files.readAllLines(ran).contains(heir + " claim"));
+    } finally {
+      lab.network().node(owner).ip("link set eth1 up\n");
+    }
+  }
+
+  /** The route arrives just after the speakers' start, as from DHCP at a boot. */
+  private void addGateway(String gateway) {
+    restartAll();
+    nodes.forEach(node -> lab.network().node(node).ip("route add default via " + gateway + "\n"));
+    Patience.pause(7_000);
+  }
+
+  /** A speaker remembers a gateway that it has lost. */
+  private void removeGateway() {
+    lab.network().heal();
+    nodes.forEach(node -> lab.network().node(node).ip("route flush exact 0.0.0.0/0\n"));
+    restartAll();
+  }
+
+  private void restartAll() {
+    nodes.forEach(this::kill);
+    nodes.forEach(this::startIfEnded);
+    Steadiness.await(lab);
+  }
+
+  private void powerOffOwner() {
+    var _ = lab.network().onSwitch(Network.cut(owner));
+    lab.network().node(owner).ip("link set eth1 down\n");
+    speaker(owner).end(Posix.SIGKILL);
+  }
+
+  private void assertHandedOver(Path ran) throws IOException {
+    awaitServedBy(heir);
+    Awaitility.await().until(() -> Files.readAllLines(ran).contains(heir + " claim"));
+    assertThat(Files.readAllLines(ran)).containsExactly(owner + " release", heir + " claim");
   }
 
   /** Returns the file of the commands that run from now on. */

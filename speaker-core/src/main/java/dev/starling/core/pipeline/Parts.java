@@ -194,6 +194,7 @@ final class Parts {
   private Takeovers.Surroundings surroundings() {
     return new Takeovers.Surroundings(
         () -> links.hasWitness() && !linkChecks.isSplitUnwitnessed(),
+        linkChecks::hasLostTie,
         restarts::isInGrace,
         () -> l2.answeredElsewhere() > 0);
   }

@@ -55,11 +55,15 @@ public final class Takeovers implements ElectionPart, FieldSource {
    * What other parts know.
    *
    * @param hasWitness whether a witness can break a tie
+   * @param cutOff whether the link on which a tie is decided is down
    * @param restarts tests whether a node's speaker restarts, while its host answers
    * @param contested whether another host answers for an IP that this node has won
    */
   public record Surroundings(
-      BooleanSupplier hasWitness, Predicate<String> restarts, BooleanSupplier contested) {}
+      BooleanSupplier hasWitness,
+      BooleanSupplier cutOff,
+      Predicate<String> restarts,
+      BooleanSupplier contested) {}
 
   private final StepContext step;
   private final LocalNode local;
@@ -203,6 +207,7 @@ public final class Takeovers implements ElectionPart, FieldSource {
   /** Without a witness neither half promotes, so the primary may stay. */
   private boolean winsTie(QuorumStatus quorum) {
     return !local.isolation().hasUnverifiedLinks()
+        && !surroundings.cutOff.getAsBoolean()
         && (quorum.isAlone() ? quorum.witnessed() : local.isolation().witnessAnswers());
   }
 
@@ -263,7 +268,7 @@ public final class Takeovers implements ElectionPart, FieldSource {
     if (undecidable && local.isCandidate() && !local.own().effective().usableLinks().isEmpty()) {
       found.add(
           ProblemCode.NO_TIEBREAKER.of(
-              "This node has no witness, so it is not promoted when half of the nodes fail.",
+              "This node has no witness that can break a tie, so it is not promoted when half of the nodes fail.",
               "Name an always-on neighbour on the network of `bind` in `witness`, or add a node."));
     }
     return found;

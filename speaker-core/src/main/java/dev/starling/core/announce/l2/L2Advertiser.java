@@ -18,6 +18,7 @@ import dev.starling.core.ownership.LinkIps;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.PlannedMoves;
 import dev.starling.core.ownership.SegmentProbe;
+import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.links.LinkPolicy;
@@ -145,10 +146,21 @@ public final class L2Advertiser implements Advertiser {
   public void record(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.Configured(Plan next, _) -> replacePlan(next);
-      case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _, _, _, _, _, _, _) -> {
+      case Event.PlanChanged(
+              Plan next,
+              LinkPolicy policy,
+              _,
+              _,
+              PlacementRules rules,
+              _,
+              _,
+              _,
+              _,
+              _,
+              _) -> {
         replacePlan(next);
         deference.plan(next, policy);
-        links.policy(policy);
+        links.policy(policy, rules);
         probe.onCards(policy.cardPrefixes().keySet());
         configuration.request(next, policy, out);
       }

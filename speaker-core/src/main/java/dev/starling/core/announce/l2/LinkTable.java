@@ -6,6 +6,7 @@ import dev.starling.core.PeerMessage;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.health.linkcheck.Demotion;
+import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
@@ -31,8 +32,8 @@ public final class LinkTable {
 
   private final SortedMap<String, LinkState> states = new TreeMap<>();
   private final LostSubnets lost = new LostSubnets();
-  private final StrandedIps stranded = new StrandedIps();
-  private List<ServicePlan> yielding = List.of();
+  private StrandedIps stranded = new StrandedIps(List.of(), PlacementRules.NONE);
+
   private Set<String> unwitnessed = Set.of();
   private List<ServicePlan> services = List.of();
   private SortedSet<String> named = new TreeSet<>();
@@ -53,11 +54,9 @@ public final class LinkTable {
   }
 
   /** Takes the settings of single IPs and services. Call it after {@link #plan}. */
-  void policy(LinkPolicy policy) {
+  void policy(LinkPolicy policy, PlacementRules rules) {
     cards = new IpCards(services, policy.ipLinks());
-    // A primary must be demoted before a peer claims its IP, so it gives way only by losing the
-    // tie.
-    yielding = services.stream().filter(it -> !policy.withOnClaim().contains(it.name())).toList();
+    stranded = new StrandedIps(services, rules);
   }
 
   /** Returns the link names of the IPs that name their own links. The map does not change. */
@@ -149,7 +148,7 @@ public final class LinkTable {
 
   /** See {@link StrandedIps}. */
   SortedSet<ServiceIp> strandedIps() {
-    return stranded.of(yielding, states.values(), lost.current(), unwitnessed);
+    return stranded.of(states.values(), lost.current(), unwitnessed);
   }
 
   Demotion demotion() {

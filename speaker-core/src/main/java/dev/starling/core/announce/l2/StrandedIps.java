@@ -2,6 +2,8 @@ package dev.starling.core.announce.l2;
 
 import dev.starling.core.LinkState;
 import dev.starling.core.ServicePlan;
+import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.ownership.placement.ServiceRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.util.Collection;
@@ -10,16 +12,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * The service IPs whose subnet this node does not reach, while another of its links works. Without
  * a quorum, its replies on that link would keep a peer from the IPs.
  */
 final class StrandedIps {
+  private final List<ServicePlan> services;
+  private final PlacementRules rules;
   private Set<Subnet> subnets = Set.of();
-  private List<ServicePlan> services = List.of();
   private SortedSet<ServiceIp> ips = Collections.emptySortedSet();
+
+  StrandedIps(List<ServicePlan> services, PlacementRules rules) {
+    this.services = services;
+    this.rules = rules;
+  }
 
   /**
    * Returns the IPs, as the same object while they are unchanged.
@@ -27,26 +34,28 @@ final class StrandedIps {
    * @param lost the subnets of the links that are down
    * @param silent the links that are up, and on which neither a witness nor a peer answers
    */
-  @SuppressWarnings("ReferenceEquality") // A plan may have thousands of services.
-  SortedSet<ServiceIp> of(
-      List<ServicePlan> planned,
-      Collection<LinkState> links,
-      Set<Subnet> lost,
-      Set<String> silent) {
+  SortedSet<ServiceIp> of(Collection<LinkState> links, Set<Subnet> lost, Set<String> silent) {
     Set<Subnet> next =
         lost.isEmpty() && silent.isEmpty() ? Set.of() : unreached(links, lost, silent);
-    if (planned != services || !next.equals(subnets)) {
-      services = planned;
+    if (!next.equals(subnets)) {
       subnets = next;
-      ips =
-          next.isEmpty()
-              ? Collections.emptySortedSet()
-              : planned.stream()
-                  .flatMap(service -> service.ips().stream())
-                  .filter(ip -> next.stream().anyMatch(subnet -> subnet.contains(ip)))
-                  .collect(Collectors.toCollection(TreeSet::new));
+      ips = new TreeSet<>();
+      services.forEach(service -> ips.addAll(of(service)));
     }
     return ips;
+  }
+
+  /** A primary is demoted before a peer claims its IPs, so it gives way only by losing the tie. */
+  private Collection<ServiceIp> of(ServicePlan service) {
+    ServiceRule rule = rules.services().getOrDefault(service.name(), ServiceRule.NONE);
+    List<ServiceIp> found =
+        service.ips().stream()
+            .filter(ip -> subnets.stream().anyMatch(it -> it.contains(ip)))
+            .toList();
+    if (found.isEmpty() || rule.takeover().promotes()) {
+      return List.of();
+    }
+    return rule.leader() == null ? found : service.ips();
   }
 
   private static Set<Subnet> unreached(

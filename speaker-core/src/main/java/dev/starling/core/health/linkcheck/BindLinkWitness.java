@@ -28,7 +28,7 @@ final class BindLinkWitness {
     Set<SortedSet<String>> cards = new HashSet<>(policy.ipLinks().values());
     return (cards.size() > 1 && cards.stream().anyMatch(bound::serves))
         || services.stream()
-            .filter(it -> it.isProvided() || policy.withOnClaim().contains(it.name()))
+            .filter(it -> policy.withOnClaim().contains(it.name()))
             .anyMatch(it -> it.isRouted() || isHiddenWith(bound, it, node, links));
   }
 

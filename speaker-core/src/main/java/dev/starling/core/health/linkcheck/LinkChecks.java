@@ -309,9 +309,15 @@ public final class LinkChecks {
    */
   public boolean isSplitUnwitnessed() {
     return alone
-        && checked.stream()
+        && links.values().stream()
             .anyMatch(it -> it.isBound() && !it.isWitnessedBindLink() && !it.path.peerAnswers())
         && checked.stream().anyMatch(it -> it.path.peerAnswers());
+  }
+
+  /** Whether the link of the {@link BindLinkWitness} is down, so that a peer may win the tie. */
+  public boolean hasLostTie() {
+    return checked.stream().anyMatch(ServiceLink::isFarSide)
+        && checked.stream().noneMatch(ServiceLink::isBound);
   }
 
   /** Whether a witness or a gateway answers on any link. */

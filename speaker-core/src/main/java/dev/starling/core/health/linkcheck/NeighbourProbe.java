@@ -61,6 +61,11 @@ final class NeighbourProbe {
     return answers() && misses > 0;
   }
 
+  /** Whether a neighbour has answered before, and none does now. */
+  boolean hasFallenSilent() {
+    return responder != null && !answers() && hasVerdict();
+  }
+
   /** Whether a quick series of probes is under way. */
   boolean isQuick() {
     return hasTargets() && (urgent || (outstanding && misses < quickUntilMisses));

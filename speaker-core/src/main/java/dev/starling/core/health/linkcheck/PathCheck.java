@@ -126,6 +126,10 @@ final class PathCheck {
     return peerAnsweredLately && peers.answers();
   }
 
+  boolean peersHaveFallenSilent() {
+    return peers.hasFallenSilent();
+  }
+
   /** Whether a witness answers, and has done so since {@link #verify}. */
   boolean witnessAnswers() {
     return witnessAnsweredLately && witnesses.answers();

@@ -126,17 +126,17 @@ final class ServiceLink {
 
   /** Whether a reply of the link's witness says nothing about the other links. */
   boolean witnessProvesOnlyThis() {
-    return witnessIsFallback || farSide;
+    return witnessIsFallback || isFarSide();
   }
 
   /** Whether the heartbeats use this link, and a witness can show that it works. */
   boolean isWitnessedBindLink() {
-    return bound && !witnessIsFallback && !configured.witnesses().isEmpty();
+    return bound && !configured.witnesses().isEmpty();
   }
 
-  /** See {@link LinkChecks#isFarSide}. */
+  /** A peer whose host has fallen silent on this link cannot reach its witness either. */
   boolean isFarSide() {
-    return farSide;
+    return farSide && !path.peersHaveFallenSilent();
   }
 
   void farSide(boolean is) {

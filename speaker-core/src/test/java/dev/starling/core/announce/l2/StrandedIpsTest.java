@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Cast;
 import dev.starling.core.LinkState;
 import dev.starling.core.ServicePlan;
+import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.ownership.placement.ServiceRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class StrandedIpsTest {
@@ -20,7 +26,7 @@ class StrandedIpsTest {
   private static final List<ServicePlan> SERVICES =
       List.of(Cast.serviceOn(Cast.setOf("eth0", "eth1"), false, FRONT_IP, BACK_IP));
 
-  private final StrandedIps stranded = new StrandedIps();
+  private StrandedIps stranded = new StrandedIps(SERVICES, PlacementRules.NONE);
 
   @Test
   void aSilentLinkStrandsOnlyTheIpsOfItsSubnet() {
@@ -31,7 +37,7 @@ class StrandedIpsTest {
 
   @Test
   void soDoesALinkThatIsDown() {
-    assertThat(stranded.of(SERVICES, List.of(link("eth1", BACK)), Set.of(FRONT), Set.of()))
+    assertThat(stranded.of(List.of(link("eth1", BACK)), Set.of(FRONT), Set.of()))
         .containsExactly(FRONT_IP);
   }
 
@@ -45,8 +51,18 @@ class StrandedIpsTest {
     assertThat(whileSilent(link("eth0", FRONT))).isEmpty();
   }
 
+  @Test
+  void aServiceWhoseIpsStayTogetherIsStrandedAsAWhole() {
+    var together = new ServiceRule(Preference.NONE, FRONT_IP, ServiceHealth.HEALTHY);
+    stranded =
+        new StrandedIps(
+            SERVICES, new PlacementRules(Preference.NONE, new TreeMap<>(Map.of("web", together))));
+    assertThat(whileSilent(link("eth0", FRONT), link("eth1", BACK)))
+        .containsExactly(FRONT_IP, BACK_IP);
+  }
+
   private SortedSet<ServiceIp> whileSilent(LinkState... links) {
-    return stranded.of(SERVICES, List.of(links), Set.of(), Set.of("eth0"));
+    return stranded.of(List.of(links), Set.of(), Set.of("eth0"));
   }
 
   private static LinkState link(String name, Subnet subnet) {
