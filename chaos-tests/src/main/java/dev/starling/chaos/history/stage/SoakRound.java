@@ -21,6 +21,7 @@ import java.util.TreeMap;
 
 /** One round of a soak on a steady {@link Lab}, whose observers resolve milliseconds. */
 public final class SoakRound implements Cluster, AutoCloseable {
+  private static final int LEAD_MILLIS = 100;
   private static final int LATE_REPLY_MILLIS = 100;
 
   /** A speaker writes some forty lines of 300 bytes in a round. */
@@ -48,7 +49,10 @@ public final class SoakRound implements Cluster, AutoCloseable {
 
   @Override
   public Stopwatch awaitStart() {
-    return new Stopwatch();
+    Stopwatch clock = new Stopwatch();
+    // The judge must see who served before the first fault, or that fault explains no outage.
+    Patience.pause(LEAD_MILLIS);
+    return clock;
   }
 
   @Override
