@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -259,6 +260,8 @@ class SpeakerCardsTest {
   }
 
   private void answer(String card) {
-    step(new Event.ProbeAnswered(card, answering.get(card), new MacAddress(0x0200_0000_0009L)));
+    step(
+        new Event.ProbeAnswered(
+            card, Objects.requireNonNull(answering.get(card)), new MacAddress(0x0200_0000_0009L)));
   }
 }
