@@ -135,7 +135,10 @@ public enum ProblemCode {
   WITNESS_REPLACED(Topic.SPEAKER, Severity.FAILURE),
   /** An old primary [may still serve](../guides/commands.md#a-failed-demotion). */
   DEMOTION_FAILED(Topic.SPEAKER, Severity.WARNING),
-  /** Name a `witness`, or [no standby is promoted](../guides/commands.md#one-primary) in a tie. */
+  /**
+   * Name a `witness` on the network of the heartbeats, or [no standby is
+   * promoted](../guides/commands.md#one-primary) in a tie.
+   */
   NO_TIEBREAKER(Topic.SPEAKER, Severity.WARNING),
   /** [`starling promote`](../guides/commands.md#promote-a-lone-survivor) stands in for a quorum. */
   QUORUM_FORCED(Topic.SPEAKER, Severity.WARNING),
