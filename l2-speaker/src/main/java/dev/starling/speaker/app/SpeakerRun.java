@@ -4,6 +4,7 @@ import dev.starling.cli.LogFormat;
 import dev.starling.cli.SpeakerOptions;
 import dev.starling.cli.SpeakerProcess;
 import dev.starling.speaker.jvm.WarmUps;
+import dev.starling.speaker.jvm.realtime.Niceness;
 import dev.starling.speaker.serve.log.Logging;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ public final class SpeakerRun implements SpeakerProcess {
   public int run(SpeakerOptions options) {
     var application = new SpeakerApplication(version);
     Logging.configure(options.logFormat() == LogFormat.JSON, options.logLevel());
+    Niceness.raise();
     return application.run(options.config());
   }
 

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Runs a program on the calling thread, which must be a platform thread. */
+/** Runs a program, and waits for it on the calling thread. */
 public final class Launcher {
   private static final long SLICE_NANOS = 50_000_000;
 
@@ -74,21 +74,14 @@ public final class Launcher {
       throws InterruptedException {
     boolean started = false;
     try (Output output = new Output()) {
-      List<String> line = CommandLines.of(program);
-      ProcessBuilder builder =
-          builder(program, leftovers == Leftovers.KEEP ? unprotected(line) : line, variables)
-              .redirectOutput(output.target());
+      ProcessBuilder builder = LaunchThreads.call(() -> builder(program, variables, leftovers));
+      builder.redirectOutput(output.target());
       descendants.mark(builder.environment());
-      // A child inherits the capabilities of the thread that starts it.
-      Libc.clearAmbientCapabilities();
       if (!wanted.getAsBoolean()) {
         return new Exit(Exit.Kind.WITHDRAWN, "not started");
       }
-      Process process = start(builder);
+      Process process = LaunchThreads.call(() -> start(builder, leftovers));
       started = true;
-      if (leftovers == Leftovers.KILL) {
-        unprotect(process);
-      }
       boolean ended = false;
       try {
         ended = await(process, output, timeout);
@@ -113,10 +106,19 @@ public final class Launcher {
     }
   }
 
+  private static Process start(ProcessBuilder builder, Leftovers leftovers) throws IOException {
+    Process process = builder.start();
+    if (leftovers == Leftovers.KILL) {
+      unprotect(process);
+    }
+    return process;
+  }
+
   private static ProcessBuilder builder(
-      Program program, List<String> line, Map<String, String> variables) throws IOException {
+      Program program, Map<String, String> variables, Leftovers leftovers) throws IOException {
+    List<String> line = CommandLines.of(program);
     ProcessBuilder builder =
-        new ProcessBuilder(line)
+        new ProcessBuilder(leftovers == Leftovers.KEEP ? unprotected(line) : line)
             .directory(new File("/"))
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true);
@@ -144,19 +146,6 @@ public final class Launcher {
       score.write('0');
     } catch (IOException _) {
       // The process has ended.
-    }
-  }
-
-  /** A child inherits the scheduling policy of the thread that starts it. */
-  private static Process start(ProcessBuilder builder) throws IOException {
-    Runnable restore = Libc.leaveRealTime(0);
-    try {
-      Process process = builder.start();
-      // RealTime may have raised this thread in between.
-      var _ = Libc.leaveRealTime((int) process.pid());
-      return process;
-    } finally {
-      restore.run();
     }
   }
 

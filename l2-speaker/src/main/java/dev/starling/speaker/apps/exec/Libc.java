@@ -16,17 +16,9 @@ final class Libc {
   private static final int O_CLOEXEC = 0x80000;
   private static final int PR_CAP_AMBIENT = 47;
   private static final long PR_CAP_AMBIENT_CLEAR_ALL = 4;
-  private static final int SCHED_OTHER = 0;
-  private static final int SCHED_FIFO = 1;
-  private static final int SCHED_RR = 2;
 
   private static final FunctionDescriptor OF_INT = FunctionDescriptor.of(JAVA_INT, JAVA_INT);
-  private static final FunctionDescriptor OF_INT_POINTER = OF_INT.appendArgumentLayouts(ADDRESS);
   private static final MethodHandle CLOSE = function("close", OF_INT);
-  private static final MethodHandle GET_SCHEDULER = function("sched_getscheduler", OF_INT);
-  private static final MethodHandle GET_PARAMETER = function("sched_getparam", OF_INT_POINTER);
-  private static final MethodHandle SET_SCHEDULER =
-      function("sched_setscheduler", OF_INT.appendArgumentLayouts(JAVA_INT, ADDRESS));
   private static final MethodHandle PIPE =
       function("pipe2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
   private static final MethodHandle PRCTL =
@@ -55,33 +47,6 @@ final class Libc {
   /** Keeps the calling thread's capabilities from passing to the programs that it starts. */
   static void clearAmbientCapabilities() {
     call(() -> (int) PRCTL.invokeExact(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0L, 0L, 0L));
-  }
-
-  /**
-   * Takes real-time priority from a thread, if it has it.
-   *
-   * @param thread the kernel's number, or 0 for the calling thread
-   * @return an action that gives the priority back
-   */
-  static Runnable leaveRealTime(int thread) {
-    int policy = call(() -> (int) GET_SCHEDULER.invokeExact(thread));
-    if (policy != SCHED_FIFO && policy != SCHED_RR) {
-      return () -> {};
-    }
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment parameter = arena.allocate(JAVA_INT);
-      call(() -> (int) GET_PARAMETER.invokeExact(thread, parameter));
-      int priority = parameter.get(JAVA_INT, 0);
-      schedule(thread, SCHED_OTHER, 0);
-      return () -> schedule(thread, policy, priority);
-    }
-  }
-
-  private static void schedule(int thread, int policy, int priority) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment parameter = arena.allocateFrom(JAVA_INT, priority);
-      call(() -> (int) SET_SCHEDULER.invokeExact(thread, policy, parameter));
-    }
   }
 
   @SuppressWarnings("restricted") // the signatures are libc's

@@ -20,6 +20,13 @@ public final class Shortage {
 
   private final long sinceNanos;
 
+  /** The system has refused the thread that a start needs. */
+  static final class NoThread extends IOException {
+    NoThread(OutOfMemoryError cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
   /** Begins after the first failed attempt. */
   public Shortage(String cause, long nowNanos) {
     sinceNanos = nowNanos;
@@ -27,7 +34,8 @@ public final class Shortage {
   }
 
   static boolean explains(IOException failure) {
-    return PASSING.matcher(String.valueOf(failure.getMessage())).find();
+    return failure instanceof NoThread
+        || PASSING.matcher(String.valueOf(failure.getMessage())).find();
   }
 
   /**

@@ -1,7 +1,6 @@
 /**
- * Real-time scheduling of this process, where it is wanted: which of its threads get which
- * priority, and the one call to the kernel that gives it. Touches /proc/self/task and libc's {@code
- * sched_setscheduler}.
+ * The CPU priority of this process: a nice value by default, and real-time scheduling where it is
+ * wanted. Touches /proc/self and libc's {@code setpriority} and {@code sched_setscheduler}.
  */
 @NullMarked
 package dev.starling.speaker.jvm.realtime;
