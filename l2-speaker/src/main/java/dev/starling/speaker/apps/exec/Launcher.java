@@ -27,6 +27,10 @@ public final class Launcher {
   private static final int SIGNAL_MAX = 64;
   private static final String SHELL = "/bin/sh";
   private static final String OOM_SCORE = "/proc/self/oom_score_adj";
+  private static final LaunchThreads PREPARING = new LaunchThreads();
+  private static final LaunchThreads STARTING = new LaunchThreads();
+  private static final LaunchThreads KILLING = new LaunchThreads();
+  private static final LaunchThreads TIDYING = new LaunchThreads();
 
   /** Variables that are meant for the speaker alone. */
   private static final Pattern PRIVATE =
@@ -74,20 +78,20 @@ public final class Launcher {
       throws InterruptedException {
     boolean started = false;
     try (Output output = new Output()) {
-      ProcessBuilder builder = LaunchThreads.call(() -> builder(program, variables, leftovers));
+      ProcessBuilder builder = PREPARING.call(() -> builder(program, variables, leftovers));
       builder.redirectOutput(output.target());
       descendants.mark(builder.environment());
       if (!wanted.getAsBoolean()) {
         return new Exit(Exit.Kind.WITHDRAWN, "not started");
       }
-      Process process = LaunchThreads.call(() -> start(builder, leftovers));
+      Process process = STARTING.call(() -> start(builder, leftovers));
       started = true;
       boolean ended = false;
       try {
         ended = await(process, output, timeout);
       } finally {
         if (!ended) {
-          descendants.killAll(process);
+          search(KILLING, () -> descendants.killAll(process));
           var _ = process.waitFor(KILL_WAIT);
         }
       }
@@ -95,7 +99,7 @@ public final class Launcher {
         return exit(Exit.Kind.TIMEOUT, "killed after " + timeout.toMillis() + " ms", output);
       }
       if (leftovers == Leftovers.KILL) {
-        descendants.killLeftovers(process);
+        search(TIDYING, () -> descendants.killLeftovers(process));
       } else {
         output.outlive();
       }
@@ -104,6 +108,24 @@ public final class Launcher {
       Exit.Kind kind = !started && Shortage.explains(e) ? Exit.Kind.STARVED : Exit.Kind.ABORTED;
       return new Exit(kind, PrivateText.quoting("cannot start", "" + e.getMessage()));
     }
+  }
+
+  /** Runs a search for processes to kill, which blocks while one of them waits for a disk. */
+  private static void search(LaunchThreads threads, Runnable search) {
+    if (Thread.currentThread().isVirtual()) {
+      try {
+        var _ =
+            threads.call(
+                () -> {
+                  search.run();
+                  return true;
+                });
+        return;
+      } catch (IOException _) {
+        // No thread is left, and the processes must end all the same.
+      }
+    }
+    search.run();
   }
 
   private static Process start(ProcessBuilder builder, Leftovers leftovers) throws IOException {

@@ -122,7 +122,7 @@ final class CheckWorker {
     }
     if (!stopped) {
       long nanos = (requested ? earliestNanos : dueNanos) - System.nanoTime();
-      timer = CheckThreads.runAfter(nanos, () -> turn(next));
+      timer = CheckThreads.runAfter(nanos, test.probe(), () -> turn(next));
     }
   }
 

@@ -14,7 +14,11 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +143,40 @@ class LauncherTest {
     hangs.set(false);
     await().until(() -> repeated.run().error().reveal().startsWith("killed after"));
     assertThat(started).content().isEqualTo("\n\n");
+  }
+
+  @Test
+  void aVirtualThreadRunsAndKillsAProgram() throws InterruptedException, ExecutionException {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var failed = threads.submit(() -> run("echo no; exit 3", LONG, Leftovers.KILL));
+      String orphan = "(sleep 60 & echo $!); sleep 60";
+      var hung = threads.submit(() -> run(orphan, Duration.ofSeconds(1), Leftovers.KILL));
+      assertThat(failed.get().error().reveal()).isEqualTo("exit code 3: no");
+      String error = hung.get().error().reveal();
+      assertThat(error).matches("killed after 1000 ms: \\d+");
+      await().until(() -> !runs(error.substring(error.lastIndexOf(' ') + 1)));
+    }
+  }
+
+  @Test
+  void startsThatHangDoNotKeepAnotherFromItsTurn() {
+    var launch = new LaunchThreads();
+    var disk = new CompletableFuture<Boolean>();
+    var hanging = new AtomicInteger();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      try {
+        for (int i = 0; i < 10; i++) {
+          var _ =
+              threads.submit(() -> launch.call(() -> hanging.incrementAndGet() > 0 && disk.join()));
+        }
+        await().until(() -> hanging.get() == 10);
+        assertThat(threads.submit(() -> launch.call(() -> Thread.currentThread().isVirtual())))
+            .succeedsWithin(LONG)
+            .isEqualTo(false);
+      } finally {
+        disk.complete(true);
+      }
+    }
   }
 
   private static String error(Program program) throws InterruptedException {

@@ -13,6 +13,7 @@ import dev.starling.core.health.Reruns;
 import dev.starling.settings.Configs;
 import dev.starling.settings.config.health.Probe;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -142,6 +143,31 @@ class HealthMonitorTest {
                 results.values().stream().filter(TransferQueue::hasWaitingConsumer).count() == 200);
     give(200, DOWN);
     assertThat(next()).isEqualTo("s200 DEMOTED");
+  }
+
+  @Test
+  void manyHungChecksHoldFewThreadsOfTheSystem() {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    var hung =
+        new HealthMonitor(
+            test ->
+                () -> {
+                  threads.add(Thread.currentThread());
+                  return queue(portOf(test.probe())).take();
+                });
+    hung.configure(
+        config(
+            IntStream.rangeClosed(1, 200)
+                .mapToObj(i -> "{name: s%s, ips: 10.0.1.%s, checks: {tcp: %s}}".formatted(i, i, i))
+                .toArray(String[]::new)));
+    try {
+      await().until(() -> threads.size() == 200);
+      assertThat(threads)
+          .filteredOn(thread -> !thread.isVirtual())
+          .hasSizeLessThanOrEqualTo(CheckThreads.PLATFORM_THREADS);
+    } finally {
+      hung.configure(config(web("address: owner")));
+    }
   }
 
   @Test
