@@ -14,9 +14,9 @@ import dev.starling.cli.explain.SimulateCommand;
 import dev.starling.cli.explain.WhyCommand;
 import dev.starling.cli.kubectl.KubectlPlugin;
 import dev.starling.cli.manual.CompletionCommand;
-import dev.starling.cli.status.NagiosLine;
-import dev.starling.cli.status.NagiosLine.Level;
 import dev.starling.settings.host.SettingsFiles;
+import dev.starling.status.answer.NagiosLine;
+import dev.starling.status.answer.NagiosLine.Level;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +132,7 @@ public final class Starling {
                 (e, args) -> {
                   CommandSpec spec = e.getCommandLine().getCommandSpec();
                   if (isMonitored(spec, List.of(args))) {
-                    return new NagiosLine(Level.UNKNOWN, Typos.explain(e)).print(console.out());
+                    return console.print(new NagiosLine(Level.UNKNOWN, Typos.explain(e)).answer());
                   }
                   String name = spec.qualifiedName();
                   console.err().println(name + ": " + oneLine(Typos.explain(e)));
@@ -173,7 +173,8 @@ public final class Starling {
     } catch (Failure e) {
       if (isMonitored(arguments.commandSpec(), arguments.originalArgs())) {
         // Not UNKNOWN, which many sites do not page for: all speakers may be dead.
-        return new NagiosLine(Level.CRITICAL, String.valueOf(e.getMessage())).print(console.out());
+        return console.print(
+            new NagiosLine(Level.CRITICAL, String.valueOf(e.getMessage())).answer());
       }
       console.err().println(name + ": " + oneLine(String.valueOf(e.getMessage())));
       return ExitCode.SOFTWARE;

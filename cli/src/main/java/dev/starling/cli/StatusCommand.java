@@ -3,12 +3,12 @@ package dev.starling.cli;
 import dev.starling.cli.client.Parsed;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
-import dev.starling.cli.status.NagiosLine;
 import dev.starling.cli.status.PrivateDetails;
 import dev.starling.cli.status.StatusFilter;
 import dev.starling.cli.status.StatusView;
 import dev.starling.cli.status.UnknownNames;
 import dev.starling.cli.status.Watch;
+import dev.starling.status.answer.NagiosLine;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
@@ -83,7 +83,7 @@ final class StatusCommand implements Command {
       throw wrong(arguments, "--output: " + typed + " is none of " + String.join(", ", FORMATS));
     }
     if (output.equals(NagiosLine.FORMAT)) {
-      return nagios(arguments).print(console.out());
+      return console.print(nagios(arguments).answer());
     }
     SpeakerClient client = speaker.client(arguments, console);
     boolean json = output.equals("json") || SpeakerOption.wantsJson(arguments);
@@ -117,9 +117,7 @@ final class StatusCommand implements Command {
     if (!unknown.isEmpty()) {
       // For programs an empty selection is an answer, with exit code 0.
       if (!json) {
-        throw UnknownNames.isStarting(status.value())
-            ? new Failure(unknown)
-            : wrong(arguments, unknown);
+        throw status.value().isStarting() ? new Failure(unknown) : wrong(arguments, unknown);
       }
       warn(unknown, console);
     }

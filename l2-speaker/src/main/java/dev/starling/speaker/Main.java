@@ -1,6 +1,7 @@
 package dev.starling.speaker;
 
 import dev.starling.cli.Console;
+import dev.starling.cli.Relay;
 import dev.starling.cli.SharedContainer;
 import dev.starling.cli.Starling;
 import dev.starling.membership.KeyFile;
@@ -9,6 +10,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,12 @@ public final class Main {
         new Console(
             new PrintWriter(System.out, false, StandardCharsets.UTF_8),
             new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+    if (SharedContainer.isEntered()) {
+      OptionalInt relayed = Relay.run(List.of(arguments), console);
+      if (relayed.isPresent()) {
+        return relayed.getAsInt();
+      }
+    }
     String packaged = Main.class.getPackage().getImplementationVersion();
     String version = packaged == null ? "development" : packaged;
     Starling starling = new Starling(new SpeakerRun(version), Main::keyFault, version);

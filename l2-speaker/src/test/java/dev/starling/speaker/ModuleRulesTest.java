@@ -79,6 +79,7 @@ final class ModuleRulesTest {
     "dev.starling.settings.keepalived..",
     "dev.starling.kube.migrate",
     "dev.starling.settings.plan",
+    "dev.starling.status.answer",
     "dev.starling.status.cluster",
     "dev.starling.status.json",
     "dev.starling.status.node",

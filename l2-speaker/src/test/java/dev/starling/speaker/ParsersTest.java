@@ -166,6 +166,8 @@ class ParsersTest {
           Map.entry("dev.starling.kube.writer.Replies", "WriterFuzzTest"),
           Map.entry("dev.starling.kube.writes.KeyRotation", "WriterFuzzTest"),
           Map.entry(SPEAKER + "report.overview.peers.OverviewMessage", "OverviewFuzzTest"),
+          Map.entry("dev.starling.status.answer.Answer", "CommandFuzzTest"),
+          Map.entry(SPEAKER + "report.overview.CommandRoute", "CommandFuzzTest"),
           Map.entry("dev.starling.status.cluster.RouteTable", "OverviewFuzzTest"),
           Map.entry("dev.starling.status.cluster.Drain", "OverviewFuzzTest"),
           Map.entry(SCRIPT + "Tokens", "ScriptFuzzTest"),
@@ -284,6 +286,8 @@ class ParsersTest {
               "dev.starling.status.cluster.NodeReporter",
               "reads the times that the speaker has written"),
           Map.entry(SPEAKER + "jvm.ProcessStart", "the kernel's numbers of this process"),
+          Map.entry("dev.starling.cli.Relay", "hands over to Answer"),
+          Map.entry(SPEAKER + "jvm.realtime.Niceness", "the kernel's numbers of threads"),
           Map.entry(SPEAKER + "jvm.realtime.RealTime", "the kernel's numbers of threads"));
 
   /** A seed is read in each build, by people as well. */

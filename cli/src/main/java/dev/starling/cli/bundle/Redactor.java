@@ -3,6 +3,7 @@ package dev.starling.cli.bundle;
 import static dev.starling.settings.config.RedactedSettings.HIDDEN;
 import static java.util.stream.Collectors.joining;
 
+import dev.starling.status.answer.SafeText;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,11 +51,6 @@ public final class Redactor {
               + "|(?i:password|passwd|token|secret|authorization|api[_-]?key)[\\\\\"']*+[=:] ?"
               + "|(?i:bearer) ).+");
 
-  /** The default name of a check has the path of its URL. */
-  private static final Pattern URL_PATH = Pattern.compile("(://[^\\s/?\"]*+)[/?][^\\s\"]++");
-
-  private static final Pattern URL_USER = Pattern.compile("://[^\\s/@]*+@");
-
   /** Keys as {@code starling keygen} prints them, tokens, and the lines of a PEM file. */
   private static final Pattern RANDOM = Pattern.compile("[\\w+-]{32,}+");
 
@@ -86,13 +82,9 @@ public final class Redactor {
   String text(String text) {
     // Before the values, whose removal could break what marks a quotation.
     String rest = withoutValues(text.lines().map(Redactor::withoutQuotes).collect(joining("\n")));
-    return RANDOM.matcher(urls(rest)).replaceAll(it -> isRandom(it.group()) ? HIDDEN : it.group());
-  }
-
-  /** Leaves only the scheme, the host and the port of each URL. */
-  public static String urls(String text) {
-    String rest = URL_USER.matcher(text).replaceAll("://" + HIDDEN + "@");
-    return URL_PATH.matcher(rest).replaceAll("$1/" + HIDDEN);
+    return RANDOM
+        .matcher(SafeText.withoutUrlSecrets(rest))
+        .replaceAll(it -> isRandom(it.group()) ? HIDDEN : it.group());
   }
 
   /** Redacts each string of parsed JSON. */

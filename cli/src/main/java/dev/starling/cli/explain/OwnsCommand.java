@@ -7,15 +7,12 @@ import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
 import dev.starling.cli.status.Table;
 import dev.starling.cli.status.UnknownNames;
-import dev.starling.core.SpeakerState;
 import dev.starling.election.ServiceIp;
-import dev.starling.status.json.Json;
+import dev.starling.status.answer.Ownership;
 import dev.starling.status.node.NodeStatus;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -29,8 +26,6 @@ public final class OwnsCommand implements Command {
   private static final Duration BETWEEN_READS = Duration.ofMillis(5);
 
   private final SpeakerOption speaker;
-
-  private record Answer(String node, String ip, boolean owns, @Nullable String owner) {}
 
   public OwnsCommand(SpeakerOption speaker) {
     this.speaker = speaker;
@@ -66,17 +61,18 @@ public final class OwnsCommand implements Command {
   public int run(ParseResult arguments, Console console) {
     String subject = arguments.matchedPositionalValue(0, "");
     NodeStatus status = currentStatus(speaker.client(arguments, console));
-    NodeStatus.Ip ip = find(status, subject);
-    if (ip == null) {
-      String text = Table.shown(unknown(status, subject));
-      console.err().println("starling owns: " + text + "; 'starling status' lists the IPs");
-      return UNKNOWN;
-    }
-    var answer = new Answer(status.node(), ip.ip(), owns(status, ip), ip.owner());
-    if (!arguments.hasMatchedOption("--quiet")) {
-      console.out().println(SpeakerOption.wantsJson(arguments) ? json(answer) : sentence(answer));
-    }
-    return answer.owns() ? ExitCode.OK : SpeakerOption.BAD_FINDING;
+    return switch (Ownership.of(status, subject)) {
+      case Ownership.Known known ->
+          console.print(
+              known.answer(
+                  arguments.hasMatchedOption("--quiet"), SpeakerOption.wantsJson(arguments)));
+      case Ownership.Unsure(String why) -> throw cannotTell(status, why);
+      case Ownership.Unelected _ -> {
+        String text = Table.shown(unknown(status, subject));
+        console.err().println("starling owns: " + text + "; 'starling status' lists the IPs");
+        yield UNKNOWN;
+      }
+    };
   }
 
   private static NodeStatus currentStatus(SpeakerClient client) {
@@ -84,21 +80,10 @@ public final class OwnsCommand implements Command {
     NodeStatus.State before = client.status().value().state();
     LockSupport.parkNanos(BETWEEN_READS.toNanos());
     NodeStatus status = client.status().value();
-    if (status.staleMillis() != null || status.state().equals(before)) {
-      throw cannotTell(status, "its event loop does not respond");
-    }
-    if (UnknownNames.isStarting(status)) {
-      throw cannotTell(status, "it is starting");
+    if (status.state().equals(before)) {
+      throw cannotTell(status, Ownership.STUCK);
     }
     return status;
-  }
-
-  private static NodeStatus.@Nullable Ip find(NodeStatus status, String subject) {
-    ServiceIp address = ServiceIp.parse(subject);
-    return status.ips().stream()
-        .filter(it -> address == null ? it.service().equals(subject) : isOf(it, address))
-        .findFirst()
-        .orElse(null);
   }
 
   private static String unknown(NodeStatus status, String subject) {
@@ -110,38 +95,7 @@ public final class OwnsCommand implements Command {
         .formatted(status.node(), subject, UnknownNames.names(subject, services));
   }
 
-  private static boolean isOf(NodeStatus.Ip ip, ServiceIp address) {
-    return address.equals(ServiceIp.parse(ip.ip()));
-  }
-
-  /** A draining node may still answer, while its successor already says yes. */
-  private static boolean owns(NodeStatus status, NodeStatus.Ip ip) {
-    if (!ip.owned() || status.state().is(SpeakerState.DRAINING)) {
-      return false;
-    }
-    if (!ip.answering() || !status.permit().held()) {
-      String reason = ip.silence() == null ? "" : " (" + ip.silence() + ")";
-      throw cannotTell(status, "it has won " + ip.ip() + ", but does not announce it" + reason);
-    }
-    // The claim is provisional, so a peer may be the owner and run the same job.
-    if (status.state().is(SpeakerState.ISOLATED)) {
-      throw cannotTell(status, "it reaches neither a peer nor its witness; check the router");
-    }
-    return true;
-  }
-
   private static Failure cannotTell(NodeStatus status, String why) {
     return new Failure(Table.shown("the speaker on " + status.node() + " cannot tell: " + why));
-  }
-
-  private static String json(Answer answer) {
-    return Json.text(Json.fields(answer));
-  }
-
-  private static String sentence(Answer answer) {
-    String verb = answer.owns() ? " owns " : " does not own ";
-    String owner = answer.owner();
-    String other = owner == null || owner.equals(answer.node()) ? "" : "; " + owner + " does";
-    return Table.shown(answer.node() + verb + answer.ip() + other + ".");
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.cli.status;
 
+import dev.starling.status.answer.SafeText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,21 +34,7 @@ public final class Table {
 
   /** {@code text} with a ? for each character that a terminal would obey, or would not show. */
   public static String shown(String text) {
-    StringBuilder shown = new StringBuilder(text.length());
-    text.codePoints().map(c -> isObeyed(c) ? '?' : c).forEach(shown::appendCodePoint);
-    return shown.toString();
-  }
-
-  private static boolean isObeyed(int c) {
-    return switch (Character.getType(c)) {
-      case Character.CONTROL,
-          Character.FORMAT,
-          Character.SURROGATE,
-          Character.LINE_SEPARATOR,
-          Character.PARAGRAPH_SEPARATOR ->
-          true;
-      default -> false;
-    };
+    return SafeText.shown(text);
   }
 
   /** Whether it has no row but the head. */

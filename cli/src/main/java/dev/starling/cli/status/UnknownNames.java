@@ -1,6 +1,5 @@
 package dev.starling.cli.status;
 
-import dev.starling.core.SpeakerState;
 import dev.starling.membership.ShellWords;
 import dev.starling.settings.config.Nearest;
 import dev.starling.status.cluster.ClusterStatus;
@@ -28,11 +27,6 @@ public final class UnknownNames {
     String node = node(filter.node(), status, expected);
     String mistake = node.isEmpty() ? service(filter, status) : node;
     return Table.shown(mistake);
-  }
-
-  /** Whether the speaker may still lack its view or its plan, and so any name. */
-  public static boolean isStarting(NodeStatus status) {
-    return status.view() == null || status.state().is(SpeakerState.SETTLING);
   }
 
   private static String node(
@@ -68,7 +62,7 @@ public final class UnknownNames {
   }
 
   private static String speaker(NodeStatus status) {
-    return status.node() + (isStarting(status) ? " is still starting and" : "");
+    return status.node() + (status.isStarting() ? " is still starting and" : "");
   }
 
   /** A clause with the names like {@code typed}, or else all names. Empty if there are none. */

@@ -2,6 +2,7 @@ package dev.starling.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.status.answer.NagiosLine;
 import dev.starling.status.cluster.ServicePrimary;
 import dev.starling.status.cluster.ServicePrimary.Standby;
 import dev.starling.status.cluster.Verdict;

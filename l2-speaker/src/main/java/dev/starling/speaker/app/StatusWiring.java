@@ -23,6 +23,7 @@ import dev.starling.speaker.report.node.ProblemMonitor;
 import dev.starling.speaker.report.node.ProgressDeadline;
 import dev.starling.speaker.report.node.SpeakerHealth;
 import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.speaker.report.overview.CommandRoute;
 import dev.starling.speaker.report.overview.DrainCheckRoute;
 import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.report.overview.OwnReport;
@@ -39,6 +40,7 @@ import dev.starling.speaker.serve.http.Route;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import dev.starling.speaker.source.ConfigReloader;
 import dev.starling.speaker.source.PlanSource;
+import dev.starling.status.answer.Answer;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.KubernetesStatus;
 import dev.starling.status.node.NodeStatus;
@@ -128,6 +130,8 @@ record StatusWiring(
     routes.put("/api/why", why);
     routes.put("/api/drain-check", check);
     routes.put("/api/probe-check", probes);
+    routes.put(
+        Answer.ROUTE, new CommandRoute(reloader::status, this::ownStatus, overview::verdict));
     return routes;
   }
 

@@ -68,6 +68,11 @@ public record NodeStatus(
     return view == null ? List.of() : view.members();
   }
 
+  /** Whether the speaker may still lack its view or its plan, and so any name. */
+  public boolean isStarting() {
+    return view == null || state.is(SpeakerState.SETTLING);
+  }
+
   /** Whether this speaker only counts for the quorum, and so knows no IP. */
   public boolean votesOnly() {
     return members().stream().anyMatch(member -> member.self() && member.voteOnly());

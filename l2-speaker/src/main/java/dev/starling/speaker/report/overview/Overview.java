@@ -16,6 +16,7 @@ import dev.starling.status.cluster.IpPage;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.cluster.PeerReport;
 import dev.starling.status.cluster.Simulation;
+import dev.starling.status.cluster.Verdict;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
 import java.time.Duration;
@@ -63,7 +64,8 @@ public final class Overview {
   private final Object simulating = new Object();
   private final LoopCache<Cached> cache = new LoopCache<>(System::nanoTime, this::read);
 
-  private record Cached(ClusterAssembler assembler, ClusterState state, Reply cluster) {}
+  private record Cached(
+      ClusterAssembler assembler, ClusterState state, Verdict verdict, Reply cluster) {}
 
   /** {@code election} returns null if the event loop does not answer within the given time. */
   public Overview(
@@ -103,6 +105,12 @@ public final class Overview {
   public Set<ServiceIp> unannounced() {
     Cached now = cache.get();
     return now == null ? Set.of() : now.state().ips().unannounced();
+  }
+
+  /** Returns the verdict of {@code /api/cluster}, or null if the event loop does not answer. */
+  public @Nullable Verdict verdict() {
+    Cached now = cache.get();
+    return now == null ? null : now.verdict();
   }
 
   private static Reply ips(ClusterState state, Query query) {
@@ -184,11 +192,11 @@ public final class Overview {
             report.routes(),
             peers.failovers(began),
             time);
-    Reply cluster =
-        Reply.json(Json.bytes(ClusterStatus.of(state, peers.awaitsHistory(), peers.dropped())));
+    ClusterStatus whole = ClusterStatus.of(state, peers.awaitsHistory(), peers.dropped());
+    Reply cluster = Reply.json(Json.bytes(whole));
     long restNanos = (System.nanoTime() - began) * REST_FACTOR;
     return new LoopCache.Reading<>(
-        new Cached(assembler, state, cluster),
+        new Cached(assembler, state, whole.verdict(), cluster),
         snapshot.status().atNanos(),
         Math.clamp(restNanos, FRESH_NANOS, FRESH_MAX_NANOS));
   }

@@ -50,7 +50,8 @@ public record Reply(int code, String type, int length, Body body) {
     return new Reply(code, type, bytes.length, out -> out.write(bytes));
   }
 
-  static Reply text(int code, String text) {
+  /** Returns plain text. */
+  public static Reply text(int code, String text) {
     return of(code, TEXT, text);
   }
 }

@@ -1,8 +1,6 @@
-package dev.starling.cli.status;
+package dev.starling.status.answer;
 
-import dev.starling.cli.bundle.Redactor;
 import dev.starling.status.cluster.Verdict;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,7 +45,7 @@ public record NagiosLine(Level level, String text) {
             .map(it -> " " + withNodes(it))
             .collect(Collectors.joining());
     // A monitor mails the line, and the URL that names a check may hold a secret.
-    return new NagiosLine(level, Redactor.urls(verdict.summary() + findings));
+    return new NagiosLine(level, SafeText.withoutUrlSecrets(verdict.summary() + findings));
   }
 
   private static String withNodes(Verdict.Finding finding) {
@@ -60,14 +58,13 @@ public record NagiosLine(Level level, String text) {
     return REQUEST.matcher(String.join(" ", words)).find();
   }
 
-  /** Prints the line, and returns the exit code. */
-  public int print(PrintWriter out) {
+  /** Returns the line and the exit code. */
+  public Answer answer() {
     // A bar would begin the performance data.
-    String line = Table.shown(text.replaceAll("\\s+", " ")).replace('|', '/');
+    String line = SafeText.shown(text.replaceAll("\\s+", " ")).replace('|', '/');
     if (line.codePointCount(0, line.length()) > TEXT_MAX) {
       line = line.substring(0, line.offsetByCodePoints(0, TEXT_MAX)) + "...";
     }
-    out.println("STARLING " + level + " - " + line);
-    return level.code;
+    return new Answer("STARLING " + level + " - " + line + "\n", level.code);
   }
 }
