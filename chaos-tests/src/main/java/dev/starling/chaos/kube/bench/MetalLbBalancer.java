@@ -1,5 +1,6 @@
 package dev.starling.chaos.kube.bench;
 
+import dev.starling.chaos.kube.MetalLbController;
 import dev.starling.chaos.kube.Server;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
@@ -46,8 +47,8 @@ final class MetalLbBalancer implements LoadBalancer {
           speaker::lastLines);
     }
     if (assign) {
-      List<String> flags =
-          List.of("--webhook-mode=disabled", "--disable-cert-rotation", "--deployment=controller");
+      List<String> flags = new ArrayList<>(List.of("--deployment=controller"));
+      flags.addAll(MetalLbController.prepare(bed.plane.kubectl(), NAMESPACE));
       programs.add(launch(bed, "controller", bed.control, flags));
     }
     return programs.stream().map(Server::processId).toList();
@@ -62,7 +63,7 @@ final class MetalLbBalancer implements LoadBalancer {
     List<String> words = new ArrayList<>();
     words.add(bed.plane.setup().tools().path("metallb-" + role));
     words.add("--kubeconfig=" + bed.plane.kubeconfig(NAMESPACE, role));
-    words.addAll(List.of("--namespace=" + NAMESPACE, "--port=7472", "--log-level=info"));
+    words.addAll(List.of("--namespace=" + NAMESPACE, "--port=9120", "--log-level=info"));
     words.addAll(flags);
     Server program = bed.plane.program(role + "-" + machine.name(), machine, words);
     program.start();

@@ -3,11 +3,13 @@ package dev.starling.chaos.kube.lab;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Kubectl;
+import dev.starling.chaos.kube.MetalLbController;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -68,15 +70,15 @@ final class MetalLbPods {
 
   private void startController() {
     List<String> words =
-        List.of(
-            tools.path("metallb-controller"),
-            "--kubeconfig=" + plane.kubeconfig(NAMESPACE, "controller"),
-            "--namespace=" + NAMESPACE,
-            "--port=7482",
-            "--webhook-mode=disabled",
-            "--disable-cert-rotation",
-            "--deployment=controller",
-            "--ml-secret-name=memberlist");
+        new ArrayList<>(
+            List.of(
+                tools.path("metallb-controller"),
+                "--kubeconfig=" + plane.kubeconfig(NAMESPACE, "controller"),
+                "--namespace=" + NAMESPACE,
+                "--port=0",
+                "--deployment=controller",
+                "--ml-secret-name=memberlist"));
+    words.addAll(MetalLbController.prepare(lab.kubectl(), NAMESPACE));
     plane.program("metallb-controller", words).start();
   }
 }

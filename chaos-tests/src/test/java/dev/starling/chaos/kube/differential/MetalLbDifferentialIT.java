@@ -6,6 +6,7 @@ import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.ControlPlaneSetup;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
+import dev.starling.chaos.kube.MetalLbController;
 import dev.starling.chaos.kube.lab.MetalLb;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.NodeNetwork;
@@ -19,6 +20,7 @@ import dev.starling.kube.assign.Assigner;
 import dev.starling.kube.assign.ClusterFacts;
 import dev.starling.kube.model.Snapshot;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -125,15 +127,15 @@ class MetalLbDifferentialIT {
 
   private static void startMetalLb(ControlPlane plane, String managedClass) {
     List<String> words =
-        List.of(
-            plane.setup().tools().path("metallb-controller"),
-            "--kubeconfig=" + plane.kubeconfig(),
-            "--namespace=" + PoolDraft.NAMESPACE,
-            "--lb-class=" + managedClass,
-            // With a valid port it would serve its metrics on all interfaces of this machine.
-            "--port=-1",
-            "--webhook-mode=disabled",
-            "--disable-cert-rotation");
+        new ArrayList<>(
+            List.of(
+                plane.setup().tools().path("metallb-controller"),
+                "--kubeconfig=" + plane.kubeconfig(),
+                "--namespace=" + PoolDraft.NAMESPACE,
+                "--lb-class=" + managedClass,
+                // With another port it would serve its metrics on all interfaces of this machine.
+                "--port=0"));
+    words.addAll(MetalLbController.prepare(plane.kubectl(), PoolDraft.NAMESPACE));
     plane.program("metallb-controller", words).start();
   }
 

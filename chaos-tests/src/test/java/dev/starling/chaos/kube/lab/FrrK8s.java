@@ -42,9 +42,9 @@ final class FrrK8s {
                 "env",
                 "TMPDIR=" + folder,
                 kubeconfig(plane),
-                plane.setup().tools().path("metallb-frr-k8s"),
+                plane.setup().tools().path("metallb-frr-webhook"),
                 "--namespace=" + MetalLb.NAMESPACE,
-                "--webhook-mode=onlywebhook",
+                "--frrk8s-selector=app=frr-k8s",
                 "--disable-cert-rotation"));
     webhook.start();
     String patch =

@@ -3,6 +3,7 @@ package dev.starling.chaos.kube.lab;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Kubectl;
+import dev.starling.chaos.kube.MetalLbController;
 import dev.starling.chaos.kube.Server;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
@@ -39,7 +40,7 @@ public final class MetalLb {
   static final String LABELS = "{app: metallb, component: speaker}";
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final String PORT = "--port=7472";
+  private static final String PORT = "--port=9120";
 
   private final ControlPlane plane;
   private final Kubectl kubectl;
@@ -89,8 +90,7 @@ public final class MetalLb {
     words.add(plane.setup().tools().path("metallb-controller"));
     words.addAll(asAccount("controller"));
     words.add(PORT);
-    words.add("--webhook-mode=disabled");
-    words.add("--disable-cert-rotation");
+    words.addAll(MetalLbController.prepare(kubectl, NAMESPACE));
     words.add("--deployment=controller");
     words.add("--ml-secret-name=memberlist");
     controller = plane.program("metallb-controller", machine, words);
