@@ -32,6 +32,8 @@ keep_ips_in_restarts() {
 # Prints further lines of the settings file.
 settings() { :; }
 
+short_timers() { echo 'detection: {interval: 3ms, timeout: 12ms}'; }
+
 keep_connections() {
   [[ -z ${BENCH_CONNECTIONS:-} ]] || echo 'connections: {drain: 5m, reset: true}'
 }

@@ -6,6 +6,6 @@ set -euo pipefail
 keep_ips_in_restarts
 
 title() { echo 'Starling, 12 ms'; }
-settings() { echo 'detection: {interval: 3ms, timeout: 12ms}'; }
+settings() { short_timers; }
 
 act "$@"

@@ -125,6 +125,11 @@ public final class Bed implements AutoCloseable {
     return holds;
   }
 
+  /** Whether something runs on a machine beside the nodes. */
+  boolean hasBeside() {
+    return beside != null;
+  }
+
   Duration steadyLimit() {
     return steadyLimit;
   }

@@ -100,7 +100,9 @@ public final class Bench implements AutoCloseable {
       for (Product product : products) {
         product.prove(home);
         versions.put(product.name(), product.version(home));
-        titles.put(product.name(), product.title(home));
+        if (!product.isBaseline()) {
+          titles.put(product.name(), product.title(home));
+        }
       }
     } catch (RuntimeException e) {
       close();
@@ -122,6 +124,7 @@ public final class Bench implements AutoCloseable {
       if (faults.contains(BenchFault.APP) && product.hasChecks(home)) {
         session(product, round, List.of(List.of(BenchFault.APP)), faults, true);
       }
+      session(product, round, List.of(List.of(BenchFault.FIRSTCUT)), faults, false);
     }
   }
 
@@ -166,47 +169,37 @@ public final class Bench implements AutoCloseable {
   }
 
   /**
-   * What each product takes when idle; then, with some minutes, what it does at full load; then
-   * what a stall and a rollout do to open connections; then how long a start takes.
-   *
-   * @param restMinutes from the start until the idle time: a JVM compiles for its first minutes
-   */
-  public void quietThenFullLoad(double restMinutes, double loadMinutes) {
-    sideBySide(restMinutes, loadMinutes, List.of(), () -> {});
-  }
-
-  /**
-   * Like {@link #quietThenFullLoad}. A product that fails is noted and left out from then on.
+   * Measures all products in beds that stand side by side: what each takes when idle, and then the
+   * other parts of {@code course}. A product that fails is noted and left out from then on.
    *
    * @param meanwhile jobs that run at the same time during the rest, and end before the idle time
    * @param save is called after each part
    */
-  void sideBySide(double restMinutes, double loadMinutes, List<Runnable> meanwhile, Runnable save) {
+  void sideBySide(SideBySide course, List<Runnable> meanwhile, Runnable save) {
     SequencedMap<String, Bed> all = new LinkedHashMap<>();
     try {
-      rest(all, restMinutes, meanwhile);
+      rest(all, course.restMinutes(), meanwhile);
       idle(all);
       save.run();
-      if (loadMinutes > 0 && !all.isEmpty()) {
-        fullLoad(all, loadMinutes);
+      if (course.loadMinutes() > 0 && !all.isEmpty()) {
+        fullLoad(all, course.loadMinutes());
         save.run();
       }
-      all.forEach((product, bed) -> attempt(product + ", stall", () -> stall(product, bed)));
-      all.forEach((product, bed) -> attempt(product + ", rollout", () -> rollout(product, bed)));
+      Map<String, Bed> tried = new LinkedHashMap<>(all);
+      tried.keySet().retainAll(course.withResets().stream().map(Product::name).toList());
+      tried.forEach((product, bed) -> attempt(product + ", stall", () -> stall(product, bed)));
+      tried.forEach((product, bed) -> attempt(product + ", rollout", () -> rollout(product, bed)));
       save.run();
-      all.forEach((product, bed) -> attempt(product + ", start", () -> coldStart(product, bed)));
-    } finally {
-      all.values().forEach(this::remove);
-    }
-  }
-
-  /** Measures only what the products take when idle, in {@code periods} consecutive periods. */
-  void idlePeriods(double restMinutes, int periods, List<Runnable> meanwhile) {
-    SequencedMap<String, Bed> all = new LinkedHashMap<>();
-    try {
-      rest(all, restMinutes, meanwhile);
-      for (int period = 0; period < periods && !all.isEmpty(); period++) {
-        idle(all);
+      all.forEach((product, bed) -> attempt(product + ", stop", bed.installation()::killAll));
+      // API servers take CPU time. So the products that need one come first, and their beds go.
+      for (boolean beside : List.of(true, false)) {
+        Map<String, Bed> group = new LinkedHashMap<>(all);
+        group.values().removeIf(bed -> bed.hasBeside() != beside);
+        for (int run = 1; run <= course.firstCuts(); run++) {
+          firstCuts(group, run);
+          save.run();
+        }
+        group.values().forEach(this::remove);
       }
     } finally {
       all.values().forEach(this::remove);
@@ -231,22 +224,6 @@ public final class Bench implements AutoCloseable {
       meanwhile.forEach(jobs::execute);
       Patience.pause(Headline.minutes(restMinutes).toMillis());
     }
-  }
-
-  /** Runs a stall and a rollout {@code runs} times, in a new bed. */
-  void resets(Product product, int runs) {
-    String name = product.name();
-    inNewBed(
-        product,
-        Purpose.PLAIN,
-        "stalls and rollouts",
-        bed -> {
-          for (int run = 1; run <= runs; run++) {
-            Patience.pause(delayMillis(run, BenchFault.FREEZE));
-            record(stalls, Resets.byStall(bed, name), "stall");
-            record(rollouts, Resets.byRollout(bed, name), "rollout");
-          }
-        });
   }
 
   private void record(List<Resets> list, Resets resets, String event) {
@@ -324,7 +301,7 @@ public final class Bench implements AutoCloseable {
         starts);
   }
 
-  /** Each product's name for a reader, in the order of the products. */
+  /** The heading of each product that gets a column, in the order of the products. */
   SequencedMap<String, String> titles() {
     return new LinkedHashMap<>(titles);
   }
@@ -391,7 +368,7 @@ public final class Bench implements AutoCloseable {
       Sample sample = trial.run(fault, delayMillis(round, fault));
       if (faults.contains(fault)) {
         samples.add(sample);
-        say.accept(describe(sample));
+        say.accept(ResultsText.line(sample));
       }
     }
   }
@@ -496,7 +473,6 @@ public final class Bench implements AutoCloseable {
     }
   }
 
-  /** Leaves the bed without daemons, so that the starts have the machine to themselves. */
   private void rollout(String product, Bed bed) {
     try {
       bed.probe();
@@ -505,17 +481,33 @@ public final class Bench implements AutoCloseable {
       record(rollouts, Resets.byRollout(bed, product), "rollout");
     } finally {
       bed.hush();
-      bed.installation().killAll();
     }
   }
 
-  private void coldStart(String product, Bed bed) {
+  /** Starts one product at a time, and cuts its owner's power. No daemon runs before or after. */
+  private void firstCuts(Map<String, Bed> all, int run) {
+    for (Map.Entry<String, Bed> entry : all.entrySet()) {
+      String product = entry.getKey();
+      Bed bed = entry.getValue();
+      attempt(product + ", first cut " + run, () -> firstCut(product, bed, run));
+    }
+  }
+
+  private void firstCut(String product, Bed bed, int run) {
     try {
       ColdStart start = ColdStart.measure(bed, product);
       starts.add(start);
       say.accept(ResultsText.line(start));
+      bed.probe();
+      Steady.awaitAfterStart(bed);
+      BenchFault fault = BenchFault.FIRSTCUT;
+      Sample sample = new Trial(bed, product, run).run(fault, delayMillis(run, fault));
+      samples.add(sample);
+      say.accept(ResultsText.line(sample));
     } finally {
-      remove(bed);
+      bed.hush();
+      bed.installation().killAll();
+      bed.network().heal();
     }
   }
 
@@ -556,22 +548,5 @@ public final class Bench implements AutoCloseable {
                   seen.sent(start, end),
                   seen.lost(start, end)));
         });
-  }
-
-  private static String describe(Sample sample) {
-    return String.format(
-        Locale.ROOT,
-        "%3d  %-20s%-9s wait %8s ms, first frame %8s ms, reply %8s ms, %4d lost, several answered %d ms,"
-            + " after it %d lost, several %d ms",
-        sample.round(),
-        sample.product(),
-        sample.fault().word(),
-        sample.waitMillis(),
-        sample.firstFrameMillis(),
-        sample.firstReplyMillis(),
-        sample.during().lostProbes(),
-        sample.during().severalAnswerMillis(),
-        sample.after().lostProbes(),
-        sample.after().severalAnswerMillis());
   }
 }

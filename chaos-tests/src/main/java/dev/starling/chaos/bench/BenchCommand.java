@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -52,7 +53,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--fault",
       paramLabel = "NAME",
       description =
-          "kill, poweroff, cut, freeze, oneway, sigterm, return or app. Repeatable (default: each).")
+          "kill, poweroff, cut, freeze, oneway, sigterm, return, app or firstcut. Repeatable"
+              + " (default: each but firstcut).")
   private List<BenchFault> faults = new ArrayList<>();
 
   @Option(
@@ -109,12 +111,19 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--summary",
-      description = "Measure only the figures of the README's table, each --runs times.")
+      description = "Measure only the figures of the README's table, with --runs of each fault.")
   private boolean summary;
 
   @Option(
+      names = "--first-cuts",
+      description = "Measure only the rest, and --runs starts with their first power cut.")
+  private boolean firstCuts;
+
+  @Option(
       names = "--baseline",
-      description = "Measure only the faults, with this build and with the newest baseline.")
+      description =
+          "Measure only the faults, with this build and with the last release. With --summary, add"
+              + " the last release to that run.")
   private boolean baseline;
 
   @Option(
@@ -130,7 +139,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--limit-minutes",
-      defaultValue = "15",
+      defaultValue = "20",
       paramLabel = "M",
       description = "When --headline ends at the latest (default: ${DEFAULT-VALUE}).")
   private double limitMinutes;
@@ -171,29 +180,24 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (headline && (merge || !faults.isEmpty() || !course().faultTime().isPositive())) {
       System.err.println(
-          "--headline takes no --merge and no --fault, and needs --limit-minutes above 5 plus"
+          "--headline takes no --merge and no --fault, and needs --limit-minutes above 8 plus"
               + " those of rest and load; see bin/bench --help");
       return 2;
     }
-    if (connections && (headline || !faults.isEmpty())) {
-      System.err.println("--connections takes no --headline and no --fault; see bin/bench --help");
+    if (modes() > 1 || (modes() == 1 && !faults.isEmpty())) {
+      System.err.println(
+          "choose one of --headline, --summary, --first-cuts, --connections, --disturbances and"
+              + " --fault; see bin/bench --help");
       return 2;
     }
-    if (disturbances && (headline || connections || !faults.isEmpty() || runs < 1)) {
+    if (runs < 1 && (summary || firstCuts || disturbances || baseline)) {
+      System.err.println("this benchmark needs a run; see bin/bench --help");
+      return 2;
+    }
+    if (baseline && ((measuresATable() && !summary) || !names.isEmpty())) {
       System.err.println(
-          "--disturbances takes no --headline, --connections or --fault, and needs a run; see"
+          "--baseline takes no --product, and of the other benchmarks only --summary; see"
               + " bin/bench --help");
-      return 2;
-    }
-    if (summary && (headline || connections || disturbances || !faults.isEmpty() || runs < 1)) {
-      System.err.println(
-          "--summary takes no --headline, --connections, --disturbances or --fault, and needs a"
-              + " run; see bin/bench --help");
-      return 2;
-    }
-    if (baseline && (measuresATable() || !names.isEmpty() || runs < 1)) {
-      System.err.println(
-          "--baseline takes no --product and no other benchmark, and needs a run; see bin/bench --help");
       return 2;
     }
     try {
@@ -210,7 +214,13 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private boolean measuresATable() {
-    return headline || summary || connections || disturbances;
+    return modes() > 0;
+  }
+
+  private long modes() {
+    return Stream.of(headline, summary, firstCuts, connections, disturbances)
+        .filter(chosen -> chosen)
+        .count();
   }
 
   private Headline course() {
@@ -218,15 +228,23 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private List<Product> products() {
-    if (baseline) {
-      return List.of(Product.of(home, "starling-package"), Product.of(home, "starling-baseline"));
-    }
-    if (names.isEmpty() && !measuresATable()) {
+    if (names.isEmpty() && !baseline && !measuresATable()) {
       return Product.usual(home);
     }
-    List<String> columns = summary ? Summary.PRODUCTS : Headline.PRODUCTS;
-    return (names.isEmpty() ? columns : names)
+    return (names.isEmpty() ? usualNames() : names)
         .stream().distinct().map(name -> Product.of(home, name)).toList();
+  }
+
+  private List<String> usualNames() {
+    if (firstCuts) {
+      return List.of(Summary.FAST_STARLING, "starling-fast-baseline", Summary.FAST_KEEPALIVED);
+    }
+    if (!baseline) {
+      return Headline.PRODUCTS;
+    }
+    return summary
+        ? Stream.concat(Headline.PRODUCTS.stream(), Summary.BASELINES.stream()).toList()
+        : List.of(Summary.STARLING, "starling-baseline");
   }
 
   private int run(List<Product> products) {
@@ -242,6 +260,9 @@ public final class BenchCommand implements Callable<Integer> {
           course().run(bench, home, products, () -> save(bench));
         } else if (summary) {
           new Summary(runs, restMinutes).run(bench, home, products, () -> save(bench));
+        } else if (firstCuts) {
+          SideBySide course = new SideBySide(restMinutes, 0, List.of(), runs);
+          bench.sideBySide(course, List.of(), () -> save(bench));
         } else if (connections) {
           for (Product product : products) {
             say(product.title(home));
@@ -255,7 +276,7 @@ public final class BenchCommand implements Callable<Integer> {
             save(bench);
           }
         } else {
-          rounds(bench);
+          rounds(bench, products);
         }
       } finally {
         remove(hook);
@@ -271,9 +292,11 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  private void rounds(Bench bench) {
+  private void rounds(Bench bench, List<Product> products) {
     Set<BenchFault> wanted =
-        faults.isEmpty() ? EnumSet.allOf(BenchFault.class) : EnumSet.copyOf(faults);
+        faults.isEmpty()
+            ? EnumSet.complementOf(EnumSet.of(BenchFault.FIRSTCUT))
+            : EnumSet.copyOf(faults);
     long start = System.nanoTime();
     for (int round = 1; round <= runs; round++) {
       bench.round(round, wanted);
@@ -281,7 +304,8 @@ public final class BenchCommand implements Callable<Integer> {
       tellTime(round, (System.nanoTime() - start) / 1e9);
     }
     if (!merge && !baseline) {
-      bench.quietThenFullLoad(restMinutes, loadMinutes);
+      SideBySide course = new SideBySide(restMinutes, loadMinutes, products, SideBySide.FEW_CUTS);
+      bench.sideBySide(course, List.of(), () -> save(bench));
     }
   }
 
@@ -343,7 +367,8 @@ public final class BenchCommand implements Callable<Integer> {
 
   private synchronized void save(Bench bench) {
     EarlierResults kept = earlier;
-    ObjectNode latest = ResultsJson.tree(bench.results()).put("headline", headline || summary);
+    ObjectNode latest =
+        ResultsJson.tree(bench.results()).put("headline", headline || summary || firstCuts);
     bench.titles().forEach(latest.putObject("titles")::put);
     if (connections) {
       ResultsJson.put(latest, bench.connectionCounts());

@@ -19,7 +19,12 @@ public enum BenchFault {
   /** The old owner, ended by SIGTERM, is started again and takes its service IP back. */
   RETURN("the old owner returns"),
   /** The application dies. Only for this fault does the product run a health check. */
-  APP("the application is killed");
+  APP("the application is killed"),
+  /**
+   * {@link #POWEROFF} in daemons that have started and warmed up, and have had no fault since. A
+   * user's failover is nearly always such a one, and a JVM has not yet run its code.
+   */
+  FIRSTCUT("the first power off since the start");
 
   private final String title;
 
@@ -30,6 +35,11 @@ public enum BenchFault {
   /** What happens, in a few words for a person. */
   public String title() {
     return title;
+  }
+
+  /** Whether the owner is still gone when the trial of this fault ends. */
+  boolean staysUnmended() {
+    return this == SIGTERM || this == FIRSTCUT;
   }
 
   /** The word for the command line and the report. */

@@ -23,7 +23,7 @@ final class Blow implements AutoCloseable {
         fault == BenchFault.RETURN ? List.of() : bed.installation().processIds(victim);
     this.command =
         switch (fault) {
-          case POWEROFF, CUT -> bed.network().armPorts();
+          case POWEROFF, FIRSTCUT, CUT -> bed.network().armPorts();
           case ONEWAY -> bed.network().armRules();
           case KILL, FREEZE, SIGTERM, RETURN, APP -> null;
         };
@@ -41,7 +41,7 @@ final class Blow implements AutoCloseable {
       case FREEZE -> signalAll(Posix.SIGSTOP);
       case CUT -> fire(Network.cut(victim));
       case ONEWAY -> fire(Network.mute(victim));
-      case POWEROFF -> {
+      case POWEROFF, FIRSTCUT -> {
         // The cable first: a kernel without power sends no word about its closed ports.
         long nanos = fire(Network.cut(victim));
         signalAll(Posix.SIGKILL);
@@ -73,7 +73,7 @@ final class Blow implements AutoCloseable {
       case CUT, ONEWAY -> bed.network().heal();
       case FREEZE -> signalAll(Posix.SIGCONT);
       case APP -> bed.application(victim).restart();
-      case SIGTERM, RETURN -> System.nanoTime();
+      case SIGTERM, RETURN, FIRSTCUT -> System.nanoTime();
     };
   }
 

@@ -3,49 +3,58 @@ package dev.starling.chaos.bench;
 import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Patience;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * How long a product took from the start of all its daemons at once to the first claim of the IP.
+ * What a product took from the start of all its daemons at once to the first claim of the IP.
  *
  * @param product the product's name
  * @param millis the time of each run
+ * @param cpuMillis the CPU time of each run, as the mean of the nodes
  */
-public record ColdStart(String product, List<Double> millis) {
-  private static final int RUNS = 3;
-
-  /** Copies the list. */
+public record ColdStart(String product, List<Double> millis, List<Double> cpuMillis) {
+  /** Copies the lists. */
   public ColdStart {
     millis = List.copyOf(millis);
+    cpuMillis = List.copyOf(cpuMillis);
   }
 
-  /** Starts and kills the product several times in a bed where none of its daemons runs. */
+  /** Starts the product once in a bed where none of its daemons runs, and leaves it running. */
   static ColdStart measure(Bed bed, String product) {
     Installation installation = bed.installation();
-    List<Double> millis = new ArrayList<>();
-    for (int run = 0; run < RUNS; run++) {
-      bed.plan().nodes().forEach(node -> installation.site(node).prepare());
-      // After the preparation: a kernel that still had the IP would answer.
-      bed.inquire();
-      long began = System.nanoTime();
-      bed.plan().nodes().forEach(installation::start);
-      Patience.await(
-          "the first claim of the IP",
-          bed.steadyLimit(),
-          () -> {
-            installation.checkAlive();
-            return !bed.since(began).frames().isEmpty();
-          },
-          () -> "no frame");
-      millis.add(Millis.between(began, bed.since(began).frames().getFirst().nanos()));
-      bed.hush();
-      installation.killAll();
-    }
-    return new ColdStart(product, millis);
+    List<String> nodes = bed.plan().nodes();
+    nodes.forEach(node -> installation.site(node).prepare());
+    // After the preparation: a kernel that still had the IP would answer.
+    bed.inquire();
+    long began = System.nanoTime();
+    nodes.forEach(installation::start);
+    Patience.await(
+        "the first claim of the IP",
+        bed.steadyLimit(),
+        () -> {
+          installation.checkAlive();
+          return !bed.since(began).frames().isEmpty();
+        },
+        () -> "no frame");
+    double cpuMillis = (double) installation.cpuTime().toMillis() / nodes.size();
+    double millis = Millis.between(began, bed.since(began).frames().getFirst().nanos());
+    return new ColdStart(product, List.of(millis), List.of(cpuMillis));
+  }
+
+  /** These runs, and then those of {@code later}. */
+  ColdStart and(ColdStart later) {
+    return new ColdStart(
+        product,
+        Stream.concat(millis.stream(), later.millis.stream()).toList(),
+        Stream.concat(cpuMillis.stream(), later.cpuMillis.stream()).toList());
   }
 
   Distribution times() {
-    return new Distribution(millis, 0);
+    return Distribution.of(millis);
+  }
+
+  Distribution cpuTimes() {
+    return Distribution.of(cpuMillis);
   }
 }

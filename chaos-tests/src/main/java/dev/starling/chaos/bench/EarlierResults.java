@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** The JSON file of an earlier bench, into which {@code --merge} puts new cells. */
 final class EarlierResults {
   private static final List<String> MERGED_LISTS =
-      List.of("cells", "idle", "stalls", "rollouts", "connections", "disturbances");
+      List.of("cells", "idle", "stalls", "rollouts", "starts", "connections", "disturbances");
 
   private final ObjectNode root;
 
@@ -48,9 +48,26 @@ final class EarlierResults {
         merge(list, latest, merged);
       }
     }
+    addColumns(latest, merged);
     ArrayNode failures = merged.withArrayProperty("failures");
     latest.path("failures").forEach(failures::add);
     return merged;
+  }
+
+  /** Gives a product of the published table its column, in its place, if the file lacks it. */
+  private static void addColumns(ObjectNode latest, ObjectNode merged) {
+    if (!(merged.path("titles") instanceof ObjectNode before)) {
+      return;
+    }
+    ObjectNode titles = merged.putObject("titles");
+    for (String product : Headline.PRODUCTS) {
+      JsonNode title =
+          (latest.path("titles").has(product) ? latest.path("titles") : before).get(product);
+      if (title != null) {
+        titles.set(product, title);
+      }
+    }
+    before.properties().forEach(other -> titles.putIfAbsent(other.getKey(), other.getValue()));
   }
 
   private void merge(String list, ObjectNode latest, ObjectNode merged) {

@@ -22,13 +22,14 @@ record Headline(Duration limit, int runs, double restMinutes, double loadMinutes
           "starling-fast",
           "starling-kubernetes",
           "metallb",
+          "metallb-fast",
           "keepalived-10ms",
           "keepalived-1s");
 
   static final Set<BenchFault> FAULTS = EnumSet.of(BenchFault.KILL, BenchFault.POWEROFF);
 
-  /** Starting the beds side by side, the idle time, the stalls, the rollouts and the starts. */
-  private static final Duration RESERVE = Duration.ofMinutes(5);
+  /** Starting the beds side by side, the idle time, the stalls, the rollouts and the first cuts. */
+  private static final Duration RESERVE = Duration.ofMinutes(8);
 
   /** For a last round that takes longer than the one before. */
   private static final Duration SPARE = Duration.ofSeconds(20);
@@ -48,8 +49,7 @@ record Headline(Duration limit, int runs, double restMinutes, double loadMinutes
     List<Product> slow = products.stream().filter(product -> product.isSlow(home)).toList();
     List<Product> fast = products.stream().filter(product -> !slow.contains(product)).toList();
     bench.sideBySide(
-        restMinutes,
-        loadMinutes,
+        new SideBySide(restMinutes, loadMinutes, products, SideBySide.FEW_CUTS),
         slow.stream()
             .<Runnable>map(each -> () -> bench.series(each, FAULTS, runs, minutes(restMinutes)))
             .toList(),

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -19,14 +20,11 @@ final class HeadlineTable {
   static final String BEGIN_SUMMARY = "<!-- bin/bench --table writes the following summary -->\n";
   static final String END = "<!-- end of the table -->\n";
 
-  private static final List<TableRow> SUMMARY_ROWS =
+  private static final List<List<String>> SUMMARY_COLUMNS =
       List.of(
-          TableRow.POWER_CUT,
-          TableRow.CRASH,
-          TableRow.STALL,
-          TableRow.ROLLOUT,
-          TableRow.CPU,
-          TableRow.MEMORY);
+          List.of(Summary.STARLING, Summary.FAST_STARLING),
+          List.of(Summary.METALLB, Summary.FAST_METALLB),
+          List.of(Summary.KEEPALIVED, Summary.FAST_KEEPALIVED));
 
   private HeadlineTable() {}
 
@@ -34,13 +32,14 @@ final class HeadlineTable {
   static String of(JsonNode results) {
     JsonNode titles = results.path("titles");
     List<String> products = titles.propertyStream().map(Map.Entry::getKey).toList();
+    List<TableRow> rows =
+        allRows(results).stream().filter(row -> isMeasured(row, results, products)).toList();
+    TableVersions versions = new TableVersions(results, rows, products);
     StringBuilder out = header(titles.valueStream().map(JsonNode::asString).toList());
-    for (TableRow row : allRows(results)) {
-      if (products.stream().anyMatch(product -> row.runs(results, product) > 0)) {
-        out.append(line(row.title(), products.stream().map(each -> row.cell(results, each))));
-      }
+    for (TableRow row : rows) {
+      out.append(line(row.title(), products.stream().map(each -> versions.cell(row, each))));
     }
-    out.append(caption(results));
+    out.append(caption(results)).append(versions.caption());
     if (!results.path("connections").isEmpty()) {
       out.append(
           "† A separate run, with Starling's optional `" + ConnectionTrial.SETTING + "`.\n\n");
@@ -48,30 +47,35 @@ final class HeadlineTable {
     return out.toString();
   }
 
-  /** The summary. Two columns have two settings, because each wins some rows. */
+  /** The summary. Each column has two settings, because each setting wins some rows. */
   static String summaryOf(JsonNode results) {
+    // A run of plain faults has no first cuts.
+    boolean first = isMeasured(TableRow.FIRST_CUT, results, Summary.PRODUCTS);
+    List<TableRow> rows =
+        List.of(
+            first ? TableRow.FIRST_CUT : TableRow.POWER_CUT,
+            TableRow.CRASH,
+            TableRow.STALL,
+            TableRow.ROLLOUT,
+            TableRow.CPU,
+            TableRow.MEMORY);
+    TableVersions versions = new TableVersions(results, rows, Summary.PRODUCTS);
     StringBuilder out =
         header(
             List.of(
                 "Starling: default / fast (12 ms)",
-                "MetalLB",
+                "MetalLB: default / fast (10 ms)",
                 "keepalived: default (1 s) / fastest (10 ms)"));
-    for (TableRow row : SUMMARY_ROWS) {
-      String keepalived =
-          row.cell(results, Summary.KEEPALIVED)
-              + " / "
-              + row.cell(results, Summary.FAST_KEEPALIVED);
-      out.append(
-          line(
-              row.title() + runs(row, results),
-              Stream.of(
-                  row.cell(results, Summary.STARLING)
-                      + " / "
-                      + row.cell(results, Summary.FAST_STARLING),
-                  row.cell(results, Summary.METALLB),
-                  keepalived)));
+    for (TableRow row : rows) {
+      Function<List<String>, String> cells =
+          pair -> versions.cell(row, pair.getFirst()) + " / " + versions.cell(row, pair.getLast());
+      out.append(line(row.title() + runs(row, results), SUMMARY_COLUMNS.stream().map(cells)));
     }
-    return out.append(caption(results)).toString();
+    return out.append(caption(results)).append(versions.caption()).toString();
+  }
+
+  private static boolean isMeasured(TableRow row, JsonNode results, List<String> products) {
+    return products.stream().anyMatch(product -> row.runs(results, product) > 0);
   }
 
   /** The text of {@code page} with the table or the summary between its two marks. */
@@ -99,6 +103,7 @@ final class HeadlineTable {
     List<TableRow> rows =
         new ArrayList<>(
             List.of(
+                TableRow.FIRST_CUT,
                 TableRow.FIRST_FRAME,
                 TableRow.POWER_CUT,
                 TableRow.CRASH,
@@ -107,7 +112,8 @@ final class HeadlineTable {
     Stream.of(Disturbance.values()).map(TableRow::of).forEach(rows::add);
     Stream.of(ConnectionTrial.values()).map(TableRow::of).forEach(rows::add);
     rows.add(TableRow.falseFailovers(results));
-    rows.addAll(List.of(TableRow.CPU, TableRow.MEMORY, TableRow.START, TableRow.RUNS));
+    rows.addAll(
+        List.of(TableRow.CPU, TableRow.MEMORY, TableRow.START, TableRow.START_CPU, TableRow.RUNS));
     return rows;
   }
 

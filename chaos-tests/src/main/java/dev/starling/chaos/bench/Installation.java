@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A product on all nodes of a bed, as processes that can be started, stopped, frozen, killed. */
@@ -71,6 +72,17 @@ public final class Installation {
     return site(node).processIds().stream()
         .sorted((a, b) -> a == first ? -1 : b == first ? 1 : Long.compare(a, b))
         .toList();
+  }
+
+  /**
+   * The CPU time of the main processes and their living descendants, on all nodes together. It asks
+   * no shell file, because starting daemons would go on working meanwhile.
+   */
+  synchronized Duration cpuTime() {
+    List<ProcessHandle> mains = main.values().stream().map(Process::toHandle).toList();
+    return Stream.concat(mains.stream(), mains.stream().flatMap(ProcessHandle::descendants))
+        .flatMap(process -> process.info().totalCpuDuration().stream())
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   /** Sends {@code signal} to the main process of a node; returns the moment before. */

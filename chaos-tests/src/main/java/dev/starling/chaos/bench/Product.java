@@ -107,6 +107,11 @@ public record Product(String name, Path script) {
     return Command.run(words(home, "title"));
   }
 
+  /** Whether it is the last release, which is measured for comparison and not published. */
+  boolean isBaseline() {
+    return Ratios.BASELINES.containsValue(name);
+  }
+
   private boolean isOptional(Path home) {
     return Command.run(words(home, "extras")).contains("optional");
   }

@@ -52,6 +52,18 @@ public record Results(
             .toList());
   }
 
+  /** All starts of each product as one entry. */
+  List<ColdStart> startsByProduct() {
+    return products.stream()
+        .flatMap(
+            product ->
+                starts.stream()
+                    .filter(start -> start.product().equals(product))
+                    .reduce(ColdStart::and)
+                    .stream())
+        .toList();
+  }
+
   /** The faults of which there are samples, in the order of a round. */
   public List<BenchFault> faults() {
     return samples.stream().map(Sample::fault).distinct().sorted().toList();

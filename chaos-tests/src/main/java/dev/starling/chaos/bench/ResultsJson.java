@@ -51,7 +51,7 @@ final class ResultsJson {
     ArrayNode rollouts = root.putArray("rollouts");
     results.rollouts().forEach(rollout -> put(rollouts.addObject(), rollout));
     ArrayNode starts = root.putArray("starts");
-    results.starts().forEach(start -> put(starts.addObject(), start));
+    results.startsByProduct().forEach(start -> put(starts.addObject(), start));
     ArrayNode failures = root.putArray("failures");
     results.failures().forEach(failures::add);
     return root;
@@ -91,7 +91,7 @@ final class ResultsJson {
     putCounts(object.putObject("severalAnswerMillis"), cell.severalAnswerMillis());
     if (cell.fault() == BenchFault.RETURN) {
       putTimes(object.putObject("oneOwnerMillis"), cell.oneOwnerMillis());
-    } else if (cell.fault() != BenchFault.SIGTERM) {
+    } else if (!cell.fault().staysUnmended()) {
       ObjectNode after = object.putObject("afterRepair");
       putCounts(after.putObject("lostProbes"), cell.lostProbesAfter());
       putCounts(after.putObject("severalAnswerMillis"), cell.severalAnswerMillisAfter());
@@ -145,9 +145,11 @@ final class ResultsJson {
   }
 
   private static void put(ObjectNode object, ColdStart start) {
-    object.put("product", start.product());
+    object.put("product", start.product()).put("runs", start.millis().size());
     putTimes(object.putObject("firstFrameMillis"), start.times());
     start.millis().forEach(object.putArray("firstFrameSamples")::add);
+    putTimes(object.putObject("cpuMillis"), start.cpuTimes());
+    start.cpuMillis().forEach(object.putArray("cpuSamples")::add);
   }
 
   private static @Nullable Long whole(@Nullable Double value) {

@@ -73,7 +73,13 @@ final class ResultsSvg {
   private ResultsSvg(JsonNode results) {
     this.results = results;
     this.waits = results.path("headline").asBoolean();
-    this.cells = results.path("cells").valueStream().toList();
+    // The chart beside a table shows the products that have a column.
+    this.cells =
+        results
+            .path("cells")
+            .valueStream()
+            .filter(cell -> !waits || results.path("titles").has(cell.path("product").asString()))
+            .toList();
     this.products = cells.stream().map(cell -> cell.path("product").asString()).distinct().toList();
     this.faults =
         Stream.of(BenchFault.values()).filter(fault -> !cellsOf(fault).isEmpty()).toList();

@@ -35,9 +35,10 @@ final class ResultsText {
       results.rollouts().forEach(rollout -> lines.add(line(rollout, "rollout")));
     }
     if (!results.starts().isEmpty()) {
-      lines.addAll(List.of("", "All nodes started at once"));
-      results.starts().forEach(start -> lines.add(line(start)));
+      lines.addAll(List.of("", "All nodes started at once: medians"));
+      results.startsByProduct().forEach(start -> lines.add(line(start)));
     }
+    lines.addAll(Ratios.lines(results));
     if (!results.failures().isEmpty()) {
       lines.addAll(List.of("", "Not measured:"));
       results.failures().forEach(failure -> lines.add("  " + failure));
@@ -54,7 +55,7 @@ final class ResultsText {
                 + " reply from it;",
             "probes lost, of 200 a second; for how long several nodes answered, in ms, until the"
                 + " fault was mended (and after)",
-            "%-10s%-20s%5s%9s%9s%9s%9s%9s%9s%7s%7s%11s"
+            "%-10s%-30s%5s%9s%9s%9s%9s%9s%9s%7s%7s%11s"
                 .formatted(
                     "fault", "product", "runs", "frame", "p90", "p99", "max", "reply", "max",
                     "lost", "max", "several")));
@@ -69,15 +70,35 @@ final class ResultsText {
     return lines;
   }
 
+  static String line(Sample sample) {
+    return String.format(
+        Locale.ROOT,
+        "%3d  %-30s%-9s wait %8s ms, first frame %8s ms, reply %8s ms, %4d lost,"
+            + " several answered %d ms, after it %d lost, several %d ms",
+        sample.round(),
+        sample.product(),
+        sample.fault().word(),
+        sample.waitMillis(),
+        sample.firstFrameMillis(),
+        sample.firstReplyMillis(),
+        sample.during().lostProbes(),
+        sample.during().severalAnswerMillis(),
+        sample.after().lostProbes(),
+        sample.after().severalAnswerMillis());
+  }
+
   static String line(ColdStart start) {
-    return "%-20s%s ms from the start to the first frame"
-        .formatted(start.product(), start.millis());
+    return "%-30s%s ms from the start to the first frame, with %s ms of CPU time on a node"
+        .formatted(
+            start.product(),
+            whole(start.times().percentile(50)),
+            whole(start.cpuTimes().percentile(50)));
   }
 
   static String line(Resets resets, String cause) {
     return String.format(
         Locale.ROOT,
-        "%-20s%3d of %d open TCP connections reset by a %s",
+        "%-30s%3d of %d open TCP connections reset by a %s",
         resets.product(),
         resets.reset(),
         resets.connections(),
@@ -89,7 +110,7 @@ final class ResultsText {
     Distribution reply = cell.firstReplyMillis();
     return String.format(
         Locale.ROOT,
-        "%-10s%-20s%5d%9s%9s%9s%9s%9s%9s%7s%7s%11s",
+        "%-10s%-30s%5d%9s%9s%9s%9s%9s%9s%7s%7s%11s",
         cell.fault().word(),
         cell.product(),
         cell.runs(),
@@ -102,7 +123,7 @@ final class ResultsText {
         whole(cell.lostProbes().percentile(50)),
         whole(cell.lostProbes().max()),
         whole(cell.severalAnswerMillis().percentile(50))
-            + (cell.fault() == BenchFault.RETURN || cell.fault() == BenchFault.SIGTERM
+            + (cell.fault() == BenchFault.RETURN || cell.fault().staysUnmended()
                 ? ""
                 : " (" + whole(cell.severalAnswerMillisAfter().percentile(50)) + ")"));
   }
@@ -113,13 +134,13 @@ final class ResultsText {
         List.of(
             "",
             "Idle, per node: mean (highest)",
-            "%-20s%22s%18s%20s%20s"
+            "%-30s%22s%18s%20s%20s"
                 .formatted("product", "CPU, % of a core", "RSS, MiB", "frames/s out", "in")));
     for (Cost cost : results.costs()) {
       lines.add(
           String.format(
               Locale.ROOT,
-              "%-20s%22s%18s%20s%20s",
+              "%-30s%22s%18s%20s%20s",
               cost.product(),
               pair(cost.mean(Cost.PerNode::cpuPercent), cost.max(Cost.PerNode::cpuPercent)),
               pair(cost.mean(Cost.PerNode::residentMib), cost.max(Cost.PerNode::residentMib)),
@@ -138,7 +159,7 @@ final class ResultsText {
       lines.add(
           String.format(
               Locale.ROOT,
-              "%-20s%3d false failovers in %.1f minutes (%d busy loops), %d of %d probes lost",
+              "%-30s%3d false failovers in %.1f minutes (%d busy loops), %d of %d probes lost",
               strain.product(),
               strain.falseFailovers(),
               strain.minutes(),

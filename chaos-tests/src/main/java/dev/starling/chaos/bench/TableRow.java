@@ -4,6 +4,7 @@ import dev.starling.chaos.netns.Disturbance;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
@@ -20,6 +21,8 @@ record TableRow(
     String list,
     Predicate<JsonNode> selects,
     Function<List<JsonNode>, String> format) {
+  static final TableRow FIRST_CUT =
+      times("first power cut: client's wait, ms", BenchFault.FIRSTCUT, "waitMillis");
   static final TableRow FIRST_FRAME =
       times("power cut: first announcement, ms", BenchFault.POWEROFF, "firstFrameMillis");
   static final TableRow POWER_CUT =
@@ -36,6 +39,12 @@ record TableRow(
           "starts",
           _ -> true,
           all -> medianAndWorst(all.getFirst().path("firstFrameMillis")));
+  static final TableRow START_CPU =
+      new TableRow(
+          "the same: CPU time of a node, ms",
+          "starts",
+          start -> start.has("cpuMillis"),
+          all -> medianAndWorst(all.getFirst().path("cpuMillis")));
   static final TableRow RUNS =
       new TableRow("runs of a power cut and a crash", "cells", _ -> true, ResultsSvg::runs);
 
@@ -74,6 +83,16 @@ record TableRow(
   /** An entry without a number of runs stands for one. */
   int runs(JsonNode results, String product) {
     return entries(results, product).stream().mapToInt(each -> each.path("runs").asInt(1)).sum();
+  }
+
+  /** The product's version in this figure. A merged entry names it if the file has another. */
+  Optional<String> version(JsonNode results, String product) {
+    return entries(results, product).stream()
+        .findFirst()
+        .map(
+            each ->
+                each.has("version") ? each.path("version") : results.path("versions").path(product))
+        .map(JsonNode::asString);
   }
 
   private List<JsonNode> entries(JsonNode results, String product) {

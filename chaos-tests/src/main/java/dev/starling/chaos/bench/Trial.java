@@ -28,7 +28,7 @@ final class Trial {
   /**
    * Lets {@code fault} happen and measures it. The bed is steady before; it is steady again after,
    * but for {@link BenchFault#SIGTERM}: after that only {@link BenchFault#RETURN} can follow, and
-   * only it can.
+   * only it can. After {@link BenchFault#FIRSTCUT} the owner stays without power.
    *
    * @param delayMillis how long to wait before, so that the fault meets no product's own rhythm
    */
@@ -46,7 +46,7 @@ final class Trial {
       reached = Patience.within(TAKEOVER_LIMIT, () -> isServed(fault, struck, heir));
       Patience.pause(reached && !returns ? AFTERMATH_MILLIS : 0);
       mended = blow.mend();
-      if (fault != BenchFault.SIGTERM) {
+      if (!fault.staysUnmended()) {
         Steady.await(bed);
       }
       end = System.nanoTime();

@@ -56,6 +56,9 @@ class BenchCommandTest {
         "--summary --headline",
         "--summary --fault=cut",
         "--summary --runs=0",
+        "--first-cuts --summary",
+        "--first-cuts --runs=0",
+        "--first-cuts --baseline",
         "--colour"
       })
   void refusesWrongOptions(String option) {

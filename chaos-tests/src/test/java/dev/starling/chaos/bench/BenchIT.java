@@ -48,6 +48,21 @@ class BenchIT {
         .isDirectoryNotContaining(file -> file.getFileName().toString().startsWith(PREFIX));
   }
 
+  @Test
+  void eachFirstCutFollowsAStartOfItsOwn() {
+    Path home = Needs.lab();
+    Results results;
+    try (Bench bench = new Bench(home, 3, List.of(Product.of(home, "starling")), _ -> {})) {
+      bench.sideBySide(new SideBySide(0, 0, List.of(), 2), List.of(), () -> {});
+      results = bench.results();
+    }
+
+    assertThat(results.failures()).isEmpty();
+    assertThat(results.faults()).containsExactly(BenchFault.FIRSTCUT);
+    assertThat(results.samples()).hasSize(2).allMatch(cut -> cut.firstFrameMillis() != null);
+    assertThat(results.startsByProduct().getFirst().cpuMillis()).hasSize(2).allMatch(ms -> ms > 0);
+  }
+
   private static boolean isInstalled(String program) {
     return Stream.concat(
             Arrays.stream(System.getenv("PATH").split(":", -1)), Stream.of("/usr/sbin"))

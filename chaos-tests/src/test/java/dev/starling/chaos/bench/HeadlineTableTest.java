@@ -32,10 +32,13 @@ class HeadlineTableTest {
             | CPU at rest, % of a core | 1.5 | not measured |
             | memory at rest, MiB | 95 | not measured |
             | start of all daemons: first announcement, ms | 2,100 (2,400) | not measured |
+            | the same: CPU time of a node, ms | 800 (900) | not measured |
             | runs of a power cut and a crash | 1 to 3 | 3 |
 
             A time is the median (worst) of its runs. CPU and memory are the mean of 5 nodes. \
             Machine: 2 cores, Linux 6.1.
+
+            Versions: Starling 1, Other 2.
 
             """);
   }
@@ -62,10 +65,44 @@ class HeadlineTableTest {
 
     assertThat(HeadlineTable.summaryOf(run))
         .contains(
-            "wait, ms (7 to 10 runs) | 201 (230) / not measured | not measured | 2,900 (3,100) / 25 (35) |",
+            "wait, ms (7 to 10 runs) | 201 (230) / not measured | not measured / not measured | 2,900 (3,100) / 25 (35) |",
             "| crash of the daemon: client's wait, ms | not measured / not measured |",
-            "1 s: TCP connections reset (2 runs) | not measured / not measured | 3 of 1,200 |",
+            "1 s: TCP connections reset (2 runs) | not measured / not measured | 3 of 1,200 / not measured |",
             "| CPU at rest, % of a core (2 periods) | 1.5 / not measured |");
+  }
+
+  @Test
+  void aMergedRunBringsItsFirstCutsAndItsNewColumnAndMarksOlderFigures(@TempDir Path folder)
+      throws IOException {
+    String earlier =
+        """
+        {"nodes": 5, "headline": true, "versions": {"metallb": "MetalLB 1"},
+         "titles": {"metallb": "MetalLB", "keepalived-1s": "keepalived"},
+         "cells": [
+          {"product": "metallb", "fault": "poweroff", "waitMillis": {"p50": 60, "max": 70}}]}
+        """;
+    String latest =
+        """
+        {"versions": {"metallb": "MetalLB 2", "metallb-fast": "MetalLB 2",
+                      "starling-baseline": "Starling 0"},
+         "titles": {"metallb": "MetalLB", "metallb-fast": "fast"},
+         "cells": [
+          {"product": "metallb", "fault": "firstcut", "waitMillis": {"p50": 80, "max": 90}},
+          {"product": "metallb-fast", "fault": "firstcut", "waitMillis": {"p50": 8, "max": 9}},
+          {"product": "starling-baseline", "fault": "firstcut", "waitSamples": [1]}]}
+        """;
+    JsonNode run =
+        EarlierResults.read(Files.writeString(folder.resolve("b.json"), earlier), 5)
+            .with((ObjectNode) new ObjectMapper().readTree(latest));
+
+    assertThat(HeadlineTable.summaryOf(run))
+        .contains("| first power cut: client's wait, ms (1 run) |", "| 80 (90) / 8 (9) |")
+        .contains("Versions: MetalLB 2.\n")
+        .doesNotContain("60 (70)");
+    assertThat(HeadlineTable.of(run))
+        .contains("| MetalLB | fast | keepalived |", "| 80 (90) | 8 (9) |", "| 60 (70) ‡ |")
+        .contains("Versions: MetalLB 2. ‡ Measured with MetalLB 1.");
+    assertThat(ResultsSvg.of(run)).contains("metallb-fast").doesNotContain("starling-baseline");
   }
 
   @Test

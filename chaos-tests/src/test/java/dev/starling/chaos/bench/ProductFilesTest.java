@@ -1,5 +1,6 @@
 package dev.starling.chaos.bench;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,9 +53,12 @@ class ProductFilesTest {
             "keepalived-10ms",
             "keepalived-1s",
             "metallb",
+            "metallb-fast",
             "starling-baseline",
             "starling-fast",
+            "starling-fast-baseline",
             "starling-kubernetes",
+            "starling-kubernetes-baseline",
             "starling-package");
   }
 
@@ -137,6 +141,20 @@ class ProductFilesTest {
     purpose = Bed.Purpose.CHECKS;
     run(product, site(product, "n1").environment(), "prepare");
     assertThat(folder.resolve("n1").resolve(file)).content().contains(text);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"starling-package", "starling-fast", "starling-kubernetes"})
+  void theLastReleaseGetsTheSettingsOfThisBuild(String name) throws IOException {
+    Product product = Product.of(HOME, name);
+    Product baseline = Product.of(HOME, requireNonNull(Ratios.BASELINES.get(name)));
+    Path file = folder.resolve("n1/starling.yaml");
+    run(product, site(product, "n1").environment(), "prepare");
+    String settings = Files.readString(file);
+    Files.delete(file);
+    run(baseline, site(baseline, "n1").environment(), "prepare");
+
+    assertThat(file).hasContent(settings);
   }
 
   @Test

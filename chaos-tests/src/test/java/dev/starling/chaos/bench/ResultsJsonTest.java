@@ -71,7 +71,16 @@ class ResultsJsonTest {
   void theWordsOfTheFaultsAreThoseOfTheIssue() {
     assertThat(Stream.of(BenchFault.values()).map(BenchFault::word))
         .isEqualTo(
-            List.of("kill", "poweroff", "cut", "freeze", "oneway", "sigterm", "return", "app"));
+            List.of(
+                "kill",
+                "poweroff",
+                "cut",
+                "freeze",
+                "oneway",
+                "sigterm",
+                "return",
+                "app",
+                "firstcut"));
   }
 
   private static JsonNode read(Results results) {

@@ -37,7 +37,9 @@ final class SampleResults {
         List.of(new Strain("starling", 5, 4, 0, 60_000, 2)),
         List.of(new Resets("starling", 100, 0), new Resets("a<b&c", 100, 100)),
         List.of(new Resets("starling", 100, 0), new Resets("a<b&c", 100, 97)),
-        List.of(new ColdStart("starling", List.of(1_900.0, 2_400.0, 2_100.0))));
+        List.of(
+            new ColdStart("starling", List.of(1_900.0, 2_400.0), List.of(700.0, 900.0)),
+            new ColdStart("starling", List.of(2_100.0), List.of(800.0))));
   }
 
   /** Nothing yet. */
