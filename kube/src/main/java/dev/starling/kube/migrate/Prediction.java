@@ -18,6 +18,7 @@ import dev.starling.kube.inputs.PoolReader;
 import dev.starling.kube.inputs.ServiceReader;
 import dev.starling.kube.inputs.SliceReader;
 import dev.starling.kube.model.AddressPool;
+import dev.starling.kube.model.Admissions;
 import dev.starling.kube.model.Advertisement;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
@@ -149,10 +150,8 @@ final class Prediction {
             base.nodes(),
             base.speakers(),
             base.metalLb());
-    Resolution layer2 =
-        new BgpPlanner()
-            .plan(snapshot, BgpObjects.NONE, BgpInputs.setup(config, kubernetes))
-            .resolution();
+    Admissions admissions = BgpPlanner.admit(snapshot, BgpInputs.setup(config, kubernetes));
+    Resolution layer2 = admissions.resolution();
     layer2
         .faults()
         .forEach(
@@ -168,7 +167,7 @@ final class Prediction {
             kind.resource(),
             Trees.kept(cluster.reader().list(resource, namespace), new BgpObjectReader()));
       }
-      speakers.forEach(node -> route(node, snapshot, objects, kubernetes));
+      speakers.forEach(node -> route(node, snapshot, admissions, objects, kubernetes));
     }
     return cluster.services().stream()
         .map(
@@ -231,21 +230,23 @@ final class Prediction {
   private void route(
       String node,
       Snapshot snapshot,
+      Admissions admissions,
       SortedMap<String, List<BgpObject>> objects,
       KubernetesSection kubernetes) {
     SpeakerSettings config = settingsOn(node);
     if (config == null) {
       return;
     }
-    BgpPlanner.Result result;
+    BgpPlanner.Routes result;
     int known;
     // A plan names the Secrets that it needs, and the next one has them.
     do {
       known = objects.size();
       result =
           new BgpPlanner()
-              .plan(
+              .routes(
                   snapshot,
+                  admissions,
                   new BgpObjects(objects, new TreeMap<>()),
                   BgpInputs.setup(config, kubernetes));
       for (ObjectName secret : result.secrets()) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -79,20 +78,37 @@ public final class Trees {
 
   /** Returns JSON in ASCII, which is also YAML and safe for a terminal. */
   static String json(JsonTree tree) {
-    return switch (tree.value()) {
-      case Map<?, ?> _ ->
-          tree.fields().entrySet().stream()
-              .map(field -> quoted(field.getKey()) + ": " + json(field.getValue()))
-              .collect(Collectors.joining(", ", "{", "}"));
-      case Collection<?> _ ->
-          tree.items().stream().map(Trees::json).collect(Collectors.joining(", ", "[", "]"));
-      case String text -> quoted(text);
-      case null, default -> String.valueOf(tree.value());
-    };
+    return append(tree, new StringBuilder()).toString();
   }
 
-  private static String quoted(String text) {
-    StringBuilder quoted = new StringBuilder("\"");
+  /** One buffer for all levels, because a prediction writes each Service several times. */
+  private static StringBuilder append(JsonTree tree, StringBuilder json) {
+    String separator = "";
+    switch (tree.value()) {
+      case Map<?, ?> _ -> {
+        json.append('{');
+        for (Map.Entry<String, JsonTree> field : tree.fields().entrySet()) {
+          append(field.getValue(), quote(field.getKey(), json.append(separator)).append(": "));
+          separator = ", ";
+        }
+        json.append('}');
+      }
+      case Collection<?> _ -> {
+        json.append('[');
+        for (JsonTree item : tree.items()) {
+          append(item, json.append(separator));
+          separator = ", ";
+        }
+        json.append(']');
+      }
+      case String text -> quote(text, json);
+      case null, default -> json.append(tree.value());
+    }
+    return json;
+  }
+
+  private static StringBuilder quote(String text, StringBuilder quoted) {
+    quoted.append('"');
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c < ' ' || c > '~') {
@@ -101,7 +117,7 @@ public final class Trees {
         quoted.append(c == '"' || c == '\\' ? "\\" : "").append(c);
       }
     }
-    return quoted.append('"').toString();
+    return quoted.append('"');
   }
 
   /** Returns an object as YAML. Texts are quoted, because Helm reads {@code on} as true. */
@@ -113,7 +129,7 @@ public final class Trees {
               yaml.append(
                   name.matches("(?i)(?!(yes|no|on|off|true|false|null)$)[a-z]\\w+")
                       ? name
-                      : quoted(name));
+                      : quote(name, new StringBuilder()));
               if (!field.fields().isEmpty()) {
                 yaml.append(":\n").append(yaml(field).indent(2));
               } else if (!field.items().isEmpty()

@@ -85,6 +85,13 @@ public final class BgpPlanner {
       Set<ObjectName> secrets,
       List<Admitted> admitted) {}
 
+  /**
+   * The part of a {@link Result} that FRR gets.
+   *
+   * @param secrets the Secrets that the sessions need
+   */
+  public record Routes(BgpPlan bgp, Set<ObjectName> secrets) {}
+
   /** Returns the annotations that BGP needs, of any kind of object. */
   public static Set<String> annotations(ClusterSettings cluster) {
     Set<String> names = new TreeSet<>(Set.of(OWNER_ONLY_ANNOTATION));
@@ -98,6 +105,50 @@ public final class BgpPlanner {
 
   /** Plans from accepted objects, and reports the changes that were {@code refused}. */
   public Result plan(Snapshot snapshot, BgpObjects objects, Setup setup, List<Rejection> refused) {
+    Admissions admissions = admit(snapshot, setup);
+    ServiceRoutes routes = route(snapshot, admissions, objects, setup, refused);
+    Set<ObjectName> withoutLayer2 = routes.withoutLayer2();
+    Planned planned = planned(admissions.resolution(), routes, withoutLayer2, setup.self());
+    return new Result(
+        admissions.resolution(),
+        planned,
+        last,
+        withoutLayer2,
+        passwords.needed(),
+        admissions.services());
+  }
+
+  /** Resolves the Services for the node of {@code setup}, which takes most of a plan's time. */
+  public static Admissions admit(Snapshot snapshot, Setup setup) {
+    Map<String, ClusterSettings.Pool> ownPools = ownPools(snapshot, setup);
+    return Resolver.admit(
+        snapshot,
+        setup.rules(),
+        setup.self().node(),
+        pool -> !ownPools.containsKey(pool) || ownPools.get(pool).layer2());
+  }
+
+  /**
+   * Plans only the sessions and routes, for a caller that examines every node of a cluster.
+   *
+   * @param shared what {@link #admit} returns for a name that no Node has; it serves all nodes
+   */
+  public Routes routes(Snapshot snapshot, Admissions shared, BgpObjects objects, Setup setup) {
+    route(snapshot, shared.seenFrom(setup.self().node()), objects, setup, List.of());
+    return new Routes(last, passwords.needed());
+  }
+
+  private static Map<String, ClusterSettings.Pool> ownPools(Snapshot snapshot, Setup setup) {
+    return snapshot.metalLb() == null ? setup.cluster().pools() : Map.of();
+  }
+
+  /** Leaves the new plan for BGP in {@link #last}. */
+  private ServiceRoutes route(
+      Snapshot snapshot,
+      Admissions admissions,
+      BgpObjects objects,
+      Setup setup,
+      List<Rejection> refused) {
     String self = setup.self().node();
     // The sessions outlast a Node that is deleted and registered again.
     ownNode = snapshot.nodes().getOrDefault(self, ownNode);
@@ -105,14 +156,7 @@ public final class BgpPlanner {
     refused.forEach(it -> round.rejections().fault(it.what(), it.reason(), it.detail()));
     reportUnreadKinds(round);
     List<PeerCandidate> candidates = candidates(round, setup);
-    Map<String, ClusterSettings.Pool> ownPools =
-        snapshot.metalLb() == null ? setup.cluster().pools() : Map.of();
-    Admissions admissions =
-        Resolver.admit(
-            snapshot,
-            setup.rules(),
-            self,
-            pool -> !ownPools.containsKey(pool) || ownPools.get(pool).layer2());
+    Map<String, ClusterSettings.Pool> ownPools = ownPools(snapshot, setup);
     var peerNames = new PeerNames(round, setup);
     var rules = new RouteRules(round);
     var routes =
@@ -140,15 +184,7 @@ public final class BgpPlanner {
             settings.announceDelay(),
             isPartial(objects));
     last = plan.equals(last) ? last : plan;
-    Set<ObjectName> withoutLayer2 = routes.withoutLayer2();
-    Planned planned = planned(admissions.resolution(), routes, withoutLayer2, setup.self());
-    return new Result(
-        admissions.resolution(),
-        planned,
-        last,
-        withoutLayer2,
-        passwords.needed(),
-        admissions.services());
+    return routes;
   }
 
   private boolean isPartial(BgpObjects objects) {

@@ -207,18 +207,20 @@ public final class BgpCluster {
 
   BgpPlanner.Result plan(
       BgpPlanner planner, String node, Snapshot snapshot, BgpObjects bgpObjects) {
+    return planner.plan(snapshot, bgpObjects, setup(node));
+  }
+
+  BgpPlanner.Setup setup(String node) {
     var bgp = new BgpSettings(true, null, null, 0, false, Duration.ZERO, List.of(), List.of());
-    var setup =
-        new BgpPlanner.Setup(
-            new Self(node, 16, false),
-            InetAddress.ofLiteral("192.0.2.1"),
-            NAMESPACE,
-            NAMESPACE,
-            rules,
-            bgp,
-            settings,
-            Set.of("elsewhere"));
-    return planner.plan(snapshot, bgpObjects, setup);
+    return new BgpPlanner.Setup(
+        new Self(node, 16, false),
+        InetAddress.ofLiteral("192.0.2.1"),
+        NAMESPACE,
+        NAMESPACE,
+        rules,
+        bgp,
+        settings,
+        Set.of("elsewhere"));
   }
 
   List<Neighbor> neighbors() {

@@ -17,6 +17,7 @@ import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
 import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.bgp.BgpObjects;
 import dev.starling.kube.plan.Planned;
 import dev.starling.kube.plan.Planner;
 import dev.starling.kube.plan.Self;
@@ -176,6 +177,24 @@ class ServiceRoutesTest {
     cluster.nodes.remove("n3");
     assertThat(cluster.ineligible("six"))
         .containsExactly("nodeNetworkUnavailable", "nodeExcludeLabel", "noNode");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1", "n2", "n3", "n4"})
+  void admissionsThatAllNodesShareGiveEachTheRoutesOfItsOwnPlan(String node) {
+    cluster.service("local", "", "'externalTrafficPolicy':'Local'", "198.51.100.2");
+    String ownerOnly = "'annotations':{'" + BgpPlanner.OWNER_ONLY_ANNOTATION + "':'true'}";
+    cluster.service("single", ownerOnly, "", "198.51.100.3");
+    cluster.node(
+        "n2", "'labels':{'node.kubernetes.io/exclude-from-external-load-balancers':''}", "");
+    cluster.nodes.remove("n3");
+    var shared = BgpPlanner.admit(cluster.snapshot(), cluster.setup("nobody"));
+    var objects = new BgpObjects(cluster.objects, cluster.errors);
+
+    var routes = new BgpPlanner().routes(cluster.snapshot(), shared, objects, cluster.setup(node));
+
+    assertThat(routes.bgp().services()).hasSize(3);
+    assertThat(routes.bgp()).isEqualTo(cluster.plan(node).bgp());
   }
 
   @Test
