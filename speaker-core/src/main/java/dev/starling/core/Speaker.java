@@ -68,6 +68,30 @@ public final class Speaker {
   }
 
   /**
+   * Whether the next step is a short one, unless it changes a fact. After a change the speaker
+   * needs one more full step to become steady, which an idle caller may give it by {@link
+   * Event.TimePassed}.
+   */
+  public boolean isSteady() {
+    return pipeline.isSteady();
+  }
+
+  /**
+   * Returns how many steps have been full ones. The owners, the mandate, the diagnosis and the like
+   * change only with this number.
+   */
+  public long fullSteps() {
+    return pipeline.fullSteps();
+  }
+
+  /**
+   * Runs the stages that a short step leaves out. The simulations check that this has no effect.
+   */
+  public List<Effect> runStages(long nowNanos) {
+    return pipeline.runStages(nowNanos);
+  }
+
+  /**
    * Keeps {@code event} for a later step if it is a report about a peer, and this speaker is late
    * in a large view. Returns false if the event needs a step now.
    */

@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
+import dev.starling.core.Speaker;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -107,7 +108,7 @@ final class SimLoops {
     Queue<Waiting> queue = Objects.requireNonNull(busy.get(node));
     Waiting next = queue.poll();
     messages = 1;
-    while (next != null && node.speaker.defer(next.event, next.arrivedNanos, cluster.nowNanos())) {
+    while (next != null && node.defer(next.event, next.arrivedNanos, cluster.nowNanos())) {
       next = queue.poll();
       messages++;
     }
@@ -119,13 +120,13 @@ final class SimLoops {
       return;
     }
     if (cluster.nowNanos() - next.sinceNanos > BEHIND_NANOS) {
-      node.speaker.fellBehind();
+      node.tell(Speaker::fellBehind);
     }
     step(node, next.event, next.arrivedNanos);
     long nanos = stepNanos(node) + spend() + (steps % STEPS_PER_SLICE == 0 ? waitNanos(node) : 0);
     Runnable end =
         () -> {
-          node.speaker.worked(nanos);
+          node.tell(speaker -> speaker.worked(nanos));
           if (cpu != null) {
             // The work has moved the deadline, and an early step would be charged as real work.
             wakeSpeaker(node);

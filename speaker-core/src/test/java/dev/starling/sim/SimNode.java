@@ -23,6 +23,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One life of one speaker on one node: what its process holds. */
@@ -38,6 +40,7 @@ final class SimNode {
   final Speaker speaker;
   final long startedNanos;
   private final EffectLog log;
+  private final @Nullable FullStepTwin twin;
 
   /** The last message to each other member arrives no earlier than those before it. */
   final SortedMap<MemberId, Long> lastArrivalNanos = new TreeMap<>();
@@ -99,9 +102,10 @@ final class SimNode {
     name = nameOf(index);
     detector = new Detector(id, timing.detector());
     var patience = new Speaker.Patience(timing.settleNanos(), timing.leaseNanos());
-    speaker =
-        new Speaker(
-            id, name, patience, new Observers(timing.detector().observers()), seed, nowNanos);
+    var observers = new Observers(timing.detector().observers());
+    Supplier<Speaker> start = () -> new Speaker(id, name, patience, observers, seed, nowNanos);
+    speaker = start.get();
+    twin = FullStepTwin.isWanted(seed) ? new FullStepTwin(start.get()) : null;
     log = new EffectLog(name, seed);
     startedNanos = nowNanos;
     endedNanos = nowNanos;
@@ -154,7 +158,25 @@ final class SimNode {
   List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
     List<Effect> effects = speaker.step(event, arrivedNanos, nowNanos);
     log.add(speaker, event, nowNanos, effects);
+    if (twin != null) {
+      twin.follow(speaker, event, arrivedNanos, nowNanos, effects);
+    }
     return effects;
+  }
+
+  /** Tells the speaker, and its twin, something that is no event. */
+  void tell(Consumer<Speaker> news) {
+    news.accept(speaker);
+    if (twin != null) {
+      news.accept(twin.speaker);
+    }
+  }
+
+  boolean defer(Event event, long arrivedNanos, long nowNanos) {
+    if (twin != null) {
+      twin.speaker.defer(event, arrivedNanos, nowNanos);
+    }
+    return speaker.defer(event, arrivedNanos, nowNanos);
   }
 
   /** A view is on its way to this node, for which it waits until then at most. */

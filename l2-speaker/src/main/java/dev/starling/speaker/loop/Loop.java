@@ -69,6 +69,7 @@ public final class Loop {
   private volatile List<String> outdatedNodes = List.of();
   private volatile Diagnosis diagnosis = Diagnosis.NONE;
   private long capturedNanos;
+  private long publishedSteps;
 
   /**
    * A loop that has not begun.
@@ -302,7 +303,8 @@ public final class Loop {
       }
       case EventQueue.Asked asked -> asked.answer().run();
       case null -> {
-        if (isDue(now)) {
+        // A speaker that has become steady while idle handles a late peer in short steps.
+        if (isDue(now) || !core.isSteady()) {
           step(new Event.TimePassed(), now);
         }
       }
@@ -342,6 +344,14 @@ public final class Loop {
   private void step(Event event, long arrivedNanos, long now) {
     executor.execute(core.step(event, arrivedNanos, now), now);
     actedOnLease = leaseHeld;
+    if (publishedSteps != core.fullSteps()) {
+      publishedSteps = core.fullSteps();
+      publishState();
+    }
+  }
+
+  /** Copies for other threads what only a full step changes. */
+  private void publishState() {
     // Before the owners, whose listeners read it.
     settled = core.isSettled();
     knowsOwners = core.knowsOwners();

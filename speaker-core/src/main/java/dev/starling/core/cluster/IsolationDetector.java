@@ -151,6 +151,11 @@ public final class IsolationDetector {
     witness.fellBehind();
   }
 
+  /** Whether this speaker has peers and its lease, and no recent doubt about either. */
+  public boolean isIdle() {
+    return !witness.isProbing() && !cutOff && weakEvidence().phase() == WeakEvidence.Phase.NONE;
+  }
+
   public boolean witnessAnswers() {
     return witness.answers();
   }

@@ -4,10 +4,12 @@ import dev.starling.core.Event;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import java.util.List;
 import java.util.Objects;
@@ -54,22 +56,45 @@ public final class QuorumTracker implements Part {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    if (event instanceof Event.ViewInstalled(View view)) {
-      hadQuorum = step.viewChange().hadQuorum();
-      viewIsTrusted = step.hasLease() && (!view.isMerge() || (hadQuorum && bringsQuorum(view)));
-      holdDown.viewInstalled();
-    } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
-      View view = step.viewChange().view();
-      holdDown.outsiderHeard(outsider, view, at(nowNanos).hasQuorum(), nowNanos);
-    } else if (event instanceof Event.MissingNodesDismissed) {
-      dismissed.addAll(step.expected());
+  public void subscribe(Subscriptions on) {
+    on.change(Event.Configured.class, (_, _, _) -> reviewDismissed());
+    on.change(Event.PlanChanged.class, (_, _, _) -> reviewDismissed());
+    on.change(Event.ViewInstalled.class, (it, _, _) -> viewInstalled(it.view()));
+    on.change(Event.OutsiderHeard.class, (it, now, _) -> outsiderHeard(it.outsider(), now));
+    on.change(Event.MissingNodesDismissed.class, (_, _, _) -> dismissMissing());
+  }
+
+  private void viewInstalled(View view) {
+    hadQuorum = step.viewChange().hadQuorum();
+    viewIsTrusted = step.hasLease() && (!view.isMerge() || (hadQuorum && bringsQuorum(view)));
+    holdDown.viewInstalled();
+    reviewDismissed();
+  }
+
+  private void outsiderHeard(Membership.Outsider outsider, long nowNanos) {
+    if (members.mayMerge(outsider)) {
+      holdDown.outsiderHeard(
+          outsider, step.viewChange().view(), at(nowNanos).hasQuorum(), nowNanos);
     }
+  }
+
+  private void dismissMissing() {
+    dismissed.addAll(step.expected());
+    reviewDismissed();
+  }
+
+  private void reviewDismissed() {
     if (!dismissed.isEmpty()) {
       dismissed.retainAll(isQuorum(members.members()) ? Set.of() : step.expected());
       dismissed.remove(step.node());
       members.names(members.members()).forEach(dismissed::remove);
     }
+  }
+
+  /** The status of a new view changes with its age. */
+  @Override
+  public boolean isSteady(long nowNanos) {
+    return step.isViewOld(nowNanos) && nowNanos - step.viewNanos() >= ASSUME_NANOS;
   }
 
   @Override

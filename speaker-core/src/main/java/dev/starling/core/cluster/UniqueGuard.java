@@ -9,6 +9,7 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
@@ -83,20 +84,23 @@ public final class UniqueGuard implements Part {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.Configured configured -> plan(configured.plan());
-      case Event.PlanChanged changed -> plan(changed.plan());
-      case Event.ViewInstalled(View view) -> install(view, nowNanos);
-      case Event.MessageReceived(MemberId from, PeerMessage message) ->
-          received(from, message, nowNanos);
-      case Event.Dropped(MemberId subject, MemberId observer, long view, long nanos) -> {
-        heardNanos.putIfAbsent(new Report(view, subject, observer), nanos);
-        if (heardNanos.size() > REPORTS_MAX) {
-          heardNanos.remove(heardNanos.keySet().iterator().next());
-        }
-      }
-      default -> {}
+  public void subscribe(Subscriptions on) {
+    on.change(Event.Configured.class, (it, _, _) -> plan(it.plan()));
+    on.change(Event.PlanChanged.class, (it, _, _) -> plan(it.plan()));
+    on.change(Event.ViewInstalled.class, (it, now, _) -> install(it.view(), now));
+    on.report(
+        Event.MessageReceived.class,
+        (it, now, _) -> {
+          received(it.from(), it.message(), now);
+          return !(it.message() instanceof PeerMessage.Applied);
+        });
+    on.change(Event.Dropped.class, (it, _, _) -> dropped(it));
+  }
+
+  private void dropped(Event.Dropped it) {
+    heardNanos.putIfAbsent(new Report(it.view(), it.subject(), it.observer()), it.heardNanos());
+    if (heardNanos.size() > REPORTS_MAX) {
+      heardNanos.remove(heardNanos.keySet().iterator().next());
     }
   }
 

@@ -65,6 +65,10 @@ final class WitnessMonitor {
     return probing && nowNanos - sinceNanos > PROBE_INTERVAL_NANOS * 5 / 4;
   }
 
+  boolean isProbing() {
+    return probing;
+  }
+
   void heard(long arrivedNanos) {
     if (isDiscarded(arrivedNanos) || (heard && arrivedNanos - heardNanos < 0)) {
       return;

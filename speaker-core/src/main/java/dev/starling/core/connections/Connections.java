@@ -32,9 +32,10 @@ import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.damping.Shares;
 import dev.starling.core.ownership.placement.LocalHealth;
-import dev.starling.core.step.Part;
+import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.time.PeerWait;
@@ -60,7 +61,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The speaker's part that keeps connections. It follows the election, and never changes it. */
-public final class Connections implements Part, FieldSource {
+public final class Connections implements RoutinePart, FieldSource {
   /** What no announcement depends on waits for a later step. */
   private static final long AFTERWARDS_NANOS = 20_000_000L;
 
@@ -143,36 +144,70 @@ public final class Connections implements Part, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    forwarding.handle(event, nowNanos);
-    cutOff.handle(event, nowNanos);
-    inherited.handle(event);
-    peers.handle(event);
-    paths.handle(event, nowNanos);
-    input = balancing.handle(event, nowNanos) ? null : input;
+  public void subscribe(Subscriptions on) {
+    forwarding.subscribe(on);
+    cutOff.subscribe(on);
+    peers.subscribe(on);
+    paths.subscribe(on);
+    on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
+    on.change(Event.ViewInstalled.class, (_, _, _) -> input = null);
+    on.change(Event.SessionsChanged.class, (_, _, _) -> input = null);
+    on.change(Event.LeaseChanged.class, (_, _, _) -> input = null);
+    on.change(
+        Event.RestartRequested.class,
+        (_, _, _) -> {
+          restarting = true;
+          input = null;
+        });
+    on.report(Event.KernelReported.class, (it, now, _) -> reported(it.report(), now));
+  }
+
+  @Override
+  public void begin(long nowNanos) {
+    forwarding.gate.expire(nowNanos);
     supportNanos = Instants.hasCome(supportNanos, nowNanos) ? Instants.NEVER : supportNanos;
-    switch (event) {
-      case Event.PlanChanged changed -> plan(changed, nowNanos);
-      case Event.ViewInstalled _, Event.SessionsChanged _, Event.LeaseChanged _ -> {}
-      case Event.KernelReported(KernelReport.Recalled(var stored)) -> recalled = stored;
-      case Event.RestartRequested _ -> restarting = true;
-      case Event.KernelReported(KernelReport.Support next) -> {
+  }
+
+  /** Returns false for the confirmation of a request, which {@link Forwarding} judges. */
+  private boolean reported(KernelReport report, long nowNanos) {
+    paths.reported(report, nowNanos);
+    input = balancing.reported(report, nowNanos) ? null : input;
+    switch (report) {
+      case KernelReport.Inherited(var found) -> inherited.inherit(found);
+      case KernelReport.Recalled(var stored) -> {
+        recalled = stored;
+        input = null;
+      }
+      case KernelReport.Support next -> {
         support = next;
         inspected = true;
         supportNanos = Instants.NEVER;
+        input = null;
       }
-      case Event.KernelReported(KernelReport.Counted(var connections)) ->
-          drains.counted(connections, ready, nowNanos);
-      case Event.KernelReported(KernelReport.Probed(var answered)) -> {
-        if (!silence.probed(answered, nowNanos)) {
-          return;
-        }
+      case KernelReport.Counted(var connections) -> {
+        drains.counted(connections, ready, nowNanos);
+        input = null;
       }
-      default -> {
-        return;
-      }
+      case KernelReport.Probed(var answered) ->
+          input = silence.probed(answered, nowNanos) ? null : input;
+      default -> {}
     }
-    input = null;
+    return !(report instanceof KernelReport.Applied);
+  }
+
+  /** Renews the forwarding rules. */
+  @Override
+  public boolean advance(long nowNanos, StepEffects out) {
+    if (Instants.hasCome(reviewsDeadlineNanos(), nowNanos)) {
+      return true;
+    }
+    forwarding.sendIfDue(nowNanos, out);
+    return false;
+  }
+
+  @Override
+  public boolean isSteady(long nowNanos) {
+    return !forwarding.isClaiming();
   }
 
   private void plan(Event.PlanChanged changed, long nowNanos) {
@@ -193,6 +228,7 @@ public final class Connections implements Part, FieldSource {
     balancing.plan(changed, ips.values());
 
     inheritable = drained;
+    input = null;
   }
 
   /** Whether a starting speaker must not claim yet, because it could not forward packets. */
@@ -584,8 +620,13 @@ public final class Connections implements Part, FieldSource {
 
   @Override
   public long deadlineNanos() {
+    return Instants.earlier(forwarding.deadlineNanos(), reviewsDeadlineNanos());
+  }
+
+  /** Returns the next deadline that is not a renewal of the rules. */
+  private long reviewsDeadlineNanos() {
     long own = Instants.earlier(Instants.earlier(updateNanos, afterwardsNanos), supportNanos);
-    long kernel = Instants.earlier(forwarding.deadlineNanos(), balancing.deadlineNanos());
-    return Instants.earlier(Instants.earlier(own, kernel), paths.deadlineNanos());
+    return Instants.earlier(
+        own, Instants.earlier(balancing.deadlineNanos(), paths.deadlineNanos()));
   }
 }

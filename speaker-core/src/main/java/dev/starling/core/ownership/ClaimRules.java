@@ -10,11 +10,11 @@ import dev.starling.core.ownership.ledger.Reservations;
 import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
-import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import java.util.List;
 import java.util.Set;
@@ -249,20 +249,21 @@ public final class ClaimRules implements ElectionPart {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.Configured configured -> namedLinks = configured.plan().links();
-      case Event.PlanChanged changed -> namedLinks = changed.plan().links();
-      case Event.ViewInstalled(View view) -> {
-        ViewChange change = step.viewChange();
-        members.previous().unconfirmed().forEach(it -> fencing.laggedBehind(members.nameOf(it)));
-        fencing.viewInstalled(
-            view, change.leavers(), members.names(view.members()), change.complete(), nowNanos);
-      }
-      case Event.Suspected it -> fencing.suspected(members.nameOf(it.member()), it);
-      case Event.Unsuspected(MemberId member) -> fencing.unsuspected(members.nameOf(member));
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(Event.Configured.class, (it, _, _) -> namedLinks = it.plan().links());
+    on.change(Event.PlanChanged.class, (it, _, _) -> namedLinks = it.plan().links());
+    on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
+    on.change(
+        Event.Suspected.class, (it, _, _) -> fencing.suspected(members.nameOf(it.member()), it));
+    on.change(
+        Event.Unsuspected.class, (it, _, _) -> fencing.unsuspected(members.nameOf(it.member())));
+  }
+
+  private void viewInstalled(View view, long nowNanos) {
+    ViewChange change = step.viewChange();
+    members.previous().unconfirmed().forEach(it -> fencing.laggedBehind(members.nameOf(it)));
+    fencing.viewInstalled(
+        view, change.leavers(), members.names(view.members()), change.complete(), nowNanos);
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.starling.core.ownership.ledger.Evidence;
 import dev.starling.core.ownership.ledger.Reservation.Reason;
 import dev.starling.core.ownership.ledger.Tenures;
 import dev.starling.core.step.StepContext;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.time.PeerWait;
@@ -54,13 +55,23 @@ public final class HeadStart {
     return nodes.speakers().stream().filter(test).map(it -> members.nameOf(it.member)).toList();
   }
 
-  public void handle(Event event, long nowNanos) {
-    if (event instanceof Event.LeaseChanged(boolean hasLease)) {
-      leaseLostNanos = hasLease ? leaseLostNanos : nowNanos;
-      leaseRegainedNanos = nowNanos;
-    } else if (event instanceof Event.StallChanged(Stall it) && it.phase() == Stall.Phase.STALLED) {
-      stalled(it.member(), nowNanos);
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(
+        Event.LeaseChanged.class,
+        (it, now, _) -> {
+          leaseLostNanos = it.held() ? leaseLostNanos : now;
+          leaseRegainedNanos = now;
+        });
+    on.report(
+        Event.StallChanged.class,
+        (it, now, _) -> {
+          if (it.stall().phase() == Stall.Phase.STALLED) {
+            stalled(it.stall().member(), now);
+            return true;
+          }
+          // The wait after an outage ends when all members have been heard again.
+          return tenures.reservations.hasReconnected();
+        });
   }
 
   /** A member that settles again may have done so unheard, so the wait lasts until its eviction. */

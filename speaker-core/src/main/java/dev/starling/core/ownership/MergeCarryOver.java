@@ -105,13 +105,15 @@ public final class MergeCarryOver {
 
   /**
    * In a pair, releases an IP that a host has announced, because this speaker does not probe for
-   * it.
+   * it. Returns whether it did.
    */
-  public void claimedElsewhere(ServiceIp ip) {
-    if (isPair() && ips.remove(ip)) {
+  public boolean claimedElsewhere(ServiceIp ip) {
+    boolean releases = isPair() && ips.remove(ip);
+    if (releases) {
       release(placement.standings().together(ip));
       revision++;
     }
+    return releases;
   }
 
   private boolean isPair() {

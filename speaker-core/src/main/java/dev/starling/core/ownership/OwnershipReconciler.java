@@ -15,6 +15,7 @@ import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.ownership.placement.Standings;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.NodeFacts;
@@ -105,36 +106,62 @@ public final class OwnershipReconciler implements ElectionPart {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
+  public void subscribe(Subscriptions on) {
+    on.change(Event.Configured.class, (it, _, _) -> plan(it.plan()));
+    on.change(
+        Event.PlanChanged.class,
+        (it, _, _) -> {
+          table.setHashOrders(it.orders());
+          plan(it.plan());
+        });
+    on.change(Event.ViewInstalled.class, (it, _, _) -> viewInstalled(it.view()));
+    on.change(
+        Event.Suspected.class,
+        (it, now, _) -> failovers.suspected(members.nameOf(it.member()), it.lastHeardNanos(), now));
+    on.change(
+        Event.Unsuspected.class, (it, _, _) -> failovers.unsuspected(members.nameOf(it.member())));
+    on.report(
+        Event.ForeignClaim.class,
+        (it, now, _) -> it.states() && table.serviceOf(it.ip()) != null && claimHeard(it, now));
+    on.change(
+        Event.LeaseChanged.class,
+        (it, _, _) -> takenOver.removeIf(ip -> it.held() && owned().contains(ip)));
+    on.report(
+        Event.Announced.class,
+        (_, now, out) -> {
+          announced(now, out);
+          return false;
+        });
+    on.change(
+        Event.RouteCommandEnded.class,
+        (it, now, out) -> {
+          if (it.error().isEmpty()) {
+            announced(now, out);
+          }
+        });
+  }
+
+  @Override
+  public void begin(long nowNanos) {
     if (Instants.hasCome(takenOverDueNanos, nowNanos)) {
       takenOverDueNanos = Instants.NEVER;
       takenOverAtElection = Set.copyOf(takenOver);
     }
-    switch (event) {
-      case Event.Configured configured -> plan(configured.plan());
-      case Event.PlanChanged changed -> {
-        table.setHashOrders(changed.orders());
-        plan(changed.plan());
-      }
-      case Event.ViewInstalled(View view) -> {
-        trigger = view.isMerge() ? Claims.Trigger.MERGE : trigger;
-        failovers.viewInstalled(members.names(view.members()));
-      }
-      case Event.Suspected(MemberId member, long lastHeardNanos, _) ->
-          failovers.suspected(members.nameOf(member), lastHeardNanos, nowNanos);
-      case Event.Unsuspected(MemberId member) -> failovers.unsuspected(members.nameOf(member));
-      case Event.ForeignClaim claim when claim.states() && table.serviceOf(claim.ip()) != null ->
-          claimHeard(claim, nowNanos);
-      case Event.LeaseChanged _ when step.hasLease() -> takenOver.removeIf(owned()::contains);
-      case Event.Announced _ -> announced(nowNanos, out);
-      case Event.RouteCommandEnded it when it.error().isEmpty() -> announced(nowNanos, out);
-      default -> {}
-    }
   }
 
-  private void claimHeard(Event.ForeignClaim claim, long nowNanos) {
+  private void viewInstalled(View view) {
+    trigger = view.isMerge() ? Claims.Trigger.MERGE : trigger;
+    failovers.viewInstalled(members.names(view.members()));
+  }
+
+  /** Returns false if the owner has only repeated its announcement. */
+  private boolean claimHeard(Event.ForeignClaim claim, long nowNanos) {
     MemberId member = members.memberWithMac(claim.mac());
     String peer = member == null ? null : members.nameOf(member);
+    boolean repeated =
+        peer != null
+            && peer.equals(table.owners().get(claim.ip()))
+            && table.ledger.hasAnnounced(peer, claim.ip());
     table.tenures.apply(new Evidence.Announced(claim.ip(), peer));
     // After a long stall, this is the first news that a peer has taken over.
     if (peer != null && !step.hasLease() && owned().contains(claim.ip())) {
@@ -149,6 +176,7 @@ public final class OwnershipReconciler implements ElectionPart {
       // No election follows, and the previous speaker has left the application promoted.
       takenOverDueNanos = Instants.earlier(takenOverDueNanos, nowNanos + BURST_NANOS);
     }
+    return !repeated;
   }
 
   private boolean isInherited(ServiceIp ip) {

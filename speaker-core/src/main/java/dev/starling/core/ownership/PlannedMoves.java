@@ -102,6 +102,11 @@ public final class PlannedMoves {
     series.lastNanos = nowNanos;
   }
 
+  /** Whether a member has lately claimed any IP of this speaker. */
+  public boolean hasClaims() {
+    return !claims.isEmpty();
+  }
+
   /** Whether members still claim {@code ip} when all of them must have the new configuration. */
   public boolean isContested(ServiceIp ip) {
     Claim claim = claims.get(ip);

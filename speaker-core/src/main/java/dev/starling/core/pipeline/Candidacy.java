@@ -16,6 +16,7 @@ import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
@@ -76,20 +77,24 @@ final class Candidacy implements Part {
 
   /** Must run before the link table stores a link event, to compare it with the previous state. */
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    if (event instanceof Event.LinksListed(var names)) {
-      unseenLinks.addAll(names);
-    } else if (event instanceof Event.LinkSeen(LinkState link)) {
-      unseenLinks.remove(link.name());
-      knowsLinks |= unseenLinks.isEmpty();
-    }
-    if (event instanceof Event.ViewInstalled) {
-      viewChanged(step.viewChange().resettling(), nowNanos);
-    } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
-      settling.outsiderHeard();
-    } else if (event instanceof Event.LinkSeen(LinkState link)
-        && links.isFirstToRecover(link)
-        && members.view() != null) {
+  public void subscribe(Subscriptions on) {
+    on.change(Event.LinksListed.class, (it, _, _) -> unseenLinks.addAll(it.names()));
+    on.change(Event.LinkSeen.class, (it, now, _) -> linkSeen(it.link(), now));
+    on.change(
+        Event.ViewInstalled.class, (_, now, _) -> viewChanged(step.viewChange().resettling(), now));
+    on.change(
+        Event.OutsiderHeard.class,
+        (it, _, _) -> {
+          if (members.mayMerge(it.outsider())) {
+            settling.outsiderHeard();
+          }
+        });
+  }
+
+  private void linkSeen(LinkState link, long nowNanos) {
+    unseenLinks.remove(link.name());
+    knowsLinks |= unseenLinks.isEmpty();
+    if (links.isFirstToRecover(link) && members.view() != null) {
       // A node without links may have missed anything, so it settles again.
       settling.begin(nowNanos);
     }

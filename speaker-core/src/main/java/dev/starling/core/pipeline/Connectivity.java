@@ -10,9 +10,10 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.QuorumTracker;
 import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.health.linkcheck.LinkChecks;
-import dev.starling.core.step.Part;
+import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
@@ -20,6 +21,7 @@ import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.BiConsumer;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the link checks and the isolation detector, and applies their verdicts to the links. */
-final class Connectivity implements Part, FieldSource {
+final class Connectivity implements RoutinePart, FieldSource {
   private final LocalNode local;
   private final NodeRecords nodes;
   private final LinkTable links;
@@ -39,6 +41,7 @@ final class Connectivity implements Part, FieldSource {
   private final LinkChecks linkChecks;
   private final IsolationDetector isolation;
   private boolean awaitsReports;
+  private LinkChecks.Group group = new LinkChecks.Group(1, false, false, false);
 
   Connectivity(
       StepContext step,
@@ -61,37 +64,69 @@ final class Connectivity implements Part, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    linkChecks.handle(event, nowNanos);
-    switch (event) {
-      case Event.PlanChanged changed -> isolation.plan(changed.plan(), changed.linkPolicy());
-      case Event.ProbeAnswered reply -> isolation.neighbourAnswered(reply);
-      case Event.OutsiderHeard(var outsider)
-          when local.members().nodeOf(outsider.member()) != null ->
-          isolation.peerHeard(step.listening().at(nowNanos));
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    linkChecks.subscribe(on);
+    on.change(Event.PlanChanged.class, (it, _, _) -> isolation.plan(it.plan(), it.linkPolicy()));
+    on.report(Event.ProbeAnswered.class, (it, now, _) -> answered(it, now));
+    on.change(Event.WitnessHeard.class, (it, now, _) -> witnessHeard(it.link(), now));
+    on.change(
+        Event.OutsiderHeard.class, (it, now, _) -> outsiderHeard(it.outsider().member(), now));
+    on.change(Event.ViewInstalled.class, (_, now, _) -> viewInstalled(step.viewChange(), now));
+    on.change(Event.Suspected.class, (it, now, _) -> suspected(it, now));
+  }
+
+  /** Returns whether the isolation detector needs the reply. {@link #advance} judges the link. */
+  private boolean answered(Event.ProbeAnswered reply, long nowNanos) {
+    isolation.neighbourAnswered(reply);
     // A witness's reply to a link check counts for the isolation detector too. The capture reports
     // only one reply of a witness in 100 ms, so the detector's own may be dropped.
-    if ((event instanceof Event.WitnessHeard(String link) && !linkChecks.isFarSide(link))
-        || (event instanceof Event.ProbeAnswered reply
-            && linkChecks.answered(reply, step.listeningAtArrival(nowNanos)))) {
+    // An idle detector gets none: the fault that it must judge later may follow this reply.
+    if (linkChecks.answered(reply, step.listeningAtArrival(nowNanos)) && !isolation.isIdle()) {
       isolation.witnessHeard(step.listeningAtArrival(nowNanos));
-    } else if (event instanceof Event.ViewInstalled) {
-      ViewChange change = step.viewChange();
-      isolation.viewInstalled(change.orderly());
-      if (change.orderly() && !change.leavers().isEmpty() && step.hasLease()) {
-        isolation.peersDrained(step.listening().at(nowNanos));
-      }
-      if (!change.leavers().isEmpty() && local.members().others().isEmpty()) {
-        isolation.peersLost(step.hasLease(), areFormerPeersMissing());
-      }
-    } else if (event instanceof Event.Suspected(_, long heardNanos, boolean silent)) {
-      isolation.suspected(step.listening().at(nowNanos));
-      if (silent && heardNanos != 0) {
-        discardEarlyReplies(heardNanos, nowNanos);
-      }
     }
+    return !isolation.isIdle();
+  }
+
+  private void witnessHeard(String link, long nowNanos) {
+    if (!linkChecks.isFarSide(link)) {
+      isolation.witnessHeard(step.listeningAtArrival(nowNanos));
+    }
+  }
+
+  private void outsiderHeard(MemberId member, long nowNanos) {
+    if (local.members().nodeOf(member) != null) {
+      isolation.peerHeard(step.listening().at(nowNanos));
+    }
+  }
+
+  private void viewInstalled(ViewChange change, long nowNanos) {
+    isolation.viewInstalled(change.orderly());
+    if (change.orderly() && !change.leavers().isEmpty() && step.hasLease()) {
+      isolation.peersDrained(step.listening().at(nowNanos));
+    }
+    if (!change.leavers().isEmpty() && local.members().others().isEmpty()) {
+      isolation.peersLost(step.hasLease(), areFormerPeersMissing());
+    }
+  }
+
+  private void suspected(Event.Suspected it, long nowNanos) {
+    isolation.suspected(step.listening().at(nowNanos));
+    if (it.silent() && it.lastHeardNanos() != 0) {
+      discardEarlyReplies(it.lastHeardNanos(), nowNanos);
+    }
+  }
+
+  /** Runs the link checks alone. Only a changed result concerns the other parts. */
+  @Override
+  public boolean advance(long nowNanos, StepEffects out) {
+    return Instants.hasCome(linkChecks.gracesDueNanos(), nowNanos)
+        || linkChecks.update(group, step.listening().at(nowNanos), out)
+        || !isSteady(nowNanos);
+  }
+
+  @Override
+  public boolean isSteady(long nowNanos) {
+    return isolation.isIdle() && linkChecks.isSteady(step.listening().at(nowNanos));
   }
 
   private boolean areFormerPeersMissing() {
@@ -121,8 +156,7 @@ final class Connectivity implements Part, FieldSource {
   private void checkLinks(boolean alone, long nowNanos, StepEffects out) {
     MemberTable members = local.members();
     boolean reported = members.hasAllFields() || step.isViewOld(nowNanos);
-    var group =
-        new LinkChecks.Group(members.members().size(), alone, reported, local.isCandidate());
+    group = new LinkChecks.Group(members.members().size(), alone, reported, local.isCandidate());
     linkChecks.endGraces(alone, nowNanos);
     linkChecks.update(group, step.listening().at(nowNanos), out);
     links.demote(linkChecks.demotion(), linkChecks.unwitnessed());
@@ -132,14 +166,14 @@ final class Connectivity implements Part, FieldSource {
 
   private void checkIsolation(boolean alone, long nowNanos, StepEffects out) {
     MemberTable members = local.members();
-    var group =
+    var state =
         new IsolationDetector.GroupState(
             alone,
             members.expectedMembers() == 2,
             members.isAnyPeerDraining() || restarts.isAnyPeerRestarting(),
             step.hasLease());
     isolation
-        .update(group, links.isolationLinks(), linkChecks::isProven, step.listening().at(nowNanos))
+        .update(state, links.isolationLinks(), linkChecks::isProven, step.listening().at(nowNanos))
         .forEach(out::send);
     links.suppress(isolation.unverifiedLinks());
   }

@@ -20,11 +20,13 @@ import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.ownership.placement.ServingState;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import java.util.List;
 import java.util.Set;
@@ -83,24 +85,30 @@ final class Continuity implements ElectionPart, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    headStart.handle(event, nowNanos);
+  public void subscribe(Subscriptions on) {
+    headStart.subscribe(on);
+    on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
+    on.change(Event.OutsiderHeard.class, (it, now, _) -> outsiderHeard(it.outsider(), now));
+    on.report(
+        Event.ForeignClaim.class,
+        (it, _, _) ->
+            it.states() && !links.hasMac(it.mac()) && carryOver.claimedElsewhere(it.ip()));
+  }
+
+  private void viewInstalled(View view, long nowNanos) {
+    ViewChange change = step.viewChange();
+    settlesAfterMerge = view.isMerge();
+    carryOver.begin(change.carriesOver() ? ownership.owned() : Set.of(), nowNanos);
+    stalls.reserveForEvicted(view, nowNanos);
+    forgetUnclaimed(change, nowNanos);
+    headStart.viewInstalled(view, quorums.isQuorum(view), nowNanos);
+  }
+
+  private void outsiderHeard(Membership.Outsider outsider, long nowNanos) {
     MemberTable members = local.members();
-    if (event instanceof Event.ViewInstalled(View view)) {
-      ViewChange change = step.viewChange();
-      settlesAfterMerge = view.isMerge();
-      carryOver.begin(change.carriesOver() ? ownership.owned() : Set.of(), nowNanos);
-      stalls.reserveForEvicted(view, nowNanos);
-      forgetUnclaimed(change, nowNanos);
-      headStart.viewInstalled(view, quorums.isQuorum(view), nowNanos);
-    } else if (event instanceof Event.OutsiderHeard(var outsider)
-        && (members.mayMerge(outsider) || isEvictedAlive(outsider.member()))) {
+    if (members.mayMerge(outsider) || isEvictedAlive(outsider.member())) {
       boolean majority = quorums.at(nowNanos).hasQuorum();
       headStart.outsiderHeard(members.nameOf(outsider.member()), majority, nowNanos);
-    } else if (event instanceof Event.ForeignClaim claim
-        && claim.states()
-        && !links.hasMac(claim.mac())) {
-      carryOver.claimedElsewhere(claim.ip());
     }
   }
 

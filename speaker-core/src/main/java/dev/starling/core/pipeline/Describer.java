@@ -16,9 +16,9 @@ import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.ownership.spread.EvenSpread;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.wire.ExtensionFields;
 import dev.starling.core.step.wire.FieldSource;
-import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
 import java.util.List;
 import java.util.SortedMap;
@@ -57,10 +57,15 @@ final class Describer implements ElectionPart {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    if (event instanceof Event.MessageReceived(MemberId from, PeerMessage message)) {
-      exchange.received(from, message, nowNanos, out);
-    }
+  public void subscribe(Subscriptions on) {
+    on.report(Event.MessageReceived.class, this::received);
+  }
+
+  /** Returns false for an acknowledgement that this speaker does not wait for. */
+  private boolean received(Event.MessageReceived it, long nowNanos, StepEffects out) {
+    int missing = own.unacknowledged();
+    exchange.received(it.from(), it.message(), nowNanos, out);
+    return !(it.message() instanceof PeerMessage.Applied) || own.unacknowledged() != missing;
   }
 
   /** Sends the description if it or the view has changed, or if an acknowledgement is overdue. */

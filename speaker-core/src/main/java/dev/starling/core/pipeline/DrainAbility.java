@@ -10,6 +10,7 @@ import dev.starling.core.health.serviceprobe.DataPlane;
 import dev.starling.core.ownership.placement.LocalRank;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 
 /**
  * Passes on whether a move keeps connections: from the service probes to the kernel's edge, and
@@ -30,10 +31,16 @@ final class DrainAbility implements Part {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    if (event instanceof Event.KernelReported(KernelReport.ProbeRules(long token))) {
-      dataPlane.setRules(token != 0);
-    }
+  public void subscribe(Subscriptions on) {
+    on.report(
+        Event.KernelReported.class,
+        (it, _, _) -> {
+          if (it.report() instanceof KernelReport.ProbeRules(long token)) {
+            dataPlane.setRules(token != 0);
+            return true;
+          }
+          return false;
+        });
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 
 /** Decides when a drain is finished, and when the speaker may end or restart. */
 record Handover(
@@ -21,10 +22,8 @@ record Handover(
     Primaries primaries)
     implements ElectionPart {
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    if (event instanceof Event.DrainRequested) {
-      local.drain().leave();
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(Event.DrainRequested.class, (_, _, _) -> local.drain().leave());
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.time.Instants;
 import dev.starling.membership.MemberId;
@@ -31,17 +32,18 @@ final class InputLog implements Part {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.Configured(Plan plan, boolean asked) -> plan(plan, BgpPlan.NONE, asked, out);
-      case Event.PlanChanged it -> plan(it.plan(), it.bgp(), it.asked(), out);
-      case Event.ViewInstalled(View view) -> view(view, out);
-      case Event.Suspected(MemberId member, long heardNanos, _) -> {
-        long silentMillis = heardNanos == 0 ? -1 : Instants.millisBetween(heardNanos, nowNanos);
-        out.note(new Note.Suspected(members.nameOf(member), silentMillis));
-      }
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(
+        Event.Configured.class, (it, _, out) -> plan(it.plan(), BgpPlan.NONE, it.asked(), out));
+    on.change(Event.PlanChanged.class, (it, _, out) -> plan(it.plan(), it.bgp(), it.asked(), out));
+    on.change(Event.ViewInstalled.class, (it, _, out) -> view(it.view(), out));
+    on.change(Event.Suspected.class, this::suspected);
+  }
+
+  private void suspected(Event.Suspected it, long nowNanos, StepEffects out) {
+    long silentMillis =
+        it.lastHeardNanos() == 0 ? -1 : Instants.millisBetween(it.lastHeardNanos(), nowNanos);
+    out.note(new Note.Suspected(members.nameOf(it.member()), silentMillis));
   }
 
   private void plan(Plan plan, BgpPlan routes, boolean asked, StepEffects out) {

@@ -152,6 +152,7 @@ final class Parts {
    */
   private List<Part> inOrder(ClaimRules rules, ProxyAdvertiser proxies, HiddenOwners hidden) {
     return List.of(
+        new Recorder(step, local.members(), quorums, restarts, stalls),
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
         // plan.
         quorums,

@@ -18,22 +18,34 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Runs the five stages of a step over the {@link Parts}: record, derive, elect, gate, emit. The
+ * Runs a step over the {@link Parts}. The {@link Agenda} passes the event to its handlers. If no
+ * fact has changed and the speaker is steady, that is all, apart from the routine work that is due.
+ *
+ * <p>Otherwise the step is a full one, and goes on with four stages: derive, elect, gate, emit. The
  * {@link KernelGate} acts twice: before emit it withholds the IPs that the kernel is not ready for,
  * and afterwards it adds the requests to the kernel.
  */
 public final class Pipeline {
   private static final int MANY_IPS = 250;
 
+  /**
+   * The longest series of short steps. It bounds the harm if a handler overlooks a changed fact.
+   */
+  private static final long SHORT_STEPS_NANOS = 10_000_000_000L;
+
   private final DeferredReports deferred = new DeferredReports();
   private final Parts parts;
   private final StepContext step;
   private final LocalNode local;
-  private final Recorder recorder;
+  private final Agenda agenda;
   private final KernelGate gate;
 
   /** When a timer next changes the inputs of the election, or NEVER. */
   private long electionNanos = Instants.NEVER;
+
+  private boolean steady;
+  private long fullStepNanos;
+  private long fullSteps;
 
   public Pipeline(
       MemberId self,
@@ -46,7 +58,7 @@ public final class Pipeline {
     parts = new Parts(self, node, settleNanos, leaseNanos, observers, seed, nowNanos);
     step = parts.step;
     local = parts.local;
-    recorder = new Recorder(step, local.members(), parts.quorums, parts.restarts, parts.stalls);
+    agenda = new Agenda(parts.all);
     gate = new KernelGate(parts);
   }
 
@@ -74,10 +86,41 @@ public final class Pipeline {
   /** Takes an event, and returns the effects in the order in which they must be executed. */
   public List<Effect> step(Event event, long arrivedNanos, long nowNanos) {
     var out = new StepEffects();
+    boolean changed = false;
     for (DeferredReports.Report each : deferred.take()) {
-      record(each.event(), each.arrivedNanos(), nowNanos, out);
+      changed |= record(each.event(), each.arrivedNanos(), nowNanos, out);
     }
-    record(event, arrivedNanos, nowNanos, out);
+    changed |= record(event, arrivedNanos, nowNanos, out);
+    if (steady) {
+      step.listening().at(nowNanos);
+      changed =
+          changed || Instants.hasCome(electionNanos, nowNanos) || agenda.advance(nowNanos, out);
+      if (!changed && nowNanos - fullStepNanos < SHORT_STEPS_NANOS) {
+        return out.all();
+      }
+    } else {
+      changed = changed || !isRunning() || Instants.hasCome(dueNanos(), nowNanos);
+    }
+    runStages(nowNanos, out);
+    fullStepNanos = nowNanos;
+    fullSteps++;
+    // A part sees the results of later parts only in the next step. So the speaker is steady only
+    // once the stages have run without a cause, and have found nothing left to do.
+    steady = !changed && (steady || out.isEmpty()) && areAllSteady(nowNanos);
+    return out.all();
+  }
+
+  /** Runs the stages of a full step without an event. After a short step they have no effect. */
+  public List<Effect> runStages(long nowNanos) {
+    var out = new StepEffects();
+    runStages(nowNanos, out);
+    return out.all();
+  }
+
+  private void runStages(long nowNanos, StepEffects out) {
+    for (Part part : parts.all) {
+      part.begin(nowNanos);
+    }
     if (isRunning()) {
       derive(nowNanos, out);
       ElectionInputs inputs = electionInputs(nowNanos);
@@ -89,19 +132,30 @@ public final class Pipeline {
       parts.handover.leaveIfAsked(nowNanos, out);
     }
     gate.complete(nowNanos, out);
-    return out.all();
+    agenda.visitedAll();
+  }
+
+  private boolean areAllSteady(long nowNanos) {
+    return isRunning() && parts.all.stream().allMatch(part -> part.isSteady(nowNanos));
+  }
+
+  /** Whether the next step is a short one, unless it changes a fact. */
+  public boolean isSteady() {
+    return steady;
+  }
+
+  /** Returns how many steps have been full ones. */
+  public long fullSteps() {
+    return fullSteps;
   }
 
   private boolean isRunning() {
     return step.plan() != null && local.members().view() != null && !local.drain().hasLeft();
   }
 
-  private void record(Event event, long arrivedNanos, long nowNanos, StepEffects out) {
+  private boolean record(Event event, long arrivedNanos, long nowNanos, StepEffects out) {
     step.arrived(arrivedNanos);
-    recorder.record(event, nowNanos);
-    for (Part part : parts.all) {
-      part.record(event, nowNanos, out);
-    }
+    return agenda.dispatch(event, nowNanos, out);
   }
 
   private void derive(long nowNanos, StepEffects out) {
@@ -160,11 +214,11 @@ public final class Pipeline {
     if (deferred.isResting()) {
       return deferred.deadlineNanos();
     }
-    long next = Instants.earlier(electionNanos, deferred.deadlineNanos());
-    for (Part part : parts.all) {
-      next = Instants.earlier(next, part.deadlineNanos());
-    }
-    return next;
+    return Instants.earlier(dueNanos(), deferred.deadlineNanos());
+  }
+
+  private long dueNanos() {
+    return Instants.earlier(electionNanos, agenda.deadlineNanos());
   }
 
   /** Records how long the event loop was busy; that time hardly counts towards probe timeouts. */

@@ -2,37 +2,41 @@ package dev.starling.core.pipeline;
 
 import dev.starling.core.Description;
 import dev.starling.core.Event;
+import dev.starling.core.Plan;
 import dev.starling.core.absence.restart.RestartGrace;
 import dev.starling.core.absence.stall.StallGrace;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.QuorumStatus;
 import dev.starling.core.cluster.QuorumTracker;
+import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.ViewChange;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Records an event in the context and the member table, before any part sees it. */
+/** Records an event in the context and the member table, before any other part sees it. */
 record Recorder(
     StepContext step,
     MemberTable members,
     QuorumTracker quorums,
     RestartGrace restarts,
-    StallGrace stalls) {
+    StallGrace stalls)
+    implements Part {
 
-  void record(Event event, long nowNanos) {
-    step.record(event, nowNanos);
-    switch (event) {
-      case Event.Configured _, Event.PlanChanged _ -> {
-        members.expect(step.expected());
-        members.setVoteOnly(Objects.requireNonNull(step.plan()).voteOnly());
-      }
-      case Event.ViewInstalled(View view) -> step.viewChanged(install(view, nowNanos));
-      default -> {}
-    }
+  @Override
+  public void subscribe(Subscriptions on) {
+    step.subscribe(on);
+    on.change(Event.Configured.class, (it, _, _) -> expect(it.plan()));
+    on.change(Event.PlanChanged.class, (it, _, _) -> expect(it.plan()));
+    on.change(Event.ViewInstalled.class, (it, now, _) -> step.viewChanged(install(it.view(), now)));
+  }
+
+  private void expect(Plan plan) {
+    members.expect(step.expected());
+    members.setVoteOnly(plan.voteOnly());
   }
 
   private ViewChange install(View view, long nowNanos) {

@@ -5,7 +5,6 @@ import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.time.ListeningClock;
 import dev.starling.core.step.time.PeerWait;
 import dev.starling.membership.MemberId;
-import dev.starling.membership.View;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,24 +27,39 @@ public final class CrashHints {
     this.listening = listening;
   }
 
-  void record(Event event, long nowNanos) {
-    switch (event) {
-      case Event.PortClosed(MemberId member) when members.contains(member) ->
-          untilNanos.merge(member, listening.at(nowNanos) + VALID_NANOS, Instants::later);
-      // The detector has verified the hint, so it stands until the view, however late that is.
-      case Event.Suspected it when hasCrashed(it.member(), nowNanos) ->
-          untilNanos.put(it.member(), listening.at(nowNanos) + PeerWait.LIMIT_NANOS);
-      case Event.Unsuspected(MemberId member) ->
-          untilNanos.computeIfPresent(
-              member, (_, end) -> Instants.earlier(end, listening.at(nowNanos) + VALID_NANOS));
-      case Event.ViewInstalled(View view) -> {
-        // The parts still need the hints about the members that this view evicts.
-        untilNanos.keySet().retainAll(members);
-        members = view.members();
-      }
-      case Event.SignOfLife(MemberId member) -> untilNanos.remove(member);
-      default -> {}
-    }
+  void subscribe(Subscriptions on) {
+    on.change(
+        Event.PortClosed.class,
+        (it, now, _) -> {
+          if (members.contains(it.member())) {
+            untilNanos.merge(it.member(), listening.at(now) + VALID_NANOS, Instants::later);
+          }
+        });
+    // The detector has verified the hint, so it stands until the view, however late that is.
+    on.change(
+        Event.Suspected.class,
+        (it, now, _) -> {
+          if (hasCrashed(it.member(), now)) {
+            untilNanos.put(it.member(), listening.at(now) + PeerWait.LIMIT_NANOS);
+          }
+        });
+    on.change(
+        Event.Unsuspected.class,
+        (it, now, _) ->
+            untilNanos.computeIfPresent(
+                it.member(), (_, end) -> Instants.earlier(end, listening.at(now) + VALID_NANOS)));
+    on.change(
+        Event.ViewInstalled.class,
+        (it, _, _) -> {
+          // The parts still need the hints about the members that this view evicts.
+          untilNanos.keySet().retainAll(members);
+          members = it.view().members();
+        });
+  }
+
+  /** Drops the hint about a member that has been heard again. */
+  void refute(MemberId member) {
+    untilNanos.remove(member);
   }
 
   public boolean hasCrashed(MemberId member, long nowNanos) {

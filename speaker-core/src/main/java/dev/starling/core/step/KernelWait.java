@@ -83,9 +83,14 @@ public final class KernelWait {
     }
   }
 
-  public void confirmed(long request) {
+  /** Records that the kernel has carried a request out, and returns whether any claim waited. */
+  public boolean confirmed(long request) {
     confirmed = Math.max(confirmed, request);
+    if (waiting.isEmpty()) {
+      return false;
+    }
     waitFor(new HashSet<>(waiting));
+    return true;
   }
 
   public void expire(long nowNanos) {

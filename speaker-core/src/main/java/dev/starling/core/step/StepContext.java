@@ -54,24 +54,27 @@ public final class StepContext {
     return listening.atEarlier(arrivedNanos, nowNanos);
   }
 
-  /** Begins a step. If the event is a new view, the caller then calls {@link #viewChanged}. */
-  public void record(Event event, long nowNanos) {
+  /** Names the events that change a shared fact. A new view also needs {@link #viewChanged}. */
+  public void subscribe(Subscriptions on) {
+    crashHints.subscribe(on);
     // After a pause, heartbeats from before a crash may still wait in the socket.
-    if (hasLease || !(event instanceof Event.SignOfLife)) {
-      crashHints.record(event, nowNanos);
-    }
-    hasRegainedLease = false;
-    switch (event) {
-      case Event.Configured configured -> replacePlan(configured.plan());
-      case Event.PlanChanged changed -> replacePlan(changed.plan());
-      case Event.LeaseChanged(boolean held) -> {
-        hasRegainedLease = held && !hasLease;
-        hasLease = held;
-      }
-      case Event.RestartConfigured(long graceNanos) -> restartGraceNanos = graceNanos;
-      case Event.StallConfigured(long graceNanos) -> stallGraceNanos = graceNanos;
-      default -> {}
-    }
+    on.change(
+        Event.SignOfLife.class,
+        (it, _, _) -> {
+          if (hasLease) {
+            crashHints.refute(it.member());
+          }
+        });
+    on.change(Event.Configured.class, (it, _, _) -> replacePlan(it.plan()));
+    on.change(Event.PlanChanged.class, (it, _, _) -> replacePlan(it.plan()));
+    on.change(
+        Event.LeaseChanged.class,
+        (it, _, _) -> {
+          hasRegainedLease = it.held() && !hasLease;
+          hasLease = it.held();
+        });
+    on.change(Event.RestartConfigured.class, (it, _, _) -> restartGraceNanos = it.graceNanos());
+    on.change(Event.StallConfigured.class, (it, _, _) -> stallGraceNanos = it.graceNanos());
   }
 
   /* Keeps the old object if the plan is equal, which makes later comparisons cheap. */
@@ -159,7 +162,7 @@ public final class StepContext {
     return hasLease;
   }
 
-  /** Whether the event of this step has restored a lost lease. */
+  /** Whether the last {@link Event.LeaseChanged} has restored a lost lease. */
   public boolean hasRegainedLease() {
     return hasRegainedLease;
   }

@@ -104,7 +104,15 @@ public final class StepEffects {
     }
   }
 
+  /** Whether the step has no effect so far. */
+  public boolean isEmpty() {
+    return frames.isEmpty() && messages.isEmpty() && tail.isEmpty();
+  }
+
   public List<Effect> all() {
+    if (isEmpty()) {
+      return List.of();
+    }
     List<Effect> all = new ArrayList<>(frames);
     all.addAll(messages);
     all.addAll(tail);

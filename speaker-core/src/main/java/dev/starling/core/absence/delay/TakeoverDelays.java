@@ -15,6 +15,7 @@ import dev.starling.core.ownership.Proposal;
 import dev.starling.core.ownership.placement.Takeover;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
@@ -104,17 +105,17 @@ public final class TakeoverDelays implements ElectionPart, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.PlanChanged changed -> plan(changed);
-      case Event.MissingNodesDismissed _ -> {
-        missing.clear();
-        membersRevision = -1;
-      }
-      case Event.ViewInstalled _ ->
-          step.viewChange().leavers().forEach((node, last) -> left(node, last, nowNanos));
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
+    on.change(
+        Event.MissingNodesDismissed.class,
+        (_, _, _) -> {
+          missing.clear();
+          membersRevision = -1;
+        });
+    on.change(
+        Event.ViewInstalled.class,
+        (_, now, _) -> step.viewChange().leavers().forEach((node, last) -> left(node, last, now)));
   }
 
   private void left(String node, Description last, long nowNanos) {

@@ -2,7 +2,6 @@ package dev.starling.core.absence.primary;
 
 import dev.starling.core.Event;
 import dev.starling.core.Note;
-import dev.starling.core.RestartState;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.delay.HeldIps;
 import dev.starling.core.absence.primary.edge.Notice;
@@ -28,6 +27,7 @@ import dev.starling.core.ownership.OwnershipReconciler;
 import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
@@ -104,21 +104,43 @@ public final class Primaries implements ElectionPart, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    probes.record(event, step.arrivedNanos(), nowNanos);
-    switch (event) {
-      case Event.PlanChanged plan -> plan(plan, nowNanos);
-      case Event.PrimaryReported(PrimaryReport report) -> reported(report, nowNanos, out);
-      case Event.CommandsEnded(var results) -> results.forEach(this::ended);
-      case Event.Restored(RestartState state) when !state.isExpired(nowNanos) ->
-          replicas.restore(state);
-      case Event.MissingNodesDismissed _ -> {
-        peers.dismissMissing();
-        changed = true;
-      }
-      case Event.LeaseChanged _, Event.DrainRequested _ -> changed = true;
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(
+        Event.LinkAddressed.class, (it, now, _) -> probes.record(it, step.arrivedNanos(), now));
+    on.change(Event.LinkSeen.class, (it, now, _) -> probes.record(it, step.arrivedNanos(), now));
+    on.change(
+        Event.WitnessHeard.class, (it, now, _) -> probes.record(it, step.arrivedNanos(), now));
+    // The replies to probes wait for the next tick.
+    on.report(
+        Event.ProbeAnswered.class,
+        (it, now, _) -> {
+          probes.record(it, step.arrivedNanos(), now);
+          return false;
+        });
+    on.report(
+        Event.PrimaryReported.class,
+        (it, now, out) -> {
+          probes.record(it, step.arrivedNanos(), now);
+          reported(it.report(), now, out);
+          return changed;
+        });
+    on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
+    on.change(Event.CommandsEnded.class, (it, _, _) -> it.results().forEach(this::ended));
+    on.change(
+        Event.Restored.class,
+        (it, now, _) -> {
+          if (!it.state().isExpired(now)) {
+            replicas.restore(it.state());
+          }
+        });
+    on.change(
+        Event.MissingNodesDismissed.class,
+        (_, _, _) -> {
+          peers.dismissMissing();
+          changed = true;
+        });
+    on.change(Event.LeaseChanged.class, (_, _, _) -> changed = true);
+    on.change(Event.DrainRequested.class, (_, _, _) -> changed = true);
   }
 
   private void plan(Event.PlanChanged plan, long nowNanos) {

@@ -14,6 +14,7 @@ import dev.starling.core.ownership.IpRanking;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
@@ -129,29 +130,37 @@ public final class GraceProbes implements Part, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.PlanChanged changed -> {
-        kubernetes = !changed.fromFile();
-        plan = changed.probes();
-        withOnClaim = changed.linkPolicy().withOnClaim();
-      }
-      case Event.PeerProbed round -> {
-        List<Check> open = checks.get(round.peer());
-        if (open != null) {
-          open.stream()
-              .filter(check -> check.hasAskedFor(round))
-              .forEach(check -> check.record(round, nowNanos));
-        } else if (members.members().contains(round.peer())) {
-          remember(round, nowNanos);
-        }
-      }
-      case Event.ProbeAnswered reply ->
-          allChecks()
-              .filter(check -> check.ports.stream().anyMatch(it -> it.mac().equals(reply.mac())))
-              .forEach(check -> check.heard.add(reply.mac()));
-      default -> {}
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
+    on.change(Event.PeerProbed.class, (it, now, _) -> probed(it, now));
+    on.report(Event.ProbeAnswered.class, (it, _, _) -> answered(it.mac()));
+  }
+
+  private void plan(Event.PlanChanged changed) {
+    kubernetes = !changed.fromFile();
+    plan = changed.probes();
+    withOnClaim = changed.linkPolicy().withOnClaim();
+  }
+
+  private void probed(Event.PeerProbed round, long nowNanos) {
+    List<Check> open = checks.get(round.peer());
+    if (open != null) {
+      open.stream()
+          .filter(check -> check.hasAskedFor(round))
+          .forEach(check -> check.record(round, nowNanos));
+    } else if (members.members().contains(round.peer())) {
+      remember(round, nowNanos);
     }
+  }
+
+  /** A reply changes no fact, because only the end of the round reads it. */
+  private boolean answered(MacAddress mac) {
+    if (!checks.isEmpty()) {
+      allChecks()
+          .filter(check -> check.ports.stream().anyMatch(it -> it.mac().equals(mac)))
+          .forEach(check -> check.heard.add(mac));
+    }
+    return false;
   }
 
   private void remember(Event.PeerProbed round, long nowNanos) {

@@ -9,6 +9,7 @@ import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.cluster.nodes.Restart;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.ledger.Evidence;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -96,14 +97,31 @@ final class MissedRestarts {
         .forEach(each -> nodes.setRestart(each.departure.node(), Restart.NONE));
   }
 
-  void handle(Event event, long nowNanos) {
-    if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
+  void subscribe(Subscriptions on) {
+    on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
+    on.report(Event.ForeignClaim.class, (it, _, _) -> it.states() && announced(it));
+  }
+
+  private void viewInstalled(View view, long nowNanos) {
+    if (view.isMerge()) {
       merged = true;
       mergeEndNanos = nowNanos + ARRIVAL_NANOS;
       nodes.missedGraces().forEach(MissedGrace::merged);
-    } else if (event instanceof Event.ForeignClaim claim && claim.states()) {
-      end(each -> each.ips().contains(claim.ip()) && !each.departure.hasMac(claim.mac()));
     }
+  }
+
+  /** Returns whether a missed grace may have ended. */
+  private boolean announced(Event.ForeignClaim claim) {
+    if (nodes.missedGraces().isEmpty()) {
+      return false;
+    }
+    end(each -> each.ips().contains(claim.ip()) && !each.departure.hasMac(claim.mac()));
+    return true;
+  }
+
+  /** Whether no grace is missed, and no merge may reveal one. */
+  boolean isIdle() {
+    return !merged && nodes.missedGraces().isEmpty();
   }
 
   /** Derives the reservations. */

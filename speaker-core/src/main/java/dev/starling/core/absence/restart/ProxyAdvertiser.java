@@ -14,6 +14,7 @@ import dev.starling.core.ownership.IpRanking;
 import dev.starling.core.ownership.ProxyRule;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.time.ListeningClock;
 import dev.starling.election.NodeFacts;
@@ -84,36 +85,56 @@ public final class ProxyAdvertiser implements ElectionPart, ProxyRule {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    if (event instanceof Event.PlanChanged changed) {
-      routedByOwner =
-          changed.bgp().services().stream()
-              .filter(RoutedService::ownerOnly)
-              .flatMap(each -> each.ips().stream())
-              .collect(Collectors.toSet());
-    } else if (event instanceof Event.ForeignClaim claim && claim.states()) {
-      stale |= handBack.announced(claim.ip());
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
+    on.report(Event.ForeignClaim.class, (it, _, _) -> it.states() && announced(it));
+    on.report(Event.ProbeAnswered.class, (it, now, _) -> probeAnswered(it, now));
+    on.report(Event.HostAnswered.class, (it, _, _) -> echoed(it.node()));
+  }
+
+  private void plan(Event.PlanChanged changed) {
+    routedByOwner =
+        changed.bgp().services().stream()
+            .filter(RoutedService::ownerOnly)
+            .flatMap(each -> each.ips().stream())
+            .collect(Collectors.toSet());
+  }
+
+  /** Returns whether an answer of this proxy may end. */
+  private boolean announced(Event.ForeignClaim claim) {
+    stale |= handBack.announced(claim.ip());
+    long before = revision;
     for (InGrace each : grace.absent.all()) {
-      if (event instanceof Event.ProbeAnswered reply) {
-        boolean first = each.probes.macOn(reply.link()) == null;
-        if (each.probes.answered(
-            reply, step.listeningAtArrival(nowNanos), listening.at(nowNanos))) {
-          each.lastHeardNanos = step.arrivedNanos();
-          stale |= first;
-        }
-      } else if (event instanceof Event.HostAnswered(String peer) && peer.equals(each.node())) {
-        each.probes.echoed();
-        each.lastHeardNanos = step.arrivedNanos();
-      } else if (event instanceof Event.ForeignClaim claim
-          && claim.states()
-          && each.proxies().containsKey(claim.ip())
+      if (each.proxies().containsKey(claim.ip())
           && !each.departure().hasMac(claim.mac())
           && each.moved.add(claim.ip())) {
         // The clients have followed that announcement.
         revision++;
       }
     }
+    return stale || revision != before;
+  }
+
+  /** Returns whether this is a host's first reply, after which this proxy answers in its name. */
+  private boolean probeAnswered(Event.ProbeAnswered reply, long nowNanos) {
+    for (InGrace each : grace.absent.all()) {
+      boolean first = each.probes.macOn(reply.link()) == null;
+      if (each.probes.answered(reply, step.listeningAtArrival(nowNanos), listening.at(nowNanos))) {
+        each.lastHeardNanos = step.arrivedNanos();
+        stale |= first;
+      }
+    }
+    return stale;
+  }
+
+  /** An echo only postpones the verdict on a restarting host, so it changes no fact. */
+  private boolean echoed(String peer) {
+    InGrace absent = grace.absent.get(peer);
+    if (absent != null) {
+      absent.probes.echoed();
+      absent.lastHeardNanos = step.arrivedNanos();
+    }
+    return false;
   }
 
   @Override

@@ -17,9 +17,10 @@ import dev.starling.core.health.linkcheck.Reach;
 import dev.starling.core.ownership.FailoverTracker;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.placement.Placement;
-import dev.starling.core.step.Part;
+import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
@@ -57,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  *       proxy answers until the announcements ({@link HandBack}).
  * </ol>
  */
-public final class RestartGrace implements Part, FieldSource {
+public final class RestartGrace implements RoutinePart, FieldSource {
 
   private final StepContext step;
   private final OwnerTable table;
@@ -124,26 +125,55 @@ public final class RestartGrace implements Part, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    missed.handle(event, nowNanos);
-    switch (event) {
-      case Event.RestartConfigured(long graceNanos) -> own.configure(graceNanos);
-      case Event.RestartRequested _ -> own.request(nowNanos);
-      case Event.Restored(RestartState state) when !state.isExpired(nowNanos) -> {
-        resumption.restore(state);
-        absent.restore(state.peers(), nowNanos);
-      }
-      case Event.PlanChanged changed -> waits.planChanged(changed);
-      case Event.SignOfLife(MemberId member) when Instants.hasCome(backlogEndNanos, nowNanos) ->
-          absent.signOfLife(member, out);
-      case Event.ViewInstalled(View view) -> {
-        backlogEndNanos = nowNanos + (step.hasLease() ? 0 : step.leaseNanos());
-        absent.viewChanged(view, linkChecks::addressesOf, this::heldBy, nowNanos, out);
-        absent.all().forEach(resumption::excludeOwnIps);
-        absent.all().forEach(this::doubtOwnership);
-      }
-      default -> {}
+  public void subscribe(Subscriptions on) {
+    missed.subscribe(on);
+    on.change(Event.RestartConfigured.class, (it, _, _) -> own.configure(it.graceNanos()));
+    on.change(Event.RestartRequested.class, (_, now, _) -> own.request(now));
+    on.change(Event.Restored.class, (it, now, _) -> restore(it.state(), now));
+    on.change(Event.PlanChanged.class, (it, _, _) -> waits.planChanged(it));
+    on.change(Event.SignOfLife.class, (it, now, out) -> signOfLife(it.member(), now, out));
+    on.change(Event.ViewInstalled.class, (it, now, out) -> viewInstalled(it.view(), now, out));
+  }
+
+  private void restore(RestartState state, long nowNanos) {
+    if (!state.isExpired(nowNanos)) {
+      resumption.restore(state);
+      absent.restore(state.peers(), nowNanos);
     }
+  }
+
+  private void signOfLife(MemberId member, long nowNanos, StepEffects out) {
+    if (Instants.hasCome(backlogEndNanos, nowNanos)) {
+      absent.signOfLife(member, out);
+    }
+  }
+
+  private void viewInstalled(View view, long nowNanos, StepEffects out) {
+    backlogEndNanos = nowNanos + (step.hasLease() ? 0 : step.leaseNanos());
+    absent.viewChanged(view, linkChecks::addressesOf, this::heldBy, nowNanos, out);
+    absent.all().forEach(resumption::excludeOwnIps);
+    absent.all().forEach(this::doubtOwnership);
+  }
+
+  /** Sends the next probe to each restarting host that has answered the last one. */
+  @Override
+  public boolean advance(long nowNanos, StepEffects out) {
+    if (Instants.hasCome(waitsDeadlineNanos(), nowNanos)) {
+      return true;
+    }
+    long listeningNanos = step.listening().at(nowNanos);
+    for (InGrace each : absent.all()) {
+      if (each.probes.hasMissed(listeningNanos)) {
+        return true;
+      }
+      each.probes.probe(each.node(), listeningNanos, out);
+    }
+    return false;
+  }
+
+  @Override
+  public boolean isSteady(long nowNanos) {
+    return missed.isIdle() && absent.all().stream().noneMatch(it -> it.probes.isInDoubt());
   }
 
   /** During a grace that this speaker has missed, its election takes the proxy for the owner. */
@@ -362,12 +392,20 @@ public final class RestartGrace implements Part, FieldSource {
 
   @Override
   public long deadlineNanos() {
+    long next = waitsDeadlineNanos();
+    for (InGrace each : absent.all()) {
+      next = Instants.earlier(next, step.listening().when(each.probes.deadlineNanos()));
+    }
+    return next;
+  }
+
+  /** Returns the next deadline that is not that of a probe. */
+  private long waitsDeadlineNanos() {
     long next = Instants.earlier(own.deadlineNanos(), waits.deadlineNanos());
     for (InGrace each : absent.all()) {
       next =
           Instants.earlier(
               next, Instants.earlier(each.endNanos, each.declarations.deadlineNanos()));
-      next = Instants.earlier(next, step.listening().when(each.probes.deadlineNanos()));
     }
     return next;
   }

@@ -18,8 +18,10 @@ import dev.starling.core.ownership.ElectionInputs;
 import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.ledger.Evidence;
+import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * grace that would leave an IP unserved. {@link StallTerms} sets the detector's policy, and {@link
  * StallProxies} answers ARP and NDP with the peer's MAC address.
  */
-public final class StallGrace implements ElectionPart, FieldSource {
+public final class StallGrace implements ElectionPart, RoutinePart, FieldSource {
 
   private final StepContext step;
   private final MemberTable members;
@@ -61,6 +63,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
 
   private @Nullable OutageCheck outage;
   private @Nullable ElectionInputs conditions;
+  private Assignment elected = Assignment.NONE;
   private StallStatus status = StallStatus.NONE;
 
   public StallGrace(
@@ -134,24 +137,42 @@ public final class StallGrace implements ElectionPart, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    terms.record(event);
-    switch (event) {
-      case Event.ViewInstalled(View view) when view.isMerge() -> eviction.merged();
+  public void subscribe(Subscriptions on) {
+    terms.subscribe(on);
+    on.change(
+        Event.ViewInstalled.class,
+        (it, _, _) -> {
+          if (it.view().isMerge()) {
+            eviction.merged();
+          }
+        });
+    on.change(Event.PortClosed.class, (it, _, _) -> serving.remove(it.member()));
+    on.report(Event.StallChanged.class, (it, now, out) -> changed(it.stall(), now, out));
+    // Of these two events only the consequences count, which advance() finds.
+    on.report(
+        Event.ProbeAnswered.class,
+        (it, now, out) -> {
+          answered(it, now, out);
+          return false;
+        });
+    on.report(
+        Event.ForeignClaim.class,
+        (it, now, _) -> {
+          claimHeard(it, now);
+          return false;
+        });
+  }
 
-      case Event.PortClosed(MemberId member) -> serving.remove(member);
-      case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
-      case Event.ProbeAnswered reply -> answered(reply, nowNanos, out);
-      case Event.ForeignClaim claim when claim.states() && isActive() -> {
-        serving.announced(claim.ip(), claim.mac());
-        MemberId member = members.memberWithMac(claim.mac());
-        if (member != null && eviction.announced(member, claim.ip(), nowNanos)) {
-          stopAnswering(claim.ip());
-        } else if (member == null && isAnyPeerSilent() && isPeerMac(claim.mac())) {
-          eviction.announcedOutside(claim.ip(), nowNanos);
-        }
-      }
-      default -> {}
+  private void claimHeard(Event.ForeignClaim claim, long nowNanos) {
+    if (!claim.states() || !isActive()) {
+      return;
+    }
+    serving.announced(claim.ip(), claim.mac());
+    MemberId member = members.memberWithMac(claim.mac());
+    if (member != null && eviction.announced(member, claim.ip(), nowNanos)) {
+      stopAnswering(claim.ip());
+    } else if (member == null && isAnyPeerSilent() && isPeerMac(claim.mac())) {
+      eviction.announcedOutside(claim.ip(), nowNanos);
     }
   }
 
@@ -164,7 +185,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
     }
   }
 
-  private void changed(Stall stall, long nowNanos, StepEffects out) {
+  /** Returns whether a stall has begun or ended. A late heartbeat concerns no other part. */
+  private boolean changed(Stall stall, long nowNanos, StepEffects out) {
+    boolean wasStalled = isAnyPeerSilent();
     long sinceNanos = nowNanos - stall.silentNanos();
     SilentPeer peer;
     if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
@@ -195,6 +218,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
               ? new Note.StallBegan(peer.node, terms.policy().graceNanos() / 1_000_000)
               : new Note.StallEnded(peer.node, entry.outcome(), entry.millis(nowNanos)));
     }
+    return wasStalled || isAnyPeerSilent();
   }
 
   private SilentPeer watch(MemberId member, long sinceNanos, long nowNanos) {
@@ -251,6 +275,26 @@ public final class StallGrace implements ElectionPart, FieldSource {
     terms.update(out);
     status = terms.describe(status, assignment.owned().keySet());
     history.update(assignment.owners(), nowNanos);
+    elected = assignment;
+    watchSilentPeers(nowNanos, out);
+  }
+
+  /**
+   * Probes the hosts of late peers, and passes the verdicts straight to the detector. A full step
+   * for each probe would delay the suspicion of a dead node, and make a late speaker later still.
+   */
+  @Override
+  public boolean advance(long nowNanos, StepEffects out) {
+    var answers = proxies.answers();
+    StallStatus shown = status;
+    long reservedNanos = table.reservations.deadlineNanos();
+    watchSilentPeers(nowNanos, out);
+    return !answers.equals(proxies.answers())
+        || !shown.equals(status)
+        || reservedNanos != table.reservations.deadlineNanos();
+  }
+
+  private void watchSilentPeers(long nowNanos, StepEffects out) {
     checkOutage(nowNanos, out);
     ElectionInputs now = conditions;
     serving.expire(nowNanos);
@@ -259,7 +303,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
       return;
     }
     review(now.draining(), nowNanos, out);
-    proxies.update(assignment, now, guard.isSparse(), nowNanos);
+    proxies.update(elected, now, guard.isSparse(), nowNanos);
   }
 
   /* One late peer of several is no outage, and must not cost the gateway a probe. */

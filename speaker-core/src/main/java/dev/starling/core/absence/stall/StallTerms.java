@@ -9,6 +9,7 @@ import dev.starling.core.cluster.UniqueGuard;
 import dev.starling.core.health.linkcheck.LinkChecks;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.election.ServiceIp;
@@ -46,22 +47,27 @@ final class StallTerms {
     this.guard = guard;
   }
 
-  void record(Event event) {
-    switch (event) {
-      case Event.StallConfigured(long graceNanos) -> {
-        configuredNanos = graceNanos > step.leaseNanos() ? graceNanos : 0;
-        membersRevision = -1;
-        encodeField();
-      }
-      case Event.EchoUnanswered unanswered -> {
-        withoutEcho = unanswered.members();
-        membersRevision = -1;
-      }
-      case Event.LinkSeen _, Event.LinkAddressed _ when !withoutEcho.isEmpty() ->
+  void subscribe(Subscriptions on) {
+    on.change(
+        Event.StallConfigured.class,
+        (it, _, _) -> {
+          configuredNanos = it.graceNanos() > step.leaseNanos() ? it.graceNanos() : 0;
           membersRevision = -1;
-      case Event.PlanChanged changed -> plan(changed);
-      default -> {}
-    }
+          encodeField();
+        });
+    on.change(
+        Event.EchoUnanswered.class,
+        (it, _, _) -> {
+          withoutEcho = it.members();
+          membersRevision = -1;
+        });
+    on.change(Event.LinkSeen.class, (_, _, _) -> linksChanged());
+    on.change(Event.LinkAddressed.class, (_, _, _) -> linksChanged());
+    on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
+  }
+
+  private void linksChanged() {
+    membersRevision = withoutEcho.isEmpty() ? membersRevision : -1;
   }
 
   /** Follows the members' settings, and tells the detector of a new policy. */

@@ -8,9 +8,10 @@ import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.placement.LocalHealth;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.step.KernelWait;
-import dev.starling.core.step.Part;
+import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.time.Instants;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Derives the addresses that belong on the host from the plan, the election, the health and the
  * lease. The kernel removes an address that is not renewed, and only a step renews it.
  */
-public final class HostAddresses implements Part {
+public final class HostAddresses implements RoutinePart {
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final long RENEW_NANOS = SECOND_NANOS;
   private static final int LIFETIME_MIN_SECONDS = 5;
@@ -79,20 +80,42 @@ public final class HostAddresses implements Part {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.PlanChanged changed -> plan(changed);
-      case Event.HealthChanged _, Event.Paused _, Event.AddressesRefused _, Event.LeaseChanged _ ->
-          stale = true;
-      case Event.LinkSeen _ -> stale |= !cards.isEmpty();
-      case Event.AddressesSet(long request) -> gate.confirmed(request);
-      case Event.ForeignClaim claim when claim.states() -> {
-        grace.claimed(claim.ip(), nowNanos);
-        ownerRoutes.claimed(claim.ip(), nowNanos);
-      }
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
+    on.change(Event.HealthChanged.class, (_, _, _) -> stale = true);
+    on.change(Event.Paused.class, (_, _, _) -> stale = true);
+    on.change(Event.AddressesRefused.class, (_, _, _) -> stale = true);
+    on.change(Event.LeaseChanged.class, (_, _, _) -> stale = true);
+    on.change(Event.LinkSeen.class, (_, _, _) -> stale |= !cards.isEmpty());
+    on.report(Event.AddressesSet.class, (it, _, _) -> gate.confirmed(it.number()));
+    // A claim only shortens the graces, whose deadlines then cause the removal.
+    on.report(
+        Event.ForeignClaim.class,
+        (it, now, _) -> {
+          if (it.states()) {
+            grace.claimed(it.ip(), now);
+            ownerRoutes.claimed(it.ip(), now);
+          }
+          return false;
+        });
+  }
+
+  @Override
+  public void begin(long nowNanos) {
     gate.expire(nowNanos);
+  }
+
+  /** Renews the addresses, and removes those whose grace is over. */
+  @Override
+  public boolean advance(long nowNanos, StepEffects out) {
+    // A draining speaker takes no short step.
+    complete(/* handingOver= */ false, nowNanos, out);
+    return false;
+  }
+
+  @Override
+  public boolean isSteady(long nowNanos) {
+    return gate.waiting().isEmpty();
   }
 
   private void plan(Event.PlanChanged changed) {

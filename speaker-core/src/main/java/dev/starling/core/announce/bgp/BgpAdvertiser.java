@@ -3,7 +3,6 @@ package dev.starling.core.announce.bgp;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.ServicePlan;
-import dev.starling.core.Silence;
 import dev.starling.core.cluster.DescriptionExchange;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
@@ -15,6 +14,7 @@ import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.placement.LocalRank;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.problems.Problem;
@@ -105,27 +105,36 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.PlanChanged changed when !changed.bgp().equals(plan) -> {
-        plan = changed.bgp();
-        fromFile = changed.fromFile();
-        comparison.plan(fromFile ? plan.services() : List.of());
-        List<Neighbor> routers = plan.peering().router().neighbors();
-        graceful = !routers.isEmpty() && routers.stream().allMatch(Neighbor::gracefulRestart);
-        elects = plan.services().stream().anyMatch(RoutedService::ownerOnly);
-        used = true;
-        key = null;
-      }
-      case Event.AddressesReserved(SortedMap<ServiceIp, Silence> addresses) -> {
-        reserved = Set.copyOf(addresses.keySet());
-        key = null;
-      }
-      case Event.SessionsChanged(Set<String> names) -> established = names;
-      case Event.Restored(var state) when !state.isExpired(nowNanos) ->
-          state.peers().forEach(peer -> peers.keep(peer.node(), peer.routes()));
-      default -> {}
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
+    on.change(
+        Event.AddressesReserved.class,
+        (it, _, _) -> {
+          reserved = Set.copyOf(it.addresses().keySet());
+          key = null;
+        });
+    on.change(Event.SessionsChanged.class, (it, _, _) -> established = it.established());
+    on.change(
+        Event.Restored.class,
+        (it, now, _) -> {
+          if (!it.state().isExpired(now)) {
+            it.state().peers().forEach(peer -> peers.keep(peer.node(), peer.routes()));
+          }
+        });
+  }
+
+  private void plan(Event.PlanChanged changed) {
+    if (changed.bgp().equals(plan)) {
+      return;
     }
+    plan = changed.bgp();
+    fromFile = changed.fromFile();
+    comparison.plan(fromFile ? plan.services() : List.of());
+    List<Neighbor> routers = plan.peering().router().neighbors();
+    graceful = !routers.isEmpty() && routers.stream().allMatch(Neighbor::gracefulRestart);
+    elects = plan.services().stream().anyMatch(RoutedService::ownerOnly);
+    used = true;
+    key = null;
   }
 
   /**

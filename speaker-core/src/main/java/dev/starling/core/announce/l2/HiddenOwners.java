@@ -11,6 +11,7 @@ import dev.starling.core.ownership.ledger.Evidence;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -80,22 +81,34 @@ public final class HiddenOwners implements Part {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    if (event instanceof Event.ForeignClaim claim && claim.states()) {
+  public void subscribe(Subscriptions on) {
+    on.report(Event.ForeignClaim.class, (it, now, _) -> it.states() && claimHeard(it, now));
+    on.report(Event.ProbeAnswered.class, (it, now, _) -> probeAnswered(it, now));
+  }
+
+  /** Returns false for a member's claim while no grace runs. */
+  private boolean claimHeard(Event.ForeignClaim claim, long nowNanos) {
+    boolean matters = !graceEnds.isEmpty() || local.members().memberWithMac(claim.mac()) == null;
+    if (matters) {
       nodes.hosts().stream()
           .filter(host -> host.hasMac(claim.mac()))
           .forEach(host -> answered(host.node(), nowNanos));
       followOutsider(claim);
-    } else if (event instanceof Event.ProbeAnswered reply) {
-      for (var grace : graceEnds.entrySet()) {
-        if (hasMac(grace.getKey(), reply.mac().toString())) {
-          long endNanos = Instants.earlier(grace.getValue(), nowNanos + 3 * INTERVAL_NANOS);
-          table.tenures.apply(new Evidence.Hidden(grace.getKey(), endNanos));
-          var byLink = replies.computeIfAbsent(grace.getKey(), _ -> new HashMap<>());
-          newReply |= byLink.put(reply.link(), reply.mac()) == null;
-        }
+    }
+    return matters;
+  }
+
+  /** Returns whether any grace runs. */
+  private boolean probeAnswered(Event.ProbeAnswered reply, long nowNanos) {
+    for (var grace : graceEnds.entrySet()) {
+      if (hasMac(grace.getKey(), reply.mac().toString())) {
+        long endNanos = Instants.earlier(grace.getValue(), nowNanos + 3 * INTERVAL_NANOS);
+        table.tenures.apply(new Evidence.Hidden(grace.getKey(), endNanos));
+        var byLink = replies.computeIfAbsent(grace.getKey(), _ -> new HashMap<>());
+        newReply |= byLink.put(reply.link(), reply.mac()) == null;
       }
     }
+    return !graceEnds.isEmpty();
   }
 
   /** An owner that resumes claims each IP when its kernel is ready, so the others may be late. */

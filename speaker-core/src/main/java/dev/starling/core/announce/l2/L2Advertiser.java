@@ -8,7 +8,6 @@ import dev.starling.core.LinkState;
 import dev.starling.core.Note;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
-import dev.starling.core.Silence;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.WeakEvidence;
 import dev.starling.core.ownership.Advertiser;
@@ -18,9 +17,10 @@ import dev.starling.core.ownership.LinkIps;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.PlannedMoves;
 import dev.starling.core.ownership.SegmentProbe;
-import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * announcements, defends IPs against other hosts, and probes the segment before a claim without a
  * quorum.
  */
-public final class L2Advertiser implements Advertiser {
+public final class L2Advertiser implements Advertiser, RoutinePart {
   /** Longer than the announcements of a claim, and shorter than the wait for their refresh. */
   private static final long FIRST_ROUNDS_NANOS = 10_000_000_000L;
 
@@ -143,45 +143,73 @@ public final class L2Advertiser implements Advertiser {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.Configured(Plan next, _) -> replacePlan(next);
-      case Event.PlanChanged(
-              Plan next,
-              LinkPolicy policy,
-              _,
-              _,
-              PlacementRules rules,
-              _,
-              _,
-              _,
-              _,
-              _,
-              _) -> {
-        replacePlan(next);
-        deference.plan(next, policy);
-        links.policy(policy, rules);
-        probe.onCards(policy.cardPrefixes().keySet());
-        conflicts.yielding(policy.yielding());
-        configuration.request(next, policy, out);
-      }
-      case Event.LinksConfigured _ -> linksConfigured(out);
-      case Event.AddressesReserved(SortedMap<ServiceIp, Silence> addresses) ->
-          segment.reserve(addresses, ip -> assignment.services().apply(ip) != null);
-      case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos);
-      // Announce again: while the lease was lost, a peer may have probed and claimed the IPs.
-      case Event.LeaseChanged _ when step.hasRegainedLease() -> announcer.announceAgain(nowNanos);
-      case Event.OutsiderHeard(var outsider) -> segment.groupHeard(outsider.view());
-      case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
-      case Event.BondPortsChanged changed -> links.bondPorts(changed.macs());
-      case Event.ForeignClaim claim -> foreignClaim(claim, nowNanos, out);
-      case Event.ProbeAnswered reply ->
-          recordSighting(
-              new Event.ForeignClaim(reply.target(), reply.link(), reply.mac().toString(), true),
-              nowNanos,
-              out);
-      default -> {}
+  public void subscribe(Subscriptions on) {
+    on.change(Event.Configured.class, (it, _, _) -> replacePlan(it.plan()));
+    on.change(Event.PlanChanged.class, (it, _, out) -> plan(it, out));
+    on.change(Event.LinksConfigured.class, (_, _, out) -> linksConfigured(out));
+    on.change(
+        Event.AddressesReserved.class,
+        (it, _, _) ->
+            segment.reserve(it.addresses(), ip -> assignment.services().apply(ip) != null));
+    on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
+    on.change(Event.LeaseChanged.class, (_, now, _) -> leaseChanged(now));
+    on.change(Event.OutsiderHeard.class, (it, _, _) -> segment.groupHeard(it.outsider().view()));
+    on.change(Event.LinkSeen.class, (it, now, out) -> linkSeen(it.link(), now, out));
+    on.change(Event.BondPortsChanged.class, (it, _, _) -> links.bondPorts(it.macs()));
+    on.report(
+        Event.ForeignClaim.class,
+        (it, now, out) -> {
+          foreignClaim(it, now, out);
+          return assignment.owned().containsKey(it.ip());
+        });
+    on.report(Event.ProbeAnswered.class, this::probeAnswered);
+  }
+
+  private void plan(Event.PlanChanged changed, StepEffects out) {
+    LinkPolicy policy = changed.linkPolicy();
+    replacePlan(changed.plan());
+    deference.plan(changed.plan(), policy);
+    links.policy(policy, changed.placement());
+    probe.onCards(policy.cardPrefixes().keySet());
+    conflicts.yielding(policy.yielding());
+    configuration.request(changed.plan(), policy, out);
+  }
+
+  private void leaseChanged(long nowNanos) {
+    // Announce again: while the lease was lost, a peer may have probed and claimed the IPs.
+    if (step.hasRegainedLease()) {
+      announcer.announceAgain(nowNanos);
     }
+  }
+
+  /** Returns whether the reply is for an IP of this node, which another machine may use too. */
+  private boolean probeAnswered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
+    boolean owned = assignment.owned().containsKey(reply.target());
+    if (owned) {
+      var claim =
+          new Event.ForeignClaim(reply.target(), reply.link(), reply.mac().toString(), true);
+      recordSighting(claim, nowNanos, out);
+    }
+    return owned;
+  }
+
+  /** Sends the announcements and the probes for conflicts that are due. */
+  @Override
+  public boolean advance(long nowNanos, StepEffects out) {
+    if (Instants.hasCome(movesDeadlineNanos(), nowNanos)) {
+      return true;
+    }
+    if (!Instants.hasCome(framesDeadlineNanos(), nowNanos)) {
+      return false;
+    }
+    List<Problem> before = conflicts.problems();
+    sendDueFrames(nowNanos, out);
+    return !before.equals(conflicts.problems());
+  }
+
+  @Override
+  public boolean isSteady(long nowNanos) {
+    return !segment.isRequired() && !draining && !moves.hasClaims();
   }
 
   private void replacePlan(Plan next) {
@@ -385,6 +413,12 @@ public final class L2Advertiser implements Advertiser {
       out.publish(new Effect.Publish(answers));
     }
     moves.reminders(nowNanos).forEach(each -> announcer.remind(each, nowNanos));
+    sendDueFrames(nowNanos, out);
+    sendProbes(nowNanos, out);
+    noteAnsweredElsewhere(out);
+  }
+
+  private void sendDueFrames(long nowNanos, StepEffects out) {
     if (step.hasLease()) {
       announcer.sendDelayedDefences(draining, nowNanos).forEach(claim -> noteConflict(claim, out));
       announcer.due(nowNanos).forEach((link, due) -> announce(link, due, nowNanos, out));
@@ -393,8 +427,6 @@ public final class L2Advertiser implements Advertiser {
     // instead, and this speaker yields to any reply.
     boolean undisputed = step.hasLease() && !draining && !segment.isRequired();
     conflicts.update(announcer.answers(), undisputed, nowNanos, out);
-    sendProbes(nowNanos, out);
-    noteAnsweredElsewhere(out);
   }
 
   /** Returns, by link, the MAC addresses of hidden owners for which this speaker answers. */
@@ -501,9 +533,17 @@ public final class L2Advertiser implements Advertiser {
 
   @Override
   public long deadlineNanos() {
+    return Instants.earlier(movesDeadlineNanos(), framesDeadlineNanos());
+  }
+
+  /** Returns when the IPs that this node answers for may change. */
+  private long movesDeadlineNanos() {
     long next = Instants.earlier(listening.when(probe.deadlineNanos()), moves.deadlineNanos());
-    next = Instants.earlier(next, handover.deadlineNanos());
-    next = Instants.earlier(next, conflicts.deadlineNanos());
+    return Instants.earlier(next, handover.deadlineNanos());
+  }
+
+  private long framesDeadlineNanos() {
+    long next = conflicts.deadlineNanos();
     return step.hasLease() ? Instants.earlier(next, announcer.deadlineNanos()) : next;
   }
 }

@@ -11,6 +11,7 @@ import dev.starling.core.ownership.ledger.Evidence;
 import dev.starling.core.ownership.ledger.Tenures;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
@@ -78,26 +79,34 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.ProviderConfigured(var commands) -> {
-        stopLimit = stopLimit(commands.values());
-        ips.keySet().retainAll(commands.keySet());
-        commands.forEach(
-            (ip, command) ->
-                ips.computeIfAbsent(ip, _ -> new ProvidedIp(ip, step.node(), command, nowNanos))
-                    .configure(command, nowNanos));
-      }
-      case Event.Restored(var state) when !state.isExpired(nowNanos) -> ownedBefore = state.owned();
-      case Event.RouteCommandEnded(ServiceIp ip, String error) -> {
-        running.remove(ip);
-        Optional.ofNullable(ips.get(ip)).ifPresent(it -> it.ended(error, nowNanos));
-      }
-      case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos);
-      case Event.LeaseChanged _ when step.hasRegainedLease() ->
-          ips.values().forEach(it -> it.schedule.doubt(nowNanos));
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(Event.ProviderConfigured.class, (it, now, _) -> configure(it.commands(), now));
+    on.change(
+        Event.Restored.class,
+        (it, now, _) -> ownedBefore = it.state().isExpired(now) ? ownedBefore : it.state().owned());
+    on.change(
+        Event.RouteCommandEnded.class,
+        (it, now, _) -> {
+          running.remove(it.ip());
+          Optional.ofNullable(ips.get(it.ip())).ifPresent(each -> each.ended(it.error(), now));
+        });
+    on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
+    on.change(
+        Event.LeaseChanged.class,
+        (_, now, _) -> {
+          if (step.hasRegainedLease()) {
+            ips.values().forEach(it -> it.schedule.doubt(now));
+          }
+        });
+  }
+
+  private void configure(Map<ServiceIp, RouteCommand> commands, long nowNanos) {
+    stopLimit = stopLimit(commands.values());
+    ips.keySet().retainAll(commands.keySet());
+    commands.forEach(
+        (ip, command) ->
+            ips.computeIfAbsent(ip, _ -> new ProvidedIp(ip, step.node(), command, nowNanos))
+                .configure(command, nowNanos));
   }
 
   private void viewInstalled(View view, long nowNanos) {

@@ -23,8 +23,16 @@ final class DeadHostCheck {
   private long probedNanos;
   private boolean answered;
 
+  /** Whether the witness counted in the last call, and so has done so until this one. */
+  private boolean witnessCounted;
+
   /** The probes that were sent before the witness answered. An outage may have ended just then. */
   private int doubtful;
+
+  /** Whether the witness has been probed, because the host has missed probes. */
+  boolean isRunning() {
+    return !probed.isEmpty();
+  }
 
   void answered(Event.ProbeAnswered reply, long arrivedNanos) {
     answered |= probed.contains(reply.target()) && arrivedNanos - probedNanos >= 0;
@@ -43,9 +51,11 @@ final class DeadHostCheck {
       int limit,
       long nowNanos,
       StepEffects out) {
-    if (cutOff || witnesses.answer()) {
+    boolean counts = cutOff || witnesses.answer();
+    if (counts || witnessCounted) {
       witnessedUntilNanos = nowNanos + WITNESS_NANOS;
     }
+    witnessCounted = counts;
     boolean witnessed =
         witnessedUntilNanos != Instants.NEVER && !Instants.hasCome(witnessedUntilNanos, nowNanos);
     if (monitor.unanswered() < MISSES) {

@@ -40,6 +40,14 @@ final class EchoMonitor {
     return unanswered > timeoutNanos / INTERVAL_NANOS + SPARE_MISSES;
   }
 
+  boolean hasMissed(long nowNanos) {
+    return unanswered > 0 && Instants.hasCome(dueNanos, nowNanos);
+  }
+
+  boolean isInDoubt() {
+    return unanswered > 1;
+  }
+
   long deadlineNanos() {
     return dueNanos;
   }

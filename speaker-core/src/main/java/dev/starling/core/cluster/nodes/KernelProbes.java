@@ -97,6 +97,19 @@ public final class KernelProbes {
     return dead;
   }
 
+  /** Whether a probe has had its time and no reply. */
+  public boolean hasMissed(long nowNanos) {
+    return echo.hasMissed(nowNanos)
+        || links.values().stream().anyMatch(it -> it.monitor.isSilent(1, nowNanos));
+  }
+
+  /** Whether the host has missed a probe since its last reply, so that a verdict may follow. */
+  public boolean isInDoubt() {
+    return echo.isInDoubt()
+        || links.values().stream()
+            .anyMatch(it -> it.monitor.unanswered() > 1 || it.check.isRunning());
+  }
+
   public long deadlineNanos() {
     long next = echo.deadlineNanos();
     for (OnLink each : links.values()) {

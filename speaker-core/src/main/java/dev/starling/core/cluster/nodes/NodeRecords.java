@@ -6,6 +6,7 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.step.CrashHints;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
@@ -78,24 +79,39 @@ public final class NodeRecords implements Part {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.StallChanged(Stall it) ->
-          speaker(it.member())
-              .stallChanged(it, crashHints.hasCrashed(it.member(), nowNanos), nowNanos);
-      case Event.PortClosed(MemberId member) -> speaker(member).endSilence();
-      // A late suspicion of a former member would outlast the merge that brings it back.
-      case Event.Suspected it when members.members().contains(it.member()) ->
-          speaker(it.member()).suspected = true;
-      case Event.Unsuspected(MemberId member) -> speaker(member).suspected = false;
-      case Event.ForeignClaim claim when claim.states() -> {
-        MemberId member = members.memberWithMac(claim.mac());
-        if (member != null) {
-          speaker(member).answered();
-        }
-      }
-      default -> {}
+  public void subscribe(Subscriptions on) {
+    on.report(Event.StallChanged.class, (it, now, _) -> stallChanged(it.stall(), now));
+    on.change(Event.PortClosed.class, (it, _, _) -> speaker(it.member()).endSilence());
+    on.change(Event.Suspected.class, (it, _, _) -> suspected(it.member()));
+    on.change(Event.Unsuspected.class, (it, _, _) -> speaker(it.member()).suspected = false);
+    on.report(Event.ForeignClaim.class, (it, _, _) -> it.states() && answeredFrom(it.mac()));
+  }
+
+  /**
+   * Returns false for a member that is only late, which matters to nothing before the next view.
+   */
+  private boolean stallChanged(Stall stall, long nowNanos) {
+    SpeakerRecord peer = speaker(stall.member());
+    boolean wasSilent = peer.isSilent();
+    peer.stallChanged(stall, crashHints.hasCrashed(stall.member(), nowNanos), nowNanos);
+    return wasSilent || peer.isSilent();
+  }
+
+  private void suspected(MemberId member) {
+    // A late suspicion of a former member would outlast the merge that brings it back.
+    if (members.members().contains(member)) {
+      speaker(member).suspected = true;
     }
+  }
+
+  /** Returns whether the MAC address is that of a silent member. */
+  private boolean answeredFrom(String mac) {
+    MemberId member = members.memberWithMac(mac);
+    if (member == null) {
+      return false;
+    }
+    speaker(member).answered();
+    return speaker(member).isSilent();
   }
 
   /** A quorum has formed. Returns the nodes that had left without one. */

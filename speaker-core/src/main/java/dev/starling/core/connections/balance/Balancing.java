@@ -103,22 +103,22 @@ public final class Balancing {
     failing = new FailingPeers(node);
   }
 
-  /** Returns whether the event calls for a new {@link #choose}. */
-  public boolean handle(Event event, long nowNanos) {
-    switch (event) {
-      case Event.KernelReported(KernelReport.Support next) -> {
+  /** Returns whether the report calls for a new {@link #choose}. */
+  public boolean reported(KernelReport report, long nowNanos) {
+    switch (report) {
+      case KernelReport.Support next -> {
         support = next;
         surveyed = true;
         links = null;
       }
-      case Event.KernelReported(KernelReport.ReturnRoutes next) -> routes = next;
-      case Event.KernelReported(KernelReport.Divided(boolean accepted)) -> refused = !accepted;
-      case Event.KernelReported(KernelReport.Inherited(var found)) -> inherits = !found.isEmpty();
-      case Event.KernelReported(KernelReport.TablesWritten(var request)) -> {
+      case KernelReport.ReturnRoutes next -> routes = next;
+      case KernelReport.Divided(boolean accepted) -> refused = !accepted;
+      case KernelReport.Inherited(var found) -> inherits = !found.isEmpty();
+      case KernelReport.TablesWritten(var request) -> {
         requests.written(request);
         return false;
       }
-      case Event.KernelReported(KernelReport.Handshakes(var sample)) -> {
+      case KernelReport.Handshakes(var sample) -> {
         if (failing.record(sample, nowNanos)) {
           divideSoon(nowNanos);
         }

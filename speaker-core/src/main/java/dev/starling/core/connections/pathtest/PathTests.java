@@ -10,6 +10,7 @@ import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.connections.requests.PathProbe;
 import dev.starling.core.connections.requests.PathProbe.Reach;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
@@ -89,25 +90,35 @@ public final class PathTests {
     unable = new UnablePeers(members);
   }
 
-  public void handle(Event event, long nowNanos) {
-    switch (event) {
-      case Event.PlanChanged next -> plan(next, nowNanos);
-      case Event.KernelReported(KernelReport.Support next) -> {
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
+    on.change(Event.ViewInstalled.class, (_, now, _) -> excuse(now));
+    on.change(Event.Suspected.class, (_, now, _) -> excuse(now));
+    // The reload of a peer's firewall looks like a stall.
+    on.report(
+        Event.StallChanged.class,
+        (_, _, _) -> {
+          paths.values().forEach(PathState::excuse);
+          return false;
+        });
+  }
+
+  /** Takes what the kernel's edge reports about the paths. */
+  public void reported(KernelReport report, long nowNanos) {
+    switch (report) {
+      case KernelReport.Support next -> {
         support = next;
         ways = null;
         reviewSoon(nowNanos);
       }
-      case Event.KernelReported(KernelReport.ProbeRules(long next)) -> {
+      case KernelReport.ProbeRules(long next) -> {
         token = next;
         encode();
         reviewSoon(nowNanos);
       }
-      case Event.KernelReported(KernelReport.PathsTested tested) when tested.number() == rounds ->
+      case KernelReport.PathsTested tested when tested.number() == rounds ->
           finishRound(tested, nowNanos);
-      case Event.KernelReported(KernelReport.CheckWanted _) -> asked = own != null;
-      case Event.ViewInstalled _, Event.Suspected _ -> excuse(nowNanos);
-      // The reload of a peer's firewall looks like a stall.
-      case Event.StallChanged _ -> paths.values().forEach(PathState::excuse);
+      case KernelReport.CheckWanted _ -> asked = own != null;
       default -> {}
     }
   }

@@ -1,6 +1,7 @@
 package dev.starling.core.connections.ring;
 
 import dev.starling.core.Event;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 
 /**
@@ -26,14 +27,19 @@ public final class CutOff {
     this.silence = silence;
   }
 
-  public void handle(Event event, long nowNanos) {
-    if (event instanceof Event.ViewInstalled) {
-      viewNanos = nowNanos;
-      lastNanos = nowNanos;
-    } else if (event instanceof Event.SessionsChanged(var established)) {
-      hasSession = !established.isEmpty();
-      hadSession |= hasSession;
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(
+        Event.ViewInstalled.class,
+        (_, now, _) -> {
+          viewNanos = now;
+          lastNanos = now;
+        });
+    on.change(
+        Event.SessionsChanged.class,
+        (it, _, _) -> {
+          hasSession = !it.established().isEmpty();
+          hadSession |= hasSession;
+        });
   }
 
   /** Sets whether no witness and no neighbour answers, and returns whether that has changed. */

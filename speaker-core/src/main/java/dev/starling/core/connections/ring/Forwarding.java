@@ -9,6 +9,7 @@ import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.step.KernelWait;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -49,13 +50,13 @@ public final class Forwarding {
     this.step = step;
   }
 
-  public void handle(Event event, long nowNanos) {
-    switch (event) {
-      case Event.KernelReported(KernelReport.Applied(long number)) -> gate.confirmed(number);
-      case Event.DrainRequested _ -> idleAtStop = rules != null && forwarded.isEmpty();
-      default -> {}
-    }
-    gate.expire(nowNanos);
+  public void subscribe(Subscriptions on) {
+    on.report(
+        Event.KernelReported.class,
+        (it, _, _) ->
+            it.report() instanceof KernelReport.Applied(long number) && gate.confirmed(number));
+    on.change(
+        Event.DrainRequested.class, (_, _, _) -> idleAtStop = rules != null && forwarded.isEmpty());
   }
 
   /**

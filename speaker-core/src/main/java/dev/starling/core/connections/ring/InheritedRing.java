@@ -1,8 +1,6 @@
 package dev.starling.core.connections.ring;
 
-import dev.starling.core.Event;
 import dev.starling.core.connections.requests.KeptIp;
-import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import java.util.Set;
@@ -19,10 +17,9 @@ public final class InheritedRing {
   private Set<ServiceIp> ips = Set.of();
   private long untilNanos = Instants.NEVER;
 
-  public void handle(Event event) {
-    if (event instanceof Event.KernelReported(KernelReport.Inherited(var found))) {
-      ips = found;
-    }
+  /** Takes the IPs whose rules the previous speaker has left. */
+  public void inherit(Set<ServiceIp> found) {
+    ips = found;
   }
 
   public boolean has(KeptIp ip) {

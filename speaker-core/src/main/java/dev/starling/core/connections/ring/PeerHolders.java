@@ -7,6 +7,7 @@ import dev.starling.core.connections.requests.HolderReport;
 import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.requests.RingMemory;
 import dev.starling.core.connections.ring.AbsentHolder.Exit;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.time.PeerWait;
@@ -53,19 +54,24 @@ public final class PeerHolders {
     exits = new RingExits(members, absent);
   }
 
-  public void handle(Event event) {
-    if (event instanceof Event.LeaseChanged(boolean held)) {
-      exits.leaseChanged(held);
+  public void subscribe(Subscriptions on) {
+    on.change(Event.LeaseChanged.class, (it, _, _) -> exits.leaseChanged(it.held()));
+    on.report(Event.StallChanged.class, (it, _, _) -> stallChanged(it.stall()));
+  }
+
+  /** Returns whether a holder's stall has begun or ended. */
+  private boolean stallChanged(Stall stall) {
+    if (!live().containsKey(members.nameOf(stall.member()))) {
+      return false;
     }
-    if (event instanceof Event.StallChanged(Stall stall)
-        && live().containsKey(members.nameOf(stall.member()))) {
-      switch (stall.phase()) {
-        case STALLED -> stalled.add(stall.member());
-        case LATE, RESUMED, HOST_SILENT -> stalled.remove(stall.member());
-        case EXPIRED, REVOKED -> {}
-      }
-      markMissed();
-    }
+    boolean changed =
+        switch (stall.phase()) {
+          case STALLED -> stalled.add(stall.member());
+          case LATE, RESUMED, HOST_SILENT -> stalled.remove(stall.member());
+          case EXPIRED, REVOKED -> false;
+        };
+    markMissed();
+    return changed;
   }
 
   public boolean isAnyStalled() {

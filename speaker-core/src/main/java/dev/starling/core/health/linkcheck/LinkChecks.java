@@ -7,6 +7,7 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
@@ -80,29 +81,30 @@ public final class LinkChecks {
     offSegment = new OffSegment(node);
   }
 
-  public void handle(Event event, long nowNanos) {
-    switch (event) {
-      case Event.PlanChanged changed -> {
-        policy = changed.linkPolicy();
-        replies.onLoopback(changed.onLoopback());
-        named = changed.plan().links();
-        expected = changed.plan().expected();
-        fileServices = changed.fromFile() ? changed.plan().services() : List.of();
-        stale = true;
-      }
-      case Event.LinkAddressed addressed -> {
-        links
-            .computeIfAbsent(addressed.link(), _ -> new ServiceLink(addressed))
-            .configure(addressed, nowNanos);
-        stale = true;
-      }
-      case Event.ReplyPathsChanged changed -> {
-        replies.paths(changed.paths());
-        stale = true;
-      }
-      case Event.LinkSeen(LinkState state) -> seen(state);
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
+    on.change(
+        Event.LinkAddressed.class,
+        (it, now, _) -> {
+          links.computeIfAbsent(it.link(), _ -> new ServiceLink(it)).configure(it, now);
+          stale = true;
+        });
+    on.change(
+        Event.ReplyPathsChanged.class,
+        (it, _, _) -> {
+          replies.paths(it.paths());
+          stale = true;
+        });
+    on.change(Event.LinkSeen.class, (it, _, _) -> seen(it.link()));
+  }
+
+  private void plan(Event.PlanChanged changed) {
+    policy = changed.linkPolicy();
+    replies.onLoopback(changed.onLoopback());
+    named = changed.plan().links();
+    expected = changed.plan().expected();
+    fileServices = changed.fromFile() ? changed.plan().services() : List.of();
+    stale = true;
   }
 
   /** Takes a reply with its arrival on the listening clock; returns whether it is a witness's. */
@@ -137,8 +139,8 @@ public final class LinkChecks {
     return next;
   }
 
-  /** Sends the probes that are due, and judges the links. */
-  public void update(Group group, long nowNanos, StepEffects out) {
+  /** Sends the probes that are due, judges the links, and returns whether a result has changed. */
+  public boolean update(Group group, long nowNanos, StepEffects out) {
     boolean changed = refresh();
     if (group.alone() && !alone) {
       checked.forEach(link -> link.path.verify(nowNanos));
@@ -168,12 +170,14 @@ public final class LinkChecks {
           link.name, new LinkEvidence(path.reach(), path.isDead(), isSilent, path.witnesses()));
       nowReports.add(link.report());
     }
-    if (!nowReports.equals(reports)) {
+    boolean reportsChanged = !nowReports.equals(reports);
+    if (reportsChanged) {
       reports = nowReports;
       field = LinkReport.encode(reports);
     }
     changed |= replies.unanswered(replies.isDirect() ? Set.of() : unanswered(nowSilent));
-    if (changed || !nowSilent.equals(silent) || !nowEvidence.equals(evidence)) {
+    changed |= !nowSilent.equals(silent) || !nowEvidence.equals(evidence);
+    if (changed) {
       silent = nowSilent;
       evidence = Collections.unmodifiableSortedMap(nowEvidence);
       demotion = unheard ? demote().withSubnets(demotion.subnets()) : demote();
@@ -182,6 +186,17 @@ public final class LinkChecks {
               .flatMap(List::stream)
               .toList();
     }
+    return changed || reportsChanged;
+  }
+
+  /** Whether no verdict is under way. The time is that of the listening clock. */
+  public boolean isSteady(long nowNanos) {
+    for (ServiceLink link : checked) {
+      if (!link.path.isSteady(nowNanos)) {
+        return false;
+      }
+    }
+    return !unbound;
   }
 
   /* A speaker that is alone has no peer to prove a link dead. */

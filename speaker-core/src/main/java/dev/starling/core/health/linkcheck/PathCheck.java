@@ -108,6 +108,13 @@ final class PathCheck {
         && (everAnswered || witnesses.hasTargets());
   }
 
+  /** Whether the link has its verdict, and only a probe or a reply can change that. */
+  boolean isSteady(long nowNanos) {
+    return state != State.UNPROVEN
+        && verdictNanos == NEVER
+        && (challenge == 0 || nowNanos - challengeNanos >= WITNESS_REPORT_NANOS);
+  }
+
   /** Whether neighbours have answered before, and none does. */
   boolean isUnanswered() {
     return everAnswered

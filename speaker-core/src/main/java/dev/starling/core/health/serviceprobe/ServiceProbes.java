@@ -12,6 +12,7 @@ import dev.starling.core.ownership.placement.Unfitness;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
@@ -111,23 +112,26 @@ public final class ServiceProbes implements Part {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.PlanChanged changed -> {
-        plan = changed;
-        rounds.plan(changed, nowNanos);
-        unproven = start == Start.OVER ? Set.of() : ipsOf(rounds.ports());
-        published = List.of();
-        stale = true;
-      }
-      case Event.ServicesProbed(RoundResult result) -> stale |= rounds.finish(result, nowNanos);
-      case Event.ProbesWanted _ -> check(nowNanos);
-      case Event.ViewInstalled _ when !step.viewChange().orderly() -> {
-        // The member that has failed may have left IPs that only this node can take.
-        start = start == Start.PROVING ? endStart(nowNanos) : start;
-        rounds.waits.end(_ -> true);
-      }
-      default -> {}
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
+    on.change(Event.ServicesProbed.class, (it, now, _) -> stale |= rounds.finish(it.result(), now));
+    on.change(Event.ProbesWanted.class, (_, now, _) -> check(now));
+    on.change(Event.ViewInstalled.class, (_, now, _) -> viewInstalled(now));
+  }
+
+  private void plan(Event.PlanChanged changed, long nowNanos) {
+    plan = changed;
+    rounds.plan(changed, nowNanos);
+    unproven = start == Start.OVER ? Set.of() : ipsOf(rounds.ports());
+    published = List.of();
+    stale = true;
+  }
+
+  private void viewInstalled(long nowNanos) {
+    if (!step.viewChange().orderly()) {
+      // The member that has failed may have left IPs that only this node can take.
+      start = start == Start.PROVING ? endStart(nowNanos) : start;
+      rounds.waits.end(_ -> true);
     }
   }
 

@@ -17,6 +17,7 @@ import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.Standings;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.time.Instants;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.FieldSource;
@@ -97,20 +98,27 @@ public final class FailbackDamping implements ElectionPart, FieldSource {
   }
 
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.DampingConfigured(boolean on) -> {
-        fieldIsStale |= on != enabled;
-        enabled = on;
-      }
-      case Event.PlanChanged changed -> {
-        hasChecks = changed.fromFile();
-        countsAreStale = true;
-      }
-      case Event.OutsiderHeard heard -> peers.heard(heard.outsider().member());
-      case Event.ViewInstalled(View view) when enabled -> viewInstalled(view, nowNanos);
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(
+        Event.DampingConfigured.class,
+        (it, _, _) -> {
+          fieldIsStale |= it.enabled() != enabled;
+          enabled = it.enabled();
+        });
+    on.change(
+        Event.PlanChanged.class,
+        (it, _, _) -> {
+          hasChecks = it.fromFile();
+          countsAreStale = true;
+        });
+    on.change(Event.OutsiderHeard.class, (it, _, _) -> peers.heard(it.outsider().member()));
+    on.change(
+        Event.ViewInstalled.class,
+        (it, now, _) -> {
+          if (enabled) {
+            viewInstalled(it.view(), now);
+          }
+        });
   }
 
   private void viewInstalled(View view, long nowNanos) {

@@ -84,6 +84,14 @@ public final class OwnerLedger {
     entry.served = member == null || entry.overtaken ? entry.served : member;
   }
 
+  /**
+   * Whether the member's announcement of the IP is known, so that another one would add nothing.
+   */
+  public boolean hasAnnounced(String member, ServiceIp ip) {
+    Entry entry = entries.getOrDefault(ip, UNKNOWN);
+    return member.equals(entry.announced) && member.equals(entry.served) && !entry.overtaken;
+  }
+
   /** Whether the segment shows a move that this speaker's election has missed. */
   public boolean isOvertaken(ServiceIp ip) {
     return entries.getOrDefault(ip, UNKNOWN).overtaken;

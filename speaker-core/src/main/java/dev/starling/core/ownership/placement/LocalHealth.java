@@ -73,6 +73,11 @@ public final class LocalHealth {
       }
       default -> {}
     }
+    endFirstWaitIfDue(nowNanos);
+  }
+
+  /** Ends the wait for the first results when all have come, or its time is up. */
+  void endFirstWaitIfDue(long nowNanos) {
     if (waitEndNanos != Instants.NEVER
         && (Instants.hasCome(waitEndNanos, nowNanos)
             || states.values().stream().allMatch(State::tested))) {

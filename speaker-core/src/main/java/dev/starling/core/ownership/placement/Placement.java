@@ -8,6 +8,7 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Instants;
@@ -133,27 +134,44 @@ public final class Placement implements Part, FieldSource {
 
   /** Follows the plans, the merges and the results of the health checks. */
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    health.handle(pauses.filter(roleChecks.filter(event, this::has)), nowNanos);
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
+    on.change(Event.HealthChanged.class, (it, now, _) -> passToHealth(it, now));
+    on.change(Event.ChecksRan.class, (it, now, _) -> passToHealth(it, now));
+    on.change(Event.AddressesRefused.class, (it, now, _) -> passToHealth(it, now));
+    on.change(Event.Paused.class, (it, now, _) -> passToHealth(it, now));
+    on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
+  }
 
-    if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
+  @Override
+  public void begin(long nowNanos) {
+    health.endFirstWaitIfDue(nowNanos);
+  }
+
+  private void passToHealth(Event event, long nowNanos) {
+    health.handle(pauses.filter(roleChecks.filter(event, this::has)), nowNanos);
+  }
+
+  private void viewInstalled(View view, long nowNanos) {
+    if (view.isMerge()) {
       local.holds.merged(nowNanos);
       ownIsStale = true;
     }
-    if (event instanceof Event.ViewInstalled(View view) && view.members().size() == 1) {
+    if (view.members().size() == 1) {
       delays.lostPeers(local.impaired(), nowNanos);
     }
-    if (event instanceof Event.PlanChanged changed) {
-      rank.plan(changed.placement());
-      local.plan(changed);
-      managesAddresses = !changed.addresses().isEmpty();
-      fromFile = changed.fromFile();
-      spreadServices = changed.placement().even() ? changed.plan().services() : List.of();
-      used = !changed.placement().equals(PlacementRules.NONE);
-      shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
+  }
 
-      standingsAreStale = true;
-    }
+  private void plan(Event.PlanChanged changed, long nowNanos) {
+    passToHealth(changed, nowNanos);
+    rank.plan(changed.placement());
+    local.plan(changed);
+    managesAddresses = !changed.addresses().isEmpty();
+    fromFile = changed.fromFile();
+    spreadServices = changed.placement().even() ? changed.plan().services() : List.of();
+    used = !changed.placement().equals(PlacementRules.NONE);
+    shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
+    standingsAreStale = true;
   }
 
   /** Takes the circumstances in which this speaker serves, for the next {@link #update}. */

@@ -12,6 +12,7 @@ import dev.starling.core.ownership.OwnershipReconciler;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
@@ -89,8 +90,12 @@ public final class ServiceLists implements Part, FieldSource {
 
   /** Follows the plans, after the owner table has. */
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    if (!(event instanceof Event.PlanChanged changed) || !changed.fromFile()) {
+  public void subscribe(Subscriptions on) {
+    on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
+  }
+
+  private void plan(Event.PlanChanged changed, long nowNanos) {
+    if (!changed.fromFile()) {
       return;
     }
     SortedSet<ServiceIp> before = unique;

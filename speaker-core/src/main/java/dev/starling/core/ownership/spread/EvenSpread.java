@@ -13,6 +13,7 @@ import dev.starling.core.ownership.placement.Standings;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Instants;
@@ -65,6 +66,7 @@ public final class EvenSpread implements Part {
   private @Nullable Distribution surveyed;
 
   private boolean busy;
+  private boolean planIsNew;
   private boolean planned;
   private boolean wasCandidate;
   private long placeNanos = Instants.NEVER;
@@ -105,19 +107,29 @@ public final class EvenSpread implements Part {
 
   /** Follows the plans, after the owner table has. */
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
+  public void subscribe(Subscriptions on) {
+    on.change(
+        Event.PlanChanged.class,
+        (it, _, _) -> {
+          rules = it.placement();
+          newIps.plan(it);
+          input = null;
+          planIsNew = true;
+        });
+    on.change(Event.LeaseChanged.class, (_, _, _) -> owners = Map.of());
+    on.change(
+        Event.AddressesReserved.class,
+        (it, _, _) -> {
+          reserved = it.addresses().keySet();
+          input = null;
+        });
+  }
+
+  @Override
+  public void begin(long nowNanos) {
     busy = false;
-    planned = event instanceof Event.PlanChanged;
-    if (event instanceof Event.PlanChanged changed) {
-      rules = changed.placement();
-      newIps.plan(changed);
-      input = null;
-    } else if (event instanceof Event.LeaseChanged) {
-      owners = Map.of();
-    } else if (event instanceof Event.AddressesReserved(var addresses)) {
-      reserved = addresses.keySet();
-      input = null;
-    }
+    planned = planIsNew;
+    planIsNew = false;
   }
 
   /** Adds the allotment to the standing that {@code placement} has just brought up to date. */

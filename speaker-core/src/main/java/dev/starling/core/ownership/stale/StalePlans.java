@@ -10,6 +10,7 @@ import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.OwnershipReconciler;
 import dev.starling.core.ownership.placement.Standings;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.core.step.time.Delays;
@@ -19,7 +20,6 @@ import dev.starling.core.step.wire.FieldSource;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
-import dev.starling.membership.View;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -87,14 +87,20 @@ public final class StalePlans implements ElectionPart, FieldSource {
 
   /** Follows the merges, the plans and the state of their source. */
   @Override
-  public void record(Event event, long nowNanos, StepEffects out) {
-    switch (event) {
-      case Event.SourceSeen seen -> contact.seen(seen, nowNanos);
-      case Event.PlanChanged _ -> last = null;
-      case Event.ViewInstalled(View view) when view.isMerge() && contact.silentSeconds() > 0 ->
-          judgedNanos = nowNanos + JUDGING_NANOS;
-      default -> {}
-    }
+  public void subscribe(Subscriptions on) {
+    on.change(Event.SourceSeen.class, (it, now, _) -> contact.seen(it, now));
+    on.change(Event.PlanChanged.class, (_, _, _) -> last = null);
+    on.change(
+        Event.ViewInstalled.class,
+        (it, now, _) -> {
+          if (it.view().isMerge() && contact.silentSeconds() > 0) {
+            judgedNanos = now + JUDGING_NANOS;
+          }
+        });
+  }
+
+  @Override
+  public void begin(long nowNanos) {
     judgedNanos = Instants.hasCome(judgedNanos, nowNanos) ? NEVER : judgedNanos;
   }
 
