@@ -288,6 +288,9 @@ public sealed interface Event {
   /** The frames of the last {@link Effect.Announce} are on the wire. */
   record Announced() implements Event {}
 
+  /** The sender has dropped an {@link Effect.Announce}, because the lease ended during its step. */
+  record AnnouncementsDropped() implements Event {}
+
   /** The speaker must hand its IPs over and then leave the group. */
   record DrainRequested() implements Event {}
 

@@ -221,6 +221,7 @@ public final class EventQueue {
       case Event.WitnessHeard _ -> "WitnessHeard";
       case Event.ForeignClaim _ -> "ForeignClaim";
       case Event.Announced _ -> "Announced";
+      case Event.AnnouncementsDropped _ -> "AnnouncementsDropped";
       case Event.DrainRequested _ -> "DrainRequested";
       case Event.RestartConfigured _ -> "RestartConfigured";
       case Event.RestartRequested _ -> "RestartRequested";

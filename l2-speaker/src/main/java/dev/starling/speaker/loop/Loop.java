@@ -263,7 +263,7 @@ public final class Loop {
       core.worked(clock.getAsLong() - began);
     }
     if (executor.pollUnleased()) {
-      reportShortLapse();
+      reportDroppedAnnouncements();
     }
     long idle = clock.getAsLong();
     long rest = restNanos(idle);
@@ -326,14 +326,12 @@ public final class Loop {
 
   /*
    * A lease can lapse during a step and be back before the next. The sender has dropped that
-   * step's announcements, and IPv6 would repeat them only after 1.1 s. The core announces again
-   * once it has heard of the lapse.
+   * step's announcements, and IPv6 would repeat them only after 1.1 s.
    */
-  private void reportShortLapse() {
-    if (leaseHeld && permit.ofGroupNanos() != Long.MAX_VALUE) {
-      leaseHeld = false;
-      step(new Event.LeaseChanged(false), clock.getAsLong());
+  private void reportDroppedAnnouncements() {
+    if (permit.ofGroupNanos() != Long.MAX_VALUE) {
       lookAtLease(clock.getAsLong());
+      step(new Event.AnnouncementsDropped(), clock.getAsLong());
     }
   }
 

@@ -152,7 +152,10 @@ public final class Connections implements RoutinePart, FieldSource {
     on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
     on.change(Event.ViewInstalled.class, (_, _, _) -> input = null);
     on.change(Event.SessionsChanged.class, (_, _, _) -> input = null);
-    on.change(Event.LeaseChanged.class, (_, _, _) -> input = null);
+    // The lease matters only to the clients of a node that has left the group or an IP.
+    on.change(
+        Event.LeaseChanged.class,
+        (_, _, _) -> input = peers.absent().isEmpty() && resets.isIdle() ? input : null);
     on.change(
         Event.RestartRequested.class,
         (_, _, _) -> {

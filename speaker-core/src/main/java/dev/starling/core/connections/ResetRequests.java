@@ -58,6 +58,11 @@ final class ResetRequests {
     }
   }
 
+  /** Whether no clients wait to be woken. */
+  boolean isIdle() {
+    return departures.isIdle();
+  }
+
   /** Asks to wake the clients that are due, and returns when to call again. */
   long follow(State state, long nowNanos, StepEffects out) {
     // A lone node that finds several hosts silent is more likely cut off itself.

@@ -162,7 +162,9 @@ public final class OwnershipReconciler implements ElectionPart {
         peer != null
             && peer.equals(table.owners().get(claim.ip()))
             && table.ledger.hasAnnounced(peer, claim.ip());
-    table.tenures.apply(new Evidence.Announced(claim.ip(), peer));
+    if (!repeated) {
+      table.tenures.apply(new Evidence.Announced(claim.ip(), peer));
+    }
     // After a long stall, this is the first news that a peer has taken over.
     if (peer != null && !step.hasLease() && owned().contains(claim.ip())) {
       table.tenures.apply(new Evidence.Misjudged(claim.ip()));

@@ -4,6 +4,7 @@ import dev.starling.core.Event;
 import dev.starling.core.Plan;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.ListeningClock;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -28,6 +29,7 @@ public final class StepContext {
   private boolean viewIsNew;
   private boolean hasLease = true;
   private boolean hasRegainedLease;
+  private long leaseLostNanos;
   private long restartGraceNanos;
   private long stallGraceNanos;
 
@@ -67,14 +69,15 @@ public final class StepContext {
         });
     on.change(Event.Configured.class, (it, _, _) -> replacePlan(it.plan()));
     on.change(Event.PlanChanged.class, (it, _, _) -> replacePlan(it.plan()));
-    on.change(
-        Event.LeaseChanged.class,
-        (it, _, _) -> {
-          hasRegainedLease = it.held() && !hasLease;
-          hasLease = it.held();
-        });
+    on.change(Event.LeaseChanged.class, (it, now, _) -> leaseChanged(it.held(), now));
     on.change(Event.RestartConfigured.class, (it, _, _) -> restartGraceNanos = it.graceNanos());
     on.change(Event.StallConfigured.class, (it, _, _) -> stallGraceNanos = it.graceNanos());
+  }
+
+  private void leaseChanged(boolean held, long nowNanos) {
+    hasRegainedLease = held && !hasLease;
+    leaseLostNanos = hasLease && !held ? nowNanos : leaseLostNanos;
+    hasLease = held;
   }
 
   /* Keeps the old object if the plan is equal, which makes later comparisons cheap. */
@@ -165,6 +168,22 @@ public final class StepContext {
   /** Whether the last {@link Event.LeaseChanged} has restored a lost lease. */
   public boolean hasRegainedLease() {
     return hasRegainedLease;
+  }
+
+  /**
+   * Whether the lapse of the lease that has just ended can have moved no IP.
+   *
+   * <p>Suppose that n1's speaker is late for 0.3 s on a busy host. Its peers claim its IPs only in
+   * a view without it, and after that view only a merge or another view gives n1 its lease back. So
+   * if n1 is still in the view in which it lost the lease, and that view has all nodes, its clients
+   * still send to it. After a long lapse they may have given up, and need an announcement.
+   *
+   * @param nodes the nodes of the current view
+   */
+  public boolean wasLapseHarmless(Collection<String> nodes, long nowNanos) {
+    return nowNanos - leaseLostNanos < Delays.SHORT_LAPSE_NANOS
+        && leaseLostNanos - viewNanos() > 0
+        && nodes.containsAll(expected());
   }
 
   /** Returns the setting {@code restartGrace}; 0 is off. */

@@ -49,7 +49,7 @@ public final class BenchmarkTable {
             .shouldFailOnError(true)
             .verbosity(VerboseMode.SILENT);
     for (String part : arguments) {
-      options.include(part);
+      options.include("(?i)" + part);
     }
     Collection<RunResult> results = new Runner(options.build()).run();
     System.out.printf(Locale.ROOT, ROW, "OPERATION", "OF", "ns/op", "± ns", "B/op");

@@ -14,8 +14,9 @@ import java.util.function.ObjLongConsumer;
 import org.slf4j.event.Level;
 
 /**
- * Replaces the lines of repeated short lapses, of the lease or of a peer, by a summary each minute.
- * A lapse that lasts, or during which anything else happens, is logged in full. For one thread.
+ * Logs a short lapse of the lease in one line, and replaces the lines of repeated short lapses, of
+ * the lease or of a peer, by a summary each minute. A lapse that lasts, or during which anything
+ * else happens, is logged in full. For one thread.
  */
 public final class LapseSummary {
   private static final int LOGGED_MAX = 3;
@@ -49,7 +50,7 @@ public final class LapseSummary {
       return;
     }
     if (lapses < LOGGED_MAX) {
-      release();
+      logFirstLapses(note, nanos);
     }
     if (open.isEmpty()) {
       lapses++;
@@ -57,6 +58,33 @@ public final class LapseSummary {
       held.forEach(it -> count(it.note));
       held.clear();
     }
+  }
+
+  /** The lines of a lapse of the lease wait for its end, which shows whether one line is enough. */
+  private void logFirstLapses(Note note, long nanos) {
+    if (note instanceof Note.StallBegan || note instanceof Note.StallEnded) {
+      release();
+    } else if (open.isEmpty()) {
+      List<Note.LeaseChanged> changes =
+          held.stream()
+              .map(Held::note)
+              .filter(Note.LeaseChanged.class::isInstance)
+              .map(Note.LeaseChanged.class::cast)
+              .toList();
+      if (changes.size() == 2 && !changes.getFirst().held()) {
+        held.clear();
+        log.accept(oneLapse(changes.getLast().lastedMillis()), nanos);
+      }
+      release();
+    }
+  }
+
+  private static NoteLine oneLapse(long millis) {
+    return new NoteLine(
+        "permit-lapses",
+        Level.WARN,
+        "permit lost for " + millis + " ms and back; this node keeps its IPs",
+        new TreeMap<>(Map.of("count", 1, "longestMillis", millis)));
   }
 
   /** Returns whether the note begins a lapse, or ends a harmless one. */

@@ -30,7 +30,12 @@ class LapseSummaryTest {
       summary.write(
           new Note.StateChanged(SpeakerState.LOCAL_STALL, SpeakerState.ACTIVE, "", i), i * SECOND);
     }
-    assertThat(lines).hasSize(12);
+    assertThat(lines)
+        .extracting(NoteLine::message)
+        .containsExactly(
+            "permit lost for 0 ms and back; this node keeps its IPs",
+            "permit lost for 1 ms and back; this node keeps its IPs",
+            "permit lost for 2 ms and back; this node keeps its IPs");
     lines.clear();
   }
 
@@ -39,6 +44,7 @@ class LapseSummaryTest {
     summary.settle(60 * SECOND);
     summary.settle(120 * SECOND);
     lose(121 * SECOND);
+    summary.settle(122 * SECOND);
 
     assertThat(lines)
         .extracting(NoteLine::event)

@@ -144,11 +144,13 @@ public final class RestartGrace implements RoutinePart, FieldSource {
 
   private void signOfLife(MemberId member, long nowNanos, StepEffects out) {
     if (Instants.hasCome(backlogEndNanos, nowNanos)) {
+      recordService(nowNanos);
       absent.signOfLife(member, out);
     }
   }
 
   private void viewInstalled(View view, long nowNanos, StepEffects out) {
+    recordService(nowNanos);
     backlogEndNanos = nowNanos + (step.hasLease() ? 0 : step.leaseNanos());
     absent.viewChanged(view, linkChecks::addressesOf, this::heldBy, nowNanos, out);
     absent.all().forEach(resumption::excludeOwnIps);
@@ -193,14 +195,25 @@ public final class RestartGrace implements RoutinePart, FieldSource {
         : Stream.concat(declared.stream(), table.ledger.overtakenBy(peer).stream()).toList();
   }
 
-  /** Brings the graces up to date, before the speaker describes itself. */
   @Override
-  public void derive(long nowNanos, StepEffects out) {
+  public void begin(long nowNanos) {
+    recordService(nowNanos);
+  }
+
+  /**
+   * Notes, before any grace ends, that its host has served until now. A failover counts from then.
+   */
+  private void recordService(long nowNanos) {
     for (InGrace each : absent.all()) {
       if (each.lastHeardNanos != 0) {
         failovers.servedInGrace(each.node(), each.lastHeardNanos, nowNanos);
       }
     }
+  }
+
+  /** Brings the graces up to date, before the speaker describes itself. */
+  @Override
+  public void derive(long nowNanos, StepEffects out) {
     boolean cutOff = self.isolation().isCutOff() || evidence.allLate.getAsBoolean();
     if (peers.update(members)) {
       peersRevision += absent.all().isEmpty() ? 0 : 1;
@@ -351,6 +364,7 @@ public final class RestartGrace implements RoutinePart, FieldSource {
 
   /** Ends the grace of a node that has released its services, because no speaker follows there. */
   public void released(String node, StepEffects out) {
+    recordService(step.arrivedNanos());
     absent.stoppedServing(member -> member.node() == MemberId.hash(node), out);
   }
 

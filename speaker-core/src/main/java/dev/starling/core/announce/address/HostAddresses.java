@@ -67,6 +67,7 @@ public final class HostAddresses implements RoutinePart {
   private Set<ServiceIp> draining = Set.of();
   private Set<ServiceIp> unforwarded = Set.of();
   private boolean stale;
+  private boolean updatedInLapse;
   private Map<ServiceIp, CardAddress> cards = Map.of();
   private long renewNanos = Instants.NEVER;
 
@@ -85,7 +86,11 @@ public final class HostAddresses implements RoutinePart {
     on.change(Event.HealthChanged.class, (_, _, _) -> stale = true);
     on.change(Event.Paused.class, (_, _, _) -> stale = true);
     on.change(Event.AddressesRefused.class, (_, _, _) -> stale = true);
-    on.change(Event.LeaseChanged.class, (_, _, _) -> stale = true);
+    // Only a step renews an address, so a lapse that ends before the next renewal needs no request.
+    // An address on a card may have to go at once, because the kernel answers for it.
+    on.change(
+        Event.LeaseChanged.class,
+        (it, _, _) -> stale |= it.held() ? updatedInLapse : !cards.isEmpty());
     on.change(Event.LinkSeen.class, (_, _, _) -> stale |= !cards.isEmpty());
     on.report(Event.AddressesSet.class, (it, _, _) -> gate.confirmed(it.number()));
     // A claim only shortens the graces, whose deadlines then cause the removal.
@@ -243,6 +248,7 @@ public final class HostAddresses implements RoutinePart {
 
   private Effect.@Nullable SetAddresses update(long nowNanos) {
     stale = false;
+    updatedInLapse = !step.hasLease();
     SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
     served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
     RouteWish wish =

@@ -169,7 +169,8 @@ public final class BgpAdvertiser implements Advertiser, FieldSource {
             self != null && self.settled(),
             self == null,
             now.draining(),
-            step.hasLease(),
+            // Other routes need no lease, so a lapse must not have them selected again.
+            step.hasLease() || !elects,
             hasQuorum(quorum.hasQuorum() && step.hasLease(), nowNanos),
             !established.isEmpty());
 

@@ -112,7 +112,11 @@ public final class Announcer {
     SortedMap<String, List<AnnouncementSchedule.Due<ServiceIp>>> due = new TreeMap<>();
     schedules.forEach(
         (link, schedule) -> {
-          List<AnnouncementSchedule.Due<ServiceIp>> items = schedule.due(nowNanos, STEP_MAX);
+          // A schedule gathers its frames into batches, which other events must not break up.
+          List<AnnouncementSchedule.Due<ServiceIp>> items =
+              Instants.hasCome(schedule.nextDeadlineNanos(), nowNanos)
+                  ? schedule.due(nowNanos, STEP_MAX)
+                  : List.of();
           if (!items.isEmpty()) {
             due.put(link, items);
           }

@@ -78,6 +78,10 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
   private boolean mayKeepAnswering;
   private boolean answersAreStale;
   private boolean answeredElsewhere;
+
+  /** Whether this speaker has lacked a quorum or heard a rival since it lost its lease. */
+  private boolean disputedInLapse;
+
   private Event.@Nullable ForeignClaim lastClaim;
 
   /**
@@ -153,6 +157,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
             segment.reserve(it.addresses(), ip -> assignment.services().apply(ip) != null));
     on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
     on.change(Event.LeaseChanged.class, (_, now, _) -> leaseChanged(now));
+    on.change(Event.AnnouncementsDropped.class, (_, now, _) -> announcer.announceAgain(now));
     on.change(Event.OutsiderHeard.class, (it, _, _) -> segment.groupHeard(it.outsider().view()));
     on.change(Event.LinkSeen.class, (it, now, out) -> linkSeen(it.link(), now, out));
     on.change(Event.BondPortsChanged.class, (it, _, _) -> links.bondPorts(it.macs()));
@@ -160,7 +165,9 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
         Event.ForeignClaim.class,
         (it, now, out) -> {
           foreignClaim(it, now, out);
-          return assignment.owned().containsKey(it.ip());
+          boolean owned = assignment.owned().containsKey(it.ip());
+          disputedInLapse |= owned && !step.hasLease();
+          return owned;
         });
     on.report(Event.ProbeAnswered.class, this::probeAnswered);
   }
@@ -175,11 +182,17 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     configuration.request(changed.plan(), policy, out);
   }
 
+  /**
+   * Announces again if a peer may have probed and claimed the IPs while the lease was lost. Doing
+   * so after every lapse would give a late speaker, and its peers, more work for each IP.
+   */
   private void leaseChanged(long nowNanos) {
-    // Announce again: while the lease was lost, a peer may have probed and claimed the IPs.
-    if (step.hasRegainedLease()) {
+    if (step.hasRegainedLease()
+        && (disputedInLapse
+            || !step.wasLapseHarmless(members.names(members.members()), nowNanos))) {
       announcer.announceAgain(nowNanos);
     }
+    disputedInLapse &= !step.hasLease();
   }
 
   /** Returns whether the reply is for an IP of this node, which another machine may use too. */
@@ -338,6 +351,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
     deadLinks = links.demotion().deadLinks();
     follow(now.weak(), nowNanos);
     segment.prepare(now, nowNanos);
+    disputedInLapse |= segment.isRequired() && !step.hasLease();
     probe.pollSilent().forEach(ip -> hidden.fellSilent(ip, nowNanos));
     hidden.update(segment.isRequired(), nowNanos, out);
     draining = now.draining();

@@ -144,9 +144,11 @@ public final class SegmentCheck implements SegmentProbe {
     probe.evaluate(quorum.isAlone(), listeningNanos);
     missingNodesAreQuorum = quorum.missingNodesAreQuorum();
     // Probes count only with a lease. Without one this speaker is silent, so a peer may have probed
-    // and claimed the same IPs.
+    // and claimed the same IPs. With a quorum no rule reads this, and a lapse must cause no
+    // election.
     boolean mayProbe =
-        step.hasLease()
+        !quorum.hasQuorum()
+            && step.hasLease()
             && (quorum.yields()
                 ? verifies && quorum.keeps(false)
                 : quorum.silence(false) == null || inputs.awaitsHellos());

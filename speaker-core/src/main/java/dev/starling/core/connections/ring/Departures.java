@@ -56,6 +56,8 @@ public final class Departures {
   private final String node;
   private final Map<ServiceIp, Followed> followed = new HashMap<>();
 
+  private boolean idle = true;
+
   public Departures(String node) {
     this.node = node;
   }
@@ -92,7 +94,13 @@ public final class Departures {
       }
     }
     request(due, places, dead, out);
+    idle = followed.values().stream().allMatch(it -> it.departed.isEmpty());
     return next;
+  }
+
+  /** Whether no node's clients wait to be woken. */
+  public boolean isIdle() {
+    return idle;
   }
 
   private static void move(Followed ip, Place place, Predicate<String> vanished, long nowNanos) {

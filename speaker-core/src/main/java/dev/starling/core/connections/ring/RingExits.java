@@ -22,7 +22,7 @@ public final class RingExits {
 
   void leaseChanged(boolean held) {
     leased = held;
-    lapsed = true;
+    lapsed = !held || !absent.isEmpty();
   }
 
   /** Takes the holders out whose time has come, and returns the next such time. */

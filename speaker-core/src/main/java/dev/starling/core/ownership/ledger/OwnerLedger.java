@@ -40,14 +40,19 @@ public final class OwnerLedger {
   private final Set<ServiceIp> reinstated = new HashSet<>();
   private boolean wasUndisturbed;
 
+  /** Whether every owner counts as having served, so that the end of a disturbance adds nothing. */
+  private boolean allServed;
+
   OwnerLedger() {}
 
   private Entry entry(ServiceIp ip) {
+    allServed = false;
     return entries.computeIfAbsent(ip, _ -> new Entry());
   }
 
   void elected(Evidence.Elected election) {
     reinstated.clear();
+    allServed = false;
     gained = election.gained();
     gained.forEach(
         (ip, owner) -> {
@@ -66,13 +71,15 @@ public final class OwnerLedger {
   }
 
   void served(Evidence.Stepped step) {
-    for (var each : (step.undisturbed() && !wasUndisturbed ? step.owners() : gained).entrySet()) {
+    boolean all = step.undisturbed() && !wasUndisturbed && !allServed;
+    for (var each : (all ? step.owners() : gained).entrySet()) {
       if (step.undisturbed()
           || (each.getValue().equals(step.leased())
               && !step.provisional().contains(each.getKey()))) {
         entry(each.getKey()).served = each.getValue();
       }
     }
+    allServed |= all;
     wasUndisturbed = step.undisturbed();
     gained = Map.of();
   }

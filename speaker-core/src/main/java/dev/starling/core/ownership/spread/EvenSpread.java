@@ -66,6 +66,7 @@ public final class EvenSpread implements Part {
   private @Nullable Distribution surveyed;
 
   private boolean busy;
+  private boolean updatedInLapse;
   private boolean planIsNew;
   private boolean planned;
   private boolean wasCandidate;
@@ -116,7 +117,7 @@ public final class EvenSpread implements Part {
           input = null;
           planIsNew = true;
         });
-    on.change(Event.LeaseChanged.class, (_, _, _) -> owners = Map.of());
+    on.change(Event.LeaseChanged.class, (_, _, _) -> owners = updatedInLapse ? Map.of() : owners);
     on.change(
         Event.AddressesReserved.class,
         (it, _, _) -> {
@@ -156,6 +157,7 @@ public final class EvenSpread implements Part {
     input = next;
     surveyed = null;
     busy = true;
+    updatedInLapse = !step.hasLease();
     if (rules.even()) {
       boolean waited = declared == null || !lacking.isEmpty();
       readPeers(next.standings);

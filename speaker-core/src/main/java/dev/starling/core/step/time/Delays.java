@@ -17,6 +17,9 @@ public final class Delays {
   /** A kernel whose neighbour entry has failed asks this often (RFC 4861, RETRANS_TIMER). */
   private static final long NEIGHBOUR_RETRY_NANOS = 1_000_000_000L;
 
+  /** A client whose request was lost in a shorter lapse of the lease is still asking afterwards. */
+  public static final long SHORT_LAPSE_NANOS = NEIGHBOUR_RETRY_NANOS;
+
   /** The first wait for acknowledgements before a description is repeated. */
   public static final long REPEAT_NANOS = 250_000_000L;
 
