@@ -87,8 +87,10 @@ final class SpeakerAtRest {
       case Effect.SetAddresses it -> step(new Event.AddressesSet(it.number()));
       case Effect.AskKernel(KernelRequest.Forward it) ->
           step(new Event.KernelReported(new KernelReport.Applied(it.number())));
-      case Effect.ProbeLink it when it.target().equals(GATEWAY) ->
-          step(new Event.ProbeAnswered(ETH0, GATEWAY, GATEWAY_MAC));
+      case Effect.ProbeLink it when it.target().equals(GATEWAY) -> {
+        step(new Event.WitnessHeard(ETH0));
+        step(new Event.ProbeAnswered(ETH0, GATEWAY, GATEWAY_MAC));
+      }
       case Effect.Broadcast _ ->
           List.of("b", "c")
               .forEach(

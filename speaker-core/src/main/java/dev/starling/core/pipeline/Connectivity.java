@@ -68,7 +68,7 @@ final class Connectivity implements RoutinePart, FieldSource {
     linkChecks.subscribe(on);
     on.change(Event.PlanChanged.class, (it, _, _) -> isolation.plan(it.plan(), it.linkPolicy()));
     on.report(Event.ProbeAnswered.class, (it, now, _) -> answered(it, now));
-    on.change(Event.WitnessHeard.class, (it, now, _) -> witnessHeard(it.link(), now));
+    on.report(Event.WitnessHeard.class, (it, now, _) -> witnessHeard(it.link(), now));
     on.change(
         Event.OutsiderHeard.class, (it, now, _) -> outsiderHeard(it.outsider().member(), now));
     on.change(Event.ViewInstalled.class, (_, now, _) -> viewInstalled(step.viewChange(), now));
@@ -87,10 +87,13 @@ final class Connectivity implements RoutinePart, FieldSource {
     return !isolation.isIdle();
   }
 
-  private void witnessHeard(String link, long nowNanos) {
-    if (!linkChecks.isFarSide(link)) {
+  /** Returns whether the isolation detector needs the reply. */
+  private boolean witnessHeard(String link, long nowNanos) {
+    boolean needed = !isolation.isIdle() && !linkChecks.isFarSide(link);
+    if (needed) {
       isolation.witnessHeard(step.listeningAtArrival(nowNanos));
     }
+    return needed;
   }
 
   private void outsiderHeard(MemberId member, long nowNanos) {

@@ -108,9 +108,14 @@ public final class Primaries implements ElectionPart, FieldSource {
     on.change(
         Event.LinkAddressed.class, (it, now, _) -> probes.record(it, step.arrivedNanos(), now));
     on.change(Event.LinkSeen.class, (it, now, _) -> probes.record(it, step.arrivedNanos(), now));
-    on.change(
-        Event.WitnessHeard.class, (it, now, _) -> probes.record(it, step.arrivedNanos(), now));
+
     // The replies to probes wait for the next tick.
+    on.report(
+        Event.WitnessHeard.class,
+        (it, now, _) -> {
+          probes.record(it, step.arrivedNanos(), now);
+          return false;
+        });
     on.report(
         Event.ProbeAnswered.class,
         (it, now, _) -> {

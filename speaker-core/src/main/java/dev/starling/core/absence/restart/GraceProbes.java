@@ -132,7 +132,7 @@ public final class GraceProbes implements Part, FieldSource {
   @Override
   public void subscribe(Subscriptions on) {
     on.change(Event.PlanChanged.class, (it, _, _) -> plan(it));
-    on.change(Event.PeerProbed.class, (it, now, _) -> probed(it, now));
+    on.report(Event.PeerProbed.class, (it, now, _) -> probed(it, now));
     on.report(Event.ProbeAnswered.class, (it, _, _) -> answered(it.mac()));
   }
 
@@ -142,7 +142,8 @@ public final class GraceProbes implements Part, FieldSource {
     withOnClaim = changed.linkPolicy().withOnClaim();
   }
 
-  private void probed(Event.PeerProbed round, long nowNanos) {
+  /** Returns false for a round with a member, which only a later grace of its node reads. */
+  private boolean probed(Event.PeerProbed round, long nowNanos) {
     List<Check> open = checks.get(round.peer());
     if (open != null) {
       open.stream()
@@ -151,6 +152,7 @@ public final class GraceProbes implements Part, FieldSource {
     } else if (members.members().contains(round.peer())) {
       remember(round, nowNanos);
     }
+    return open != null;
   }
 
   /** A reply changes no fact, because only the end of the round reads it. */

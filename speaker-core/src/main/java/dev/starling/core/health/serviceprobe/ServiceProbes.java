@@ -9,7 +9,7 @@ import dev.starling.core.ownership.placement.ClusterDemotion;
 import dev.starling.core.ownership.placement.LocalRank;
 import dev.starling.core.ownership.placement.Placement;
 import dev.starling.core.ownership.placement.Unfitness;
-import dev.starling.core.step.Part;
+import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * verdicts to its {@link LocalRank}. A node that ranks last still takes what no other can, so no
  * failover waits.
  */
-public final class ServiceProbes implements Part {
+public final class ServiceProbes implements RoutinePart {
   /** Afterwards a new speaker is a candidate, and ranks last only for the undecided ports. */
   private static final long START_MILLIS = 2_000;
 
@@ -81,6 +81,20 @@ public final class ServiceProbes implements Part {
   private int failures;
   private boolean stale;
 
+  private @Nullable Outcome outcome;
+
+  /** All that other parts, and the status, read of this one. */
+  private record Outcome(
+      long rank,
+      Start start,
+      boolean proving,
+      Set<ServiceIp> awaitingRules,
+      boolean bypassed,
+      boolean keepsNewFlows,
+      boolean awaitsDataPlane,
+      ProbeStatus status,
+      List<Problem> problems) {}
+
   private enum Start {
     JOINING,
     PROVING,
@@ -114,7 +128,13 @@ public final class ServiceProbes implements Part {
   @Override
   public void subscribe(Subscriptions on) {
     on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
-    on.change(Event.ServicesProbed.class, (it, now, _) -> stale |= rounds.finish(it.result(), now));
+    on.report(
+        Event.ServicesProbed.class,
+        (it, now, _) -> {
+          stale |= rounds.finish(it.result(), now);
+          // Only a new verdict counts, which advance() finds.
+          return false;
+        });
     on.change(Event.ProbesWanted.class, (_, now, _) -> check(now));
     on.change(Event.ViewInstalled.class, (_, now, _) -> viewInstalled(now));
   }
@@ -178,6 +198,25 @@ public final class ServiceProbes implements Part {
       publish();
     }
     rank.spare(hint.isRefuted(rounds) ? withCompanions(served) : Set.of());
+    outcome =
+        new Outcome(
+            rank.revision(),
+            start,
+            isProving(),
+            Set.copyOf(awaitingRules()),
+            rounds.dataPlane.isBypassed(),
+            rounds.dataPlane.keepsNewFlows(),
+            awaitsDataPlane(),
+            status(),
+            problems);
+  }
+
+  /** Runs the rounds alone. Only a changed outcome concerns the other parts. */
+  @Override
+  public boolean advance(long nowNanos, StepEffects out) {
+    Outcome before = outcome;
+    derive(nowNanos, out);
+    return !Objects.equals(before, outcome);
   }
 
   /** Ends the wait for the Pod network where this node serves already. */

@@ -88,7 +88,7 @@ public final class StalePlans implements ElectionPart, FieldSource {
   /** Follows the merges, the plans and the state of their source. */
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(Event.SourceSeen.class, (it, now, _) -> contact.seen(it, now));
+    on.report(Event.SourceSeen.class, (it, now, _) -> sourceSeen(it, now));
     on.change(Event.PlanChanged.class, (_, _, _) -> last = null);
     on.change(
         Event.ViewInstalled.class,
@@ -97,6 +97,13 @@ public final class StalePlans implements ElectionPart, FieldSource {
             judgedNanos = now + JUDGING_NANOS;
           }
         });
+  }
+
+  /** Returns false for a sign of life of the source, while no member is without it. */
+  private boolean sourceSeen(Event.SourceSeen seen, long nowNanos) {
+    boolean routine = idle && contact.isConnected() && seen.connected();
+    contact.seen(seen, nowNanos);
+    return !routine;
   }
 
   @Override
