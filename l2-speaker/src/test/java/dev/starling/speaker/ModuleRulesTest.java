@@ -333,6 +333,8 @@ final class ModuleRulesTest {
           .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.(net)?link\\.(Netlink|Echo|Raw)Socket.*")
           .and()
+          .haveNameNotMatching("dev\\.starling\\.speaker\\.jvm\\.realtime\\.Niceness.*")
+          .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.Offloads.*")
           .and()
           .haveNameNotMatching(
