@@ -75,7 +75,8 @@ final class Heartbeats {
   /** Sends the heartbeat of this round. */
   void sendInRound(MemberId id, Subject subject, long nowNanos, List<Effect> effects) {
     BatchedExchange batched = subject.batched;
-    if (subject.kernel != null || (batched != null && batched.isMissed())) {
+    boolean late = subject.kernel != null || (batched != null && batched.isMissed());
+    if (late && subjects.needsPortProbes(subject)) {
       // The port probe goes first: a heartbeat would use up the peer's rate-limited ICMP error.
       effects.add(new Effect.Knock(id));
     }

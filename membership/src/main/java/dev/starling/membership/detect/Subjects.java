@@ -222,12 +222,27 @@ final class Subjects {
     return ours;
   }
 
-  /** The observed members that owe an immediate acknowledgement. */
+  /**
+   * Whether a late heartbeat of {@code subject} calls for a probe of its port. On a starved member
+   * most heartbeats are late, and each probe wakes a peer that is probably starved too. A member
+   * that reads in batches finds a crash without them, when the host refuses a heartbeat.
+   */
+  boolean needsPortProbes(Subject subject) {
+    return subject.batched == null || !isStrained();
+  }
+
+  private boolean owesReply(Subject subject) {
+    return !subject.temporary
+        && subject.lastAck < subject.lastUrgentProbe
+        && needsPortProbes(subject);
+  }
+
+  /** The observed members that owe an immediate acknowledgement, and whose ports are probed. */
   SortedSet<MemberId> unanswered() {
     SortedSet<MemberId> late = new TreeSet<>();
     probed.forEach(
         (member, subject) -> {
-          if (!subject.temporary && subject.lastAck < subject.lastUrgentProbe) {
+          if (owesReply(subject)) {
             late.add(member);
           }
         });
@@ -237,7 +252,7 @@ final class Subjects {
   /** Whether {@link #unanswered} is not empty. Builds no set, because it runs in each round. */
   boolean isAnyUnanswered() {
     for (Subject subject : probed.values()) {
-      if (!subject.temporary && subject.lastAck < subject.lastUrgentProbe) {
+      if (owesReply(subject)) {
         return true;
       }
     }

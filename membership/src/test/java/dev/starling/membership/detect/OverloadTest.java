@@ -56,6 +56,15 @@ class OverloadTest {
   }
 
   @Test
+  void aStarvedMemberNeitherProbesThePortsOfLatePeersNorWakesForThat() {
+    start(3);
+
+    assertThat(run(20, true)).isNotEmpty().noneMatch(it -> it instanceof Effect.Knock);
+    assertThat(detector.nextDeadlineNanos() - nowNanos)
+        .isGreaterThan(DetectorSettings.standard().lateNanos());
+  }
+
+  @Test
   void theOverloadEndsWhenTheMemberIsLeftAlone() {
     start(6);
     assertThat(detector.delayNanos()).isGreaterThan(1_000 * MS);
