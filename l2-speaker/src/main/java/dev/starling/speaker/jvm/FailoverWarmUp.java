@@ -33,11 +33,15 @@ import dev.starling.core.ownership.placement.ServiceRule;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
+import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
+import dev.starling.membership.detect.CutRehearsal;
+import dev.starling.membership.jgroups.ViewRehearsal;
 import dev.starling.speaker.announce.link.LinkOpener;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
@@ -67,10 +71,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailoverWarmUp {
   /**
-   * Each round calls the hot methods dozens of times, and the JIT compiles a method after 200
-   * calls. Further rounds cost far more CPU time than they save in a failover.
+   * Each round has {@link #FAILOVERS_PER_ROUND} failovers, and with the options of bin/starling the
+   * JVM compiles a method after a dozen calls. The last failovers must run the compiled code,
+   * because its first run links its calls.
    */
   private static final int ROUNDS = Integer.getInteger("starling.warmUpRounds", 6);
+
+  private static final int FAILOVERS_PER_ROUND = 3;
+
+  /** The ARP probes that a silent host misses before it is suspected. */
+  private static final int PROBES = 3;
 
   private static final long STEP_NANOS = 50_000_000;
   private static final long SETTLE_NANOS = 1_000_000_000;
@@ -127,6 +137,8 @@ final class FailoverWarmUp {
     executor.askKernelBy(this::applyRules);
     loop = new Loop(queue, core, executor, this::now, permit, cause -> broken = cause);
     queue.post(new Event.RestartConfigured(30 * SETTLE_NANOS));
+    queue.post(new Event.StallConfigured(3 * SETTLE_NANOS));
+    queue.post(new Event.DampingConfigured(false));
     configure(ips, PlacementRules.NONE);
     queue.post(new Event.LinkSeen(port.state()));
   }
@@ -201,13 +213,27 @@ final class FailoverWarmUp {
     try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
       FailoverWarmUp warmUp = new FailoverWarmUp(notifications, connections, giveWay);
       for (int round = 0; round < ROUNDS; round++) {
-        warmUp.runRound(/* crashes= */ round % 2 == 1);
+        warmUp.failOver(/* crashes= */ round % 2 == 1);
+        for (int cuts = 1; cuts < FAILOVERS_PER_ROUND; cuts++) {
+          warmUp.install(warmUp.members);
+          warmUp.cutOff();
+          warmUp.evict();
+        }
       }
       if (warmUp.broken != null) {
         throw new IllegalStateException("in the failover warm-up", warmUp.broken);
       }
       return new Result(warmUp.loop.lastStatus(), warmUp.proxyRounds);
     }
+  }
+
+  /** Rehearses the detectors' and JGroups' part of each failover. */
+  static void runMembership(Runnable giveWay) throws InterruptedException {
+    for (int cut = 0; cut < ROUNDS * FAILOVERS_PER_ROUND; cut++) {
+      giveWay.run();
+      var _ = CutRehearsal.run();
+    }
+    var _ = ViewRehearsal.run(ROUNDS * FAILOVERS_PER_ROUND, giveWay);
   }
 
   /**
@@ -251,7 +277,7 @@ final class FailoverWarmUp {
   }
 
   /** Forms a group of three and fails the second node; a crashed speaker gets a proxy. */
-  private void runRound(boolean crashes) throws InterruptedException {
+  private void failOver(boolean crashes) throws InterruptedException {
     // The peers echo this speaker's link report, so briefly give the link their address.
     setAddress(PEER);
     install(members);
@@ -271,9 +297,11 @@ final class FailoverWarmUp {
         }
       }
       events.portClosed(members.get(1), now);
+      events.suspected(members.get(1), now, /* silent= */ false, now);
+    } else {
+      cutOff();
     }
-    events.suspected(members.get(1), now, !crashes, now);
-    install(List.of(members.getFirst(), members.getLast()));
+    evict();
     queue.post(new Event.ProbeAnswered(LINK, PEER, PEER_MAC));
     pass();
     proxyRounds +=
@@ -281,6 +309,25 @@ final class FailoverWarmUp {
     link.takeSent();
     queue.ask(loop::captureNow);
     pass();
+  }
+
+  /** Reports a cut as the detector does, and lets the core probe the host in between. */
+  private void cutOff() throws InterruptedException {
+    MemberId member = members.get(1);
+    long sinceNanos = now - STEP_NANOS;
+    events.stallChanged(new Stall(member, Stall.Phase.LATE, now - sinceNanos));
+    for (int probe = 0; probe < PROBES; probe++) {
+      turnAll();
+      now += Delays.PROBE_GAP_NANOS;
+      queue.post(new Event.TimePassed());
+    }
+    events.stallChanged(new Stall(member, Stall.Phase.HOST_SILENT, now - sinceNanos));
+    events.suspected(member, sinceNanos, /* silent= */ true, now);
+  }
+
+  private void evict() throws InterruptedException {
+    install(List.of(members.getFirst(), members.getLast()));
+    link.takeSent();
   }
 
   private ViewId install(List<MemberId> present) throws InterruptedException {

@@ -6,6 +6,7 @@ import dev.starling.speaker.loop.Loop;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -25,6 +26,9 @@ public final class WarmUps {
   private static final long CROWD_NANOS = 600_000_000_000L;
   private static final int CROWD = 8;
   private static final long LOOK_NANOS = 100_000_000;
+
+  /** A speaker that has settled needs the CPU this much longer, to open its links and to claim. */
+  private static final Duration FIRST_CLAIMS = Duration.ofMillis(250);
 
   private WarmUps() {}
 
@@ -69,8 +73,10 @@ public final class WarmUps {
         () -> {
           try {
             long beganNanos = System.nanoTime();
+            giveWay(loop::isCalm, beganNanos + GIVE_WAY_NANOS);
+            Thread.sleep(FIRST_CLAIMS);
             var pace = new WarmUpPace();
-            long[] stepNanos = {beganNanos};
+            long[] stepNanos = {System.nanoTime()};
             Runnable giveWay =
                 () -> {
                   LockSupport.parkNanos(pace.pauseNanos(stepNanos[0], System.nanoTime()));
@@ -79,6 +85,7 @@ public final class WarmUps {
                   giveWayToCrowd(group, beganNanos + CROWD_NANOS);
                   stepNanos[0] = System.nanoTime();
                 };
+            FailoverWarmUp.runMembership(giveWay);
             var _ = FailoverWarmUp.run(connections, giveWay);
             if (checks) {
               var _ = FailoverWarmUp.runChecks(giveWay);

@@ -31,6 +31,13 @@ class FailoverWarmUpTest {
   }
 
   @Test
+  void mostFailoversAreSilentCutsThatMoveIps() throws InterruptedException {
+    assertThat(FailoverWarmUp.run(false, () -> {}).status().failovers())
+        .filteredOn(flight -> flight.cause() == FlightRecord.Cause.DEATH)
+        .hasSizeGreaterThan(6);
+  }
+
+  @Test
   void mostChangesOfHealthGoThroughAChallenge() throws InterruptedException {
     assertThat(FailoverWarmUp.runChecks(() -> {})).isGreaterThan(12);
   }

@@ -96,7 +96,9 @@ final class DetectorProtocol extends Protocol {
   @Override
   public void start() throws Exception {
     super.start();
-    crashHint = new CrashHint(getTransport().getBindAddress(), this::portUnreachable);
+    if (transport.hasSockets()) {
+      crashHint = new CrashHint(getTransport().getBindAddress(), this::portUnreachable);
+    }
     running = true;
     lease.watch(alarms.get(), onLeaseChange);
     LongFunction<List<Effect>> tick = this::tick;
@@ -154,7 +156,8 @@ final class DetectorProtocol extends Protocol {
     timer.set(detector.nextDeadlineNanos());
   }
 
-  private void step(LongFunction<List<Effect>> input) {
+  /** Runs {@code input} under the lock, and carries out its effects. */
+  void step(LongFunction<List<Effect>> input) {
     List<Effect> effects;
     long now;
     boolean shortened;

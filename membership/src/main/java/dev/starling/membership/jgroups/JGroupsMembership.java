@@ -35,7 +35,6 @@ import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
-import org.jgroups.Receiver;
 import org.jgroups.View;
 import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
@@ -239,18 +238,9 @@ public final class JGroupsMembership implements Membership {
             () -> alarms.get().orElseGet(ParkingAlarm::new),
             keeper::wake,
             onLeaseChange);
-    ProtocolStack fresh =
-        new ProtocolStack(
-            transport,
-            detector,
-            new HostDiscovery(hosts),
-            new PartitionMerger(hosts, listener, seeker, detector::pace));
-    JChannel created = new JChannel(fresh.protocols(config));
+    ProtocolStack fresh = ProtocolStack.of(transport, detector, hosts, listener, seeker);
+    JChannel created = fresh.channel(config, self, listener);
     fresh.adaptJoinTimeout(System.nanoTime() - beganNanos);
-    created.setName(config.node());
-    created.setDiscardOwnMessages(true);
-    created.addAddressGenerator(() -> Addresses.address(self));
-    created.setReceiver(new Inbox());
     synchronized (stateLock) {
       channel = created;
       stack = fresh;
@@ -540,32 +530,6 @@ public final class JGroupsMembership implements Membership {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
-    }
-  }
-
-  /** Passes views and messages to the listener. It runs under JGroups' locks and must not block. */
-  private final class Inbox implements Receiver {
-    @Override
-    public void viewAccepted(View view) {
-      long now = System.nanoTime();
-      Addresses.view(view).ifPresent(installed -> listener.viewInstalled(installed, now));
-    }
-
-    @Override
-    public void receive(Message message) {
-      long now = System.nanoTime();
-      Address source = message.getSrc();
-      byte[] payload = payload(message);
-      Addresses.member(source).ifPresent(from -> listener.messageReceived(from, payload, now));
-    }
-
-    private static byte[] payload(Message message) {
-      if (!message.hasArray() || message.getLength() == 0) {
-        return new byte[0];
-      }
-      byte[] copy = new byte[message.getLength()];
-      System.arraycopy(message.getArray(), message.getOffset(), copy, 0, copy.length);
-      return copy;
     }
   }
 }

@@ -1,7 +1,16 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
+import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.Hosts;
 import dev.starling.membership.jgroups.peers.RelayingGms;
 import java.util.List;
+import org.jgroups.Address;
+import org.jgroups.JChannel;
+import org.jgroups.Message;
+import org.jgroups.Receiver;
+import org.jgroups.View;
 import org.jgroups.protocols.FRAG4;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.STABLE;
@@ -33,8 +42,28 @@ record ProtocolStack(
   private static final int VIEW_ACK_MILLIS = 200;
   private static final int ALL_JOINING_RETRY_MILLIS = 50;
 
+  static ProtocolStack of(
+      SealedTransport transport,
+      DetectorProtocol detector,
+      Hosts hosts,
+      Membership.Listener listener,
+      Membership.Seeker seeker) {
+    var merger = new PartitionMerger(hosts, listener, seeker, detector::pace);
+    return new ProtocolStack(transport, detector, new HostDiscovery(hosts), merger);
+  }
+
+  /** Builds the channel of the member {@code self}, which has yet to connect. */
+  JChannel channel(Config config, MemberId self, Membership.Listener listener) throws Exception {
+    JChannel created = new JChannel(protocols(config));
+    created.setName(config.node());
+    created.setDiscardOwnMessages(true);
+    created.addAddressGenerator(() -> Addresses.address(self));
+    created.setReceiver(new Inbox(listener));
+    return created;
+  }
+
   /** All protocols, bottom first. */
-  List<Protocol> protocols(Config config) {
+  private List<Protocol> protocols(Config config) {
     configureTransport(config);
     Retransmission reliable = new Retransmission(this::retransmitMillis, transport::isHeard);
     return List.of(
@@ -107,5 +136,31 @@ record ProtocolStack(
     views.logCollectMessages(false);
     views.logViewWarnings(false);
     return views;
+  }
+
+  /** Passes views and messages to the listener. It runs under JGroups' locks and must not block. */
+  private record Inbox(Membership.Listener listener) implements Receiver {
+    @Override
+    public void viewAccepted(View view) {
+      long now = System.nanoTime();
+      Addresses.view(view).ifPresent(installed -> listener.viewInstalled(installed, now));
+    }
+
+    @Override
+    public void receive(Message message) {
+      long now = System.nanoTime();
+      Address source = message.getSrc();
+      byte[] payload = payload(message);
+      Addresses.member(source).ifPresent(from -> listener.messageReceived(from, payload, now));
+    }
+
+    private static byte[] payload(Message message) {
+      if (!message.hasArray() || message.getLength() == 0) {
+        return new byte[0];
+      }
+      byte[] copy = new byte[message.getLength()];
+      System.arraycopy(message.getArray(), message.getOffset(), copy, 0, copy.length);
+      return copy;
+    }
   }
 }

@@ -292,6 +292,11 @@ class SealedTransport extends UDP {
     return corrected;
   }
 
+  /** False for a transport in memory, whose members have no ports that could be probed. */
+  boolean hasSockets() {
+    return true;
+  }
+
   /** Whether the cluster port is open. */
   boolean isListening() {
     DatagramSocket socket = sock;
