@@ -259,9 +259,9 @@ public final class Detector {
       heartbeats.beginRound(members.size(), nowNanos);
     }
     stalls.probe(nowNanos, effects);
-    for (var each : subjects.entries()) {
-      checkSubject(each.getKey(), each.getValue(), round, nowNanos, effects);
-      verdicts.continueVerification(each.getKey(), each.getValue(), nowNanos, effects);
+    for (Subject subject : subjects.all()) {
+      checkSubject(subject.member, subject, round, nowNanos, effects);
+      verdicts.continueVerification(subject.member, subject, nowNanos, effects);
     }
     if (round) {
       nextRoundNanos = phase.next(subjects.all(), nextRoundNanos, nowNanos);
@@ -340,7 +340,7 @@ public final class Detector {
       subject.roundPassed();
     }
     if (!waiting) {
-      subject.markSilentIfTimedOut(nowNanos, subjects.timeoutNanos(id));
+      subject.markSilentIfTimedOut(nowNanos, subjects.timeoutNanos(subject));
     }
     if (subject.takeOverdue(nowNanos)) {
       effects.add(new Effect.Knock(id));

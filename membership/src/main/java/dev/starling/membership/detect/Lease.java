@@ -53,6 +53,9 @@ final class Lease {
   private final DetectorSettings settings;
   private final SortedMap<MemberId, Observer> observers = new TreeMap<>();
 
+  /** The values of {@link #observers}. Each heartbeat walks them, and a map's iterator is slow. */
+  private Observer[] all = {};
+
   private StallPolicy policy = StallPolicy.OFF;
 
   Lease(DetectorSettings settings) {
@@ -100,6 +103,7 @@ final class Lease {
     long startNanos = nowNanos - validNanos() + (valid ? 2 * settings.intervalNanos() : 0);
     next.forEach(id -> observers.computeIfAbsent(id, _ -> new Observer(startNanos)));
     observers.values().forEach(each -> each.joinsLoneMember = pairs);
+    all = observers.values().toArray(Observer[]::new);
   }
 
   /**
@@ -111,9 +115,7 @@ final class Lease {
    */
   boolean awaitFirstPeer(long nowNanos) {
     boolean awaits =
-        !observers.isEmpty()
-            && observers.firstEntry().getValue().joinsLoneMember
-            && untilNanos(nowNanos) - nowNanos > 0;
+        all.length > 0 && all[0].joinsLoneMember && untilNanos(nowNanos) - nowNanos > 0;
     if (awaits) {
       kernelAnswered(observers.firstKey(), nowNanos);
     }
@@ -141,14 +143,14 @@ final class Lease {
 
   /** When the lease ends, or ended; {@link Long#MAX_VALUE} without observers. */
   long untilNanos(long nowNanos) {
-    if (observers.isEmpty()) {
+    if (all.length == 0) {
       return Long.MAX_VALUE;
     }
-    int needed = observers.size() - ObserverRings.quorum(observers.size()) + 1;
+    int needed = all.length - ObserverRings.quorum(all.length) + 1;
     // Sorts ages and not times, because the clock may be negative and may wrap.
-    long[] ages = new long[observers.size()];
+    long[] ages = new long[all.length];
     int confirming = 0;
-    for (Observer observer : observers.values()) {
+    for (Observer observer : all) {
       if (!observer.accusing) {
         ages[confirming++] = nowNanos - observer.confirmedNanos - extensionNanos(observer);
       }
@@ -162,7 +164,7 @@ final class Lease {
 
   /** Whether the lease rests on an acknowledgement from well before the last round. */
   boolean isAgeing(long nowNanos) {
-    return !observers.isEmpty()
+    return all.length > 0
         && untilNanos(nowNanos) - nowNanos < validNanos() - 8 * settings.intervalNanos() / 5;
   }
 

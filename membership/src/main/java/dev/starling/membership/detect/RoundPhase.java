@@ -22,7 +22,7 @@ final class RoundPhase {
   }
 
   /** Returns the time of the round after the one that was due at {@code dueNanos}. */
-  long next(Iterable<Subject> subjects, long dueNanos, long nowNanos) {
+  long next(Subject[] subjects, long dueNanos, long nowNanos) {
     long aheadNanos = Long.MAX_VALUE;
     long behindNanos = Long.MAX_VALUE;
     for (Subject subject : subjects) {

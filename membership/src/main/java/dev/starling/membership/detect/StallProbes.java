@@ -63,9 +63,9 @@ final class StallProbes {
       watches.values().forEach(watch -> watch.cutOff = true);
     }
     awaitsReplies &= nowNanos - lastSentNanos < settings.timeoutNanos();
-    for (var each : subjects.entries()) {
-      if (subjects.hasGrace(each.getValue())) {
-        probe(each.getKey(), each.getValue(), nowNanos, effects);
+    for (Subject subject : subjects.all()) {
+      if (subjects.hasGrace(subject)) {
+        probe(subject.member, subject, nowNanos, effects);
       }
     }
     if (tested || !withoutEcho.isEmpty()) {

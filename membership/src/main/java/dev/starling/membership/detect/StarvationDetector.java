@@ -65,6 +65,10 @@ final class StarvationDetector {
     }
   }
 
+  boolean isAnyPeerStarved() {
+    return !starvedPeers.isEmpty();
+  }
+
   boolean isStarved() {
     return starved;
   }

@@ -1,5 +1,6 @@
 package dev.starling.membership.detect;
 
+import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ final class Subject {
   /** While the subject stays silent, our alert is repeated in every third heartbeat round. */
   private static final int ALERT_ROUNDS = 3;
 
+  final MemberId member;
   final RoundTrips roundTrips;
 
   /** Null unless both members read routine heartbeats in batches. */
@@ -115,7 +117,8 @@ final class Subject {
    * @param lastProbe the highest heartbeat number used for any member: one that is observed again
    *     must not get a number twice
    */
-  Subject(long lastProbe, RoundTrips roundTrips, long nowNanos) {
+  Subject(MemberId member, long lastProbe, RoundTrips roundTrips, long nowNanos) {
+    this.member = member;
     this.roundTrips = roundTrips;
     this.lastProbe = lastProbe;
     lastUrgentProbe = lastProbe;

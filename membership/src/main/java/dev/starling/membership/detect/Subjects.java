@@ -4,7 +4,6 @@ import dev.starling.membership.MemberId;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -38,6 +37,13 @@ final class Subjects {
   private long graceNanos;
   private boolean crowded;
   private final SortedMap<MemberId, Subject> probed = new TreeMap<>();
+
+  /**
+   * The values of {@link #probed}, in its order. Each round walks them a dozen times, and a map's
+   * iterators would take a tenth of the detector's CPU time.
+   */
+  private Subject[] all = {};
+
   private long highestProbe;
   private long tickedNanos;
 
@@ -83,11 +89,16 @@ final class Subjects {
       if (known == null || known.temporary) {
         // The timeout starts again: the member's lease assumes that a new observer has not been
         // counting its silence before the view.
-        Subject fresh = newSubject(nowNanos);
+        Subject fresh = newSubject(member, nowNanos);
         fresh.verification = known == null ? null : known.verification;
         probed.put(member, fresh);
       }
     }
+    probedChanged();
+  }
+
+  private void probedChanged() {
+    all = probed.values().toArray(Subject[]::new);
   }
 
   /**
@@ -113,7 +124,7 @@ final class Subjects {
     if (leaseEndNanos == Long.MAX_VALUE
         || leaseEndNanos - nowNanos > 0
         || (members > Heartbeats.SMALL_VIEW
-            && 2 * all().stream().filter(it -> it.joining).count() <= probed.size())) {
+            && 2 * Arrays.stream(all).filter(it -> it.joining).count() <= probed.size())) {
       return;
     }
     probed.forEach(
@@ -132,16 +143,17 @@ final class Subjects {
       if (probed.values().stream().filter(s -> s.temporary).count() >= TEMPORARY_MAX) {
         return;
       }
-      known = newSubject(nowNanos);
+      known = newSubject(member, nowNanos);
       known.temporary = true;
       probed.put(member, known);
+      probedChanged();
     }
     known.temporaryUntilNanos = nowNanos + TEMPORARY_TIMEOUTS * timeoutNanos;
   }
 
-  private Subject newSubject(long nowNanos) {
+  private Subject newSubject(MemberId member, long nowNanos) {
     return new Subject(
-        highestProbe, new RoundTrips(settings, highestProbe + 1, keepingUp), nowNanos);
+        member, highestProbe, new RoundTrips(settings, highestProbe + 1, keepingUp), nowNanos);
   }
 
   /** {@code subject} has acknowledged the heartbeat {@code number}. */
@@ -156,7 +168,8 @@ final class Subjects {
   }
 
   private void reviewBacklog() {
-    long late = all().stream().filter(it -> !it.silent && it.roundTrips.delayNanos() > 0).count();
+    long late =
+        Arrays.stream(all).filter(it -> !it.silent && it.roundTrips.delayNanos() > 0).count();
     boolean before = backlogged;
     backlogged = late > 1 && 2 * late >= probed.size();
     if (before && !backlogged) {
@@ -171,7 +184,7 @@ final class Subjects {
   long delayNanos() {
     long[] delays = new long[probed.size()];
     int answering = 0;
-    for (Subject subject : probed.values()) {
+    for (Subject subject : all) {
       if (!subject.silent) {
         delays[answering++] = subject.roundTrips.delayNanos();
       }
@@ -182,21 +195,16 @@ final class Subjects {
   }
 
   void endTemporaryProbes(long nowNanos) {
-    for (var all = probed.values().iterator(); all.hasNext(); ) {
-      Subject it = all.next();
+    for (Subject it : all) {
       if (it.temporary && !it.isBeingVerified() && nowNanos - it.temporaryUntilNanos > 0) {
-        all.remove();
+        probed.remove(it.member);
+        probedChanged();
       }
     }
   }
 
   @Nullable Subject get(MemberId member) {
     return probed.get(member);
-  }
-
-  /** For each round: the first compiler allocates a capturing lambda through the JVM's runtime. */
-  Set<Map.Entry<MemberId, Subject>> entries() {
-    return probed.entrySet();
   }
 
   void forEach(BiConsumer<MemberId, Subject> action) {
@@ -251,7 +259,7 @@ final class Subjects {
 
   /** Whether {@link #unanswered} is not empty. Builds no set, because it runs in each round. */
   boolean isAnyUnanswered() {
-    for (Subject subject : probed.values()) {
+    for (Subject subject : all) {
       if (owesReply(subject)) {
         return true;
       }
@@ -261,7 +269,7 @@ final class Subjects {
 
   /** Whether every subject has answered promptly, and this member has not been late itself. */
   boolean areAtRest() {
-    for (Subject subject : probed.values()) {
+    for (Subject subject : all) {
       boolean prompt = subject.lastAck >= subject.lastUrgentProbe && subject.roundTrips.isPrompt();
       if (!prompt || subject.silent || subject.temporary || subject.kernel != null) {
         return false;
@@ -276,13 +284,12 @@ final class Subjects {
   }
 
   /**
-   * How long {@code member} may be silent before an alert. Under a stall grace, the timeout counts
+   * How long {@code subject} may be silent before an alert. Under a stall grace, the timeout counts
    * from its kernel's last reply, up to the end of the grace.
    */
-  long timeoutNanos(MemberId member) {
-    Subject subject = probed.get(member);
-    long plainNanos = plainTimeoutNanos(member, subject);
-    if (subject == null || !hasGrace(subject)) {
+  long timeoutNanos(Subject subject) {
+    long plainNanos = plainTimeoutNanos(subject);
+    if (!hasGrace(subject)) {
       return plainNanos;
     }
     KernelWatch kernel = subject.kernel;
@@ -346,22 +353,23 @@ final class Subjects {
     }
   }
 
-  Collection<Subject> all() {
-    return probed.values();
+  /** Returns all members that are probed. The caller must not change the array. */
+  Subject[] all() {
+    return all;
   }
 
   /*
    * The timeout without a stall grace. Congestion and starvation extend it only if the member's
    * kernel cannot be probed instead.
    */
-  private long plainTimeoutNanos(MemberId member, @Nullable Subject subject) {
-    if (subject != null && subject.echoes && subject.lastAck > 0 && graceNanos > 0) {
+  private long plainTimeoutNanos(Subject subject) {
+    if (subject.echoes && subject.lastAck > 0 && graceNanos > 0) {
       return timeoutNanos;
     }
-    if (subject != null && (backlogged || !subject.roundTrips.isPrompt())) {
+    if (backlogged || !subject.roundTrips.isPrompt()) {
       return StarvationDetector.TIMEOUTS * timeoutNanos;
     }
-    return starvation.timeouts(member, subject != null && subject.isInterrupted()) * timeoutNanos;
+    return starvation.timeouts(subject.member, subject.isInterrupted()) * timeoutNanos;
   }
 
   /** See {@link Detector#announcePause}. */
@@ -376,9 +384,13 @@ final class Subjects {
 
   /** Records the starvation flag from a heartbeat of {@code member}. */
   void heardOfStarvation(MemberId member, boolean strained, long nowNanos) {
-    long beforeNanos = timeoutNanos(member);
+    if (!strained && !starvation.isAnyPeerStarved()) {
+      return;
+    }
+    Subject subject = probed.get(member);
+    long beforeNanos = subject == null ? 0 : timeoutNanos(subject);
     starvation.heard(member, strained, nowNanos);
-    if (timeoutNanos(member) < beforeNanos) {
+    if (subject != null && timeoutNanos(subject) < beforeNanos) {
       shortened.add(member);
     }
   }
@@ -408,11 +420,11 @@ final class Subjects {
    */
   boolean isLongSilent(MemberId member, long nowNanos) {
     Subject subject = probed.get(member);
-    return subject != null && subject.silent && nowNanos - longSilentNanos(member, subject) >= 0;
+    return subject != null && subject.silent && nowNanos - longSilentNanos(subject) >= 0;
   }
 
-  private long longSilentNanos(MemberId member, Subject subject) {
-    long nanos = subject.lastAckNanos + 2 * timeoutNanos(member);
+  private long longSilentNanos(Subject subject) {
+    long nanos = subject.lastAckNanos + 2 * timeoutNanos(subject);
     long probedNanos = subject.silentSinceNanos + timeoutNanos;
     return subject.kernel != null && probedNanos - nanos > 0 ? probedNanos : nanos;
   }
@@ -420,8 +432,8 @@ final class Subjects {
   /** The earlier of {@code elseNanos} and the next moment that {@link #isLongSilent} awaits. */
   long nextLongSilenceNanos(long elseNanos) {
     long next = elseNanos;
-    for (var each : probed.entrySet()) {
-      long nanos = each.getValue().silent ? longSilentNanos(each.getKey(), each.getValue()) : next;
+    for (Subject subject : all) {
+      long nanos = subject.silent ? longSilentNanos(subject) : next;
       next = nanos - tickedNanos > 0 && nanos - next < 0 ? nanos : next;
     }
     return next;
@@ -440,10 +452,9 @@ final class Subjects {
 
   private long nextTimeoutNanos(long elseNanos, Set<MemberId> without) {
     long next = elseNanos;
-    for (var entry : probed.entrySet()) {
-      Subject subject = entry.getValue();
-      long timeout = outage.postpone(subject.lastAckNanos + timeoutNanos(entry.getKey()));
-      if (!subject.silent && timeout - next < 0 && !without.contains(entry.getKey())) {
+    for (Subject subject : all) {
+      long timeout = outage.postpone(subject.lastAckNanos + timeoutNanos(subject));
+      if (!subject.silent && timeout - next < 0 && !without.contains(subject.member)) {
         next = timeout;
       }
     }
@@ -453,7 +464,7 @@ final class Subjects {
   /** The earlier of {@code elseNanos} and the next time by which a peer must start an exchange. */
   long nextOverdueNanos(long elseNanos) {
     long next = elseNanos;
-    for (Subject subject : probed.values()) {
+    for (Subject subject : all) {
       next = subject.nextOverdueNanos(next);
     }
     return next;
@@ -462,7 +473,7 @@ final class Subjects {
   /** The earlier of {@code elseNanos} and the next step of a verification. */
   long nextVerificationNanos(long elseNanos) {
     long next = elseNanos;
-    for (Subject subject : probed.values()) {
+    for (Subject subject : all) {
       Verification running = subject.verification;
       if (running != null && running.nextNanos() - next < 0) {
         next = running.nextNanos();

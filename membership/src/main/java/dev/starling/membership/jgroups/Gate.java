@@ -50,7 +50,7 @@ final class Gate {
   private final IpAddress self;
   private final boolean onlyExpected;
   private final Runnable onChange;
-  private final Map<PhysicalAddress, Source> sources = new ConcurrentHashMap<>();
+  private final Map<PhysicalAddress, Sender> sources = new ConcurrentHashMap<>();
   private final Map<DropReason, LongAdder> drops = new ConcurrentHashMap<>();
   private final Evidence evidence = new Evidence();
   private final LongAdder sealed = new LongAdder();
@@ -63,6 +63,19 @@ final class Gate {
 
   /** What the last authentic datagram from an address has shown about its sender. */
   record Source(Heard heard, int aheadSeconds, long lastNanos) {}
+
+  /** An address from which an authentic datagram has come, with what each further one needs. */
+  private static final class Sender {
+    final Route inbound;
+    final Route outbound;
+    volatile Source last;
+
+    Sender(IpAddress address, IpAddress self, Source first) {
+      inbound = route(address, self);
+      outbound = route(self, address);
+      last = first;
+    }
+  }
 
   /**
    * Creates a gate. It calls {@code onChange} after each event that may need a diagnosis or
@@ -85,15 +98,21 @@ final class Gate {
    * the destination's keys are unknown.
    */
   List<byte[]> seal(IpAddress destination, byte[] data, int offset, int length) {
-    return seal(self, destination, data, offset, length);
+    Sender known = sources.get(destination);
+    Route route = known == null ? route(self, destination) : known.outbound;
+    return seal(route, destination, data, offset, length);
   }
 
   /** Seals {@code data} for sending from the port {@code from} of this host. */
   List<byte[]> seal(IpAddress from, IpAddress destination, byte[] data, int offset, int length) {
+    return seal(route(from, destination), destination, data, offset, length);
+  }
+
+  private List<byte[]> seal(
+      Route route, IpAddress destination, byte[] data, int offset, int length) {
     List<MasterKey> keys = keysFor(destination);
     int newest = ring.newest().id();
     long seconds = System.currentTimeMillis() / 1000;
-    Route route = route(from, destination);
     sealed.add(keys.size());
     if (keys.size() == 1) {
       return List.of(sealer.seal(keys.get(0), newest, seconds, route, data, offset, length));
@@ -111,8 +130,7 @@ final class Gate {
     Keyring current = ring;
     return current.keys().size() == 1
         ? current.keys()
-        : Rotation.sealingKeys(
-            current, Optional.ofNullable(sources.get(destination)).map(Source::heard));
+        : Rotation.sealingKeys(current, source(destination).map(Source::heard));
   }
 
   /** Returns the payload of an authentic datagram, and counts any other datagram. */
@@ -135,7 +153,8 @@ final class Gate {
       return Optional.empty();
     }
     long seconds = System.currentTimeMillis() / 1000;
-    Route route = route(source, self);
+    Sender known = sources.get(source);
+    Route route = known == null ? route(source, self) : known.inbound;
     return switch (opener.open(ring, route, datagram, offset, length, seconds, nowNanos)) {
       case Opened.Dropped(DropReason reason) -> {
         int ahead =
@@ -153,7 +172,7 @@ final class Gate {
           onChange.run();
         } else {
           Heard heard = new Heard(header.newestId(), header.keyId());
-          recordSource(source, new Source(heard, header.secondsAheadOf(seconds), nowNanos));
+          recordSource(source, known, new Source(heard, header.secondsAheadOf(seconds), nowNanos));
         }
         yield Optional.of(data);
       }
@@ -211,17 +230,24 @@ final class Gate {
     return Optional.empty();
   }
 
-  private void recordSource(IpAddress source, Source latest) {
-    long nowNanos = latest.lastNanos();
-    if (sources.size() >= SOURCES_MAX && !sources.containsKey(source)) {
-      sources.values().removeIf(known -> nowNanos - known.lastNanos() >= SOURCE_IDLE_NANOS);
-      if (sources.size() >= SOURCES_MAX) {
-        return;
-      }
+  private void addSource(IpAddress source, Source first) {
+    if (sources.size() >= SOURCES_MAX) {
+      sources.values().removeIf(it -> first.lastNanos() - it.last.lastNanos() >= SOURCE_IDLE_NANOS);
     }
-    Source previous = sources.put(source, latest);
-    if (previous == null
-        || previous.heard().newestId() != latest.heard().newestId()
+    if (sources.size() < SOURCES_MAX) {
+      sources.put(source, new Sender(source, self, first));
+      onChange.run();
+    }
+  }
+
+  private void recordSource(IpAddress source, @Nullable Sender known, Source latest) {
+    if (known == null) {
+      addSource(source, latest);
+      return;
+    }
+    Source previous = known.last;
+    known.last = latest;
+    if (previous.heard().newestId() != latest.heard().newestId()
         || Math.abs((long) latest.aheadSeconds()) > Opener.CLOCK_TOLERANCE_SECONDS) {
       onChange.run();
     }
@@ -285,7 +311,7 @@ final class Gate {
 
   /** The last authentic datagram from {@code address}, not counting inquiries. */
   Optional<Source> source(PhysicalAddress address) {
-    return Optional.ofNullable(sources.get(address));
+    return Optional.ofNullable(sources.get(address)).map(known -> known.last);
   }
 
   Evidence evidence() {

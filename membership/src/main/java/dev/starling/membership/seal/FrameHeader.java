@@ -1,7 +1,7 @@
 package dev.starling.membership.seal;
 
-import java.nio.ByteBuffer;
 import java.util.Optional;
+import javax.crypto.spec.GCMParameterSpec;
 
 /**
  * The unencrypted start of a frame, {@value #LENGTH} bytes, big-endian: version (1), key id (4),
@@ -30,10 +30,35 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
   /** The first byte of every frame. */
   static final byte VERSION = 1;
 
+  private static final int KEY_AT = 1;
+  private static final int SESSION_AT = 5;
+  private static final int TIME_AT = 13;
+  private static final int COUNTER_AT = 17;
+  private static final int NEWEST_AT = 25;
+
   /** Reads the header at {@code offset}. The caller has checked the length and the version. */
   static FrameHeader read(byte[] frame, int offset) {
-    ByteBuffer in = ByteBuffer.wrap(frame, offset + 1, LENGTH - 1);
-    return new FrameHeader(in.getInt(), in.getLong(), in.getInt(), in.getLong(), in.getInt());
+    return new FrameHeader(
+        (int) get(frame, offset + KEY_AT, offset + SESSION_AT),
+        get(frame, offset + SESSION_AT, offset + TIME_AT),
+        (int) get(frame, offset + TIME_AT, offset + COUNTER_AT),
+        get(frame, offset + COUNTER_AT, offset + NEWEST_AT),
+        (int) get(frame, offset + NEWEST_AT, offset + LENGTH));
+  }
+
+  /* Without the JVM's C2 compiler, a ByteBuffer takes several calls for each number. */
+  private static long get(byte[] frame, int from, int to) {
+    long value = 0;
+    for (int at = from; at < to; at++) {
+      value = value << Byte.SIZE | (frame[at] & 0xff);
+    }
+    return value;
+  }
+
+  private static void put(byte[] frame, int from, int to, long value) {
+    for (int at = from; at < to; at++) {
+      frame[at] = (byte) (value >> (Byte.SIZE * (to - 1 - at)));
+    }
   }
 
   /** Returns the header, unauthenticated, if the {@code length} bytes have a frame's shape. */
@@ -50,20 +75,21 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
 
   /** Writes the header to the start of {@code frame}. */
   void write(byte[] frame) {
-    ByteBuffer.wrap(frame)
-        .put(VERSION)
-        .putInt(keyId)
-        .putLong(session)
-        .putInt(unixSeconds)
-        .putLong(counter)
-        .putInt(newestId);
+    frame[0] = VERSION;
+    put(frame, KEY_AT, SESSION_AT, keyId);
+    put(frame, SESSION_AT, TIME_AT, session);
+    put(frame, TIME_AT, COUNTER_AT, unixSeconds);
+    put(frame, COUNTER_AT, NEWEST_AT, counter);
+    put(frame, NEWEST_AT, LENGTH, newestId);
   }
 
   /**
-   * The AES-GCM nonce, 12 bytes: the time, then the counter. The time is included because a virtual
-   * machine that is restored from a snapshot repeats its counter.
+   * Returns the AES-GCM parameters of the frame at {@code offset}. Its nonce has 12 bytes: the
+   * time, then the counter. The time is included because a virtual machine that is restored from a
+   * snapshot repeats its counter.
    */
-  byte[] nonce() {
-    return ByteBuffer.allocate(12).putInt(unixSeconds).putLong(counter).array();
+  static GCMParameterSpec parameters(byte[] frame, int offset) {
+    return new GCMParameterSpec(
+        TAG_LENGTH * Byte.SIZE, frame, offset + TIME_AT, NEWEST_AT - TIME_AT);
   }
 }

@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.GCMParameterSpec;
 
 /**
  * Authenticates and decrypts frames. Any input gives an {@link Opened}, never an exception. The
@@ -161,10 +160,7 @@ public final class Opener {
       int length) {
     Cipher cipher = ciphers.take(header.session());
     try {
-      cipher.init(
-          Cipher.DECRYPT_MODE,
-          session.key,
-          new GCMParameterSpec(FrameHeader.TAG_LENGTH * Byte.SIZE, header.nonce()));
+      cipher.init(Cipher.DECRYPT_MODE, session.key, FrameHeader.parameters(datagram, offset));
       cipher.updateAAD(route.associatedData(datagram, offset, cluster));
       return Optional.of(
           cipher.doFinal(datagram, offset + FrameHeader.LENGTH, length - FrameHeader.LENGTH));

@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.GCMParameterSpec;
 
 /**
  * Seals the datagrams of one process with AES-128-GCM, under a key that only this session uses. The
@@ -63,10 +62,7 @@ public final class Sealer {
     header.write(frame);
     Cipher cipher = ciphers.take(session);
     try {
-      cipher.init(
-          Cipher.ENCRYPT_MODE,
-          sessionKey(key),
-          new GCMParameterSpec(FrameHeader.TAG_LENGTH * Byte.SIZE, header.nonce()));
+      cipher.init(Cipher.ENCRYPT_MODE, sessionKey(key), FrameHeader.parameters(frame, 0));
       cipher.updateAAD(route.associatedData(frame, 0, cluster));
       cipher.doFinal(data, offset, length, frame, FrameHeader.LENGTH);
     } catch (GeneralSecurityException e) {

@@ -89,7 +89,8 @@ class StarvationDetectorTest {
     var subjects = new Subjects(DetectorSettings.standard());
     subjects.observe(new TreeSet<>(Set.of(busy)), net.members, 0);
     subjects.heardOfStarvation(busy, true, 0);
-    requireNonNull(subjects.get(busy)).markSilentIfTimedOut(800 * MS, subjects.timeoutNanos(busy));
+    Subject subject = requireNonNull(subjects.get(busy));
+    subject.markSilentIfTimedOut(800 * MS, subjects.timeoutNanos(subject));
 
     assertThat(subjects.isSilent(busy)).isTrue();
     assertThat(subjects.isLongSilent(busy, 1_599 * MS)).isFalse();
