@@ -165,7 +165,6 @@ final class RunningSpeaker {
     inForce = config;
     bgp = BgpWiring.backend(() -> inForce, this::startDaemons, queue, fatalErrors);
     echo = new EchoProbers(config.bind());
-
     deadNodes = new DeadNodeWiring(config, peers, resets);
     membership =
         MembershipWiring.create(config, keys, echo, deadNodes.listenTo(membershipEvents()));
@@ -234,6 +233,7 @@ final class RunningSpeaker {
     routers.start();
     loop.start();
     watchdog.start(timer);
+    heap.start(timer);
   }
 
   private MembershipEvents membershipEvents() {

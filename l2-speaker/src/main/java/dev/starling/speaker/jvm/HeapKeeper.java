@@ -1,9 +1,12 @@
 package dev.starling.speaker.jvm;
 
+import dev.starling.speaker.loop.SlowTimer;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -20,12 +23,15 @@ public final class HeapKeeper {
   private static final int TRIES = 10;
   private static final long RETRY_MILLIS = 200;
 
-  private final Semaphore hints = new Semaphore(0);
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final AtomicBoolean hintPending = new AtomicBoolean();
+  private final AtomicLong seconds = new AtomicLong();
   private final BooleanSupplier calm;
   private final Consumer<Boolean> notice;
   private final Duration timeout;
   private final HeapGrowth growth;
   private final Jvm jvm;
+  private long tickedBytes;
 
   /** The operations of the JVM that the keeper uses. */
   interface Jvm {
@@ -62,7 +68,8 @@ public final class HeapKeeper {
 
   /** Signals that a memory-intensive task has ended. Thread-safe. */
   public void hint() {
-    hints.release();
+    hintPending.set(true);
+    wakeUps.release();
   }
 
   /** Collects without regard to the peers. Call it before the keeper's thread starts. */
@@ -73,12 +80,31 @@ public final class HeapKeeper {
 
   /** Collects whenever that is due, until the thread is interrupted. */
   void keep() throws InterruptedException {
-    for (long second = 1; ; second++) {
-      check(second, hints.tryAcquire(1, TimeUnit.SECONDS));
+    while (true) {
+      wakeUps.acquire();
+      wakeUps.drainPermits();
+      check(seconds.get(), hintPending.getAndSet(false));
     }
   }
 
-  /** Collects if that is due. Called once a second, and after each hint. */
+  /** Lets {@code timer} wake the keeper's thread whenever a collection may be due. */
+  public void start(SlowTimer timer) {
+    timer.add(
+        () -> {
+          if (tick()) {
+            wakeUps.release();
+          }
+        });
+  }
+
+  /** Counts a second, and returns whether it needs a {@link #check}. Only one thread calls it. */
+  boolean tick() {
+    long beforeBytes = tickedBytes;
+    tickedBytes = jvm.heapBytes();
+    return seconds.incrementAndGet() % LOOK_SECONDS == 0 || tickedBytes != beforeBytes;
+  }
+
+  /** Collects if that is due. Called after a hint, and after a tick that needs it. */
   void check(long second, boolean hinted) throws InterruptedException {
     if (isNearlyFull()) {
       collectWithNotice();

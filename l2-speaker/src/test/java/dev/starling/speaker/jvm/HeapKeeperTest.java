@@ -66,6 +66,19 @@ class HeapKeeperTest {
   }
 
   @Test
+  void theThreadWakesInEveryFifthSecondAndWhenTheHeapHasChanged() {
+    List<Integer> woken = new ArrayList<>();
+    for (int second = 1; second <= 10; second++) {
+      heap += second == 7 ? MIB : 0;
+      if (keeper.tick()) {
+        woken.add(second);
+      }
+    }
+
+    assertThat(woken).containsExactly(1, 5, 7, 10);
+  }
+
+  @Test
   void aGrownHeapIsCollectedOnceItHasStoppedGrowing() throws InterruptedException {
     heap = 15 * MIB;
     keeper.check(5, false);
