@@ -5,7 +5,7 @@ set -euo pipefail
 . "$(dirname "$0")/../starling.sh"
 keep_ips_in_restarts
 
-title() { echo 'Starling, 12 ms'; }
+title() { echo 'Starling, 17 ms'; }
 settings() { short_timers; }
 
 act "$@"

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The times that docs/guides/fast-failover.md and small-boards.md state for their timers. */
 @ParameterizedClass
-@CsvSource({"250, 900, 400", "25, 90, 40", "3, 12, 5"})
+@CsvSource({"250, 900, 400", "25, 90, 40", "5, 17, 6", "3, 12, 5"})
 record FastTimeoutSimTest(int intervalMillis, int timeoutMillis, int outageMillis) {
   @Test
   void theIpOfADeadHostMovesAfterOneTimeout() {
