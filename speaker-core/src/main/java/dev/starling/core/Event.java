@@ -243,7 +243,10 @@ public sealed interface Event {
   /** See {@link Membership.Listener#outsiderHeard}. */
   record OutsiderHeard(Membership.Outsider outsider) implements Event {}
 
-  /** The lease was lost or regained. A speaker starts with a lease. */
+  /**
+   * The lease was lost or regained. A speaker starts with a lease. A loss counts as having arrived
+   * when the lease ended, which a paused speaker notices much later.
+   */
   record LeaseChanged(boolean held) implements Event {}
 
   /** A link appeared, vanished or changed. */

@@ -77,6 +77,17 @@ class LeaseLapseTest {
   }
 
   @Test
+  void aLapseCountsFromTheEndOfTheLeaseAlsoIfAPauseHasHiddenThat() {
+    long endedNanos = a.hand.nowNanos;
+    a.hand.nowNanos += 2_000 * Cast.MILLI_NANOS;
+    a.hand.speaker.step(new Event.LeaseChanged(false), endedNanos, a.hand.nowNanos);
+
+    a.step(new Event.LeaseChanged(true));
+
+    assertThat(announced(a)).isNotEmpty().hasSameElementsAs(a.hand.answered());
+  }
+
+  @Test
   void theIpsAreAnnouncedAgainIfAPeerHasClaimedOne() {
     lapse(a, 50, new Event.ForeignClaim(a.hand.answered().first(), ETH0, Cast.MEMBERS_MAC, true));
 

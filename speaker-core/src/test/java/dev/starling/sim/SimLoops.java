@@ -157,7 +157,8 @@ final class SimLoops {
     boolean held = node.hasLease(cluster.nowNanos());
     if (held != node.leaseHeld) {
       node.leaseHeld = held;
-      cluster.act(node, node.step(new Event.LeaseChanged(held), cluster.nowNanos()));
+      long sinceNanos = held ? cluster.nowNanos() : node.detector.leaseUntilNanos();
+      cluster.act(node, node.step(new Event.LeaseChanged(held), sinceNanos, cluster.nowNanos()));
     }
     List<Effect> effects = node.step(event, arrivedNanos, cluster.nowNanos());
     for (Effect effect : effects) {

@@ -317,10 +317,11 @@ public final class Loop {
   }
 
   private void lookAtLease(long now) {
-    boolean held = hasLease(now);
+    long until = permit.ofGroupNanos();
+    boolean held = until == Long.MAX_VALUE || until - now > 0;
     if (held != leaseHeld) {
       leaseHeld = held;
-      step(new Event.LeaseChanged(held), now);
+      step(new Event.LeaseChanged(held), held ? now : until, now);
     }
   }
 

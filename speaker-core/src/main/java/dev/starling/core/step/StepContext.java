@@ -69,14 +69,14 @@ public final class StepContext {
         });
     on.change(Event.Configured.class, (it, _, _) -> replacePlan(it.plan()));
     on.change(Event.PlanChanged.class, (it, _, _) -> replacePlan(it.plan()));
-    on.change(Event.LeaseChanged.class, (it, now, _) -> leaseChanged(it.held(), now));
+    on.change(Event.LeaseChanged.class, (it, _, _) -> leaseChanged(it.held()));
     on.change(Event.RestartConfigured.class, (it, _, _) -> restartGraceNanos = it.graceNanos());
     on.change(Event.StallConfigured.class, (it, _, _) -> stallGraceNanos = it.graceNanos());
   }
 
-  private void leaseChanged(boolean held, long nowNanos) {
+  private void leaseChanged(boolean held) {
     hasRegainedLease = held && !hasLease;
-    leaseLostNanos = hasLease && !held ? nowNanos : leaseLostNanos;
+    leaseLostNanos = hasLease && !held ? arrivedNanos : leaseLostNanos;
     hasLease = held;
   }
 

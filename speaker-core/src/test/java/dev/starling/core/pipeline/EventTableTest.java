@@ -24,20 +24,6 @@ import org.junit.jupiter.api.Test;
 /** Generates {@code events.md} from the parts' subscriptions. */
 class EventTableTest {
   private static final Path PAGE = Path.of("events.md");
-  private static final String TEXT =
-      """
-      # Who handles each event
-
-      An event visits these parts, in this order. [A full step](../ARCHITECTURE.md#a-step) follows if any of them has changed a fact.
-      `bin/test --module=speaker-core -Dtest=EventTableTest -DupdateTables=true` generates this page.
-
-      | event | parts | full step |
-      |---|---|---|
-      %s
-
-      `TimePassed` has no handler. In any step, a part whose deadline has come causes a full step, unless it is one of these and
-      its work is routine: %s.
-      """;
 
   private final List<Part> parts =
       new Parts(Cast.member("a"), "a", 1, 1, new Observers(4), 1, 0).all;
@@ -86,11 +72,28 @@ class EventTableTest {
             .filter(RoutinePart.class::isInstance)
             .map(EventTableTest::quoted)
             .collect(Collectors.joining(", "));
-    String page = TEXT.formatted(rows, routine);
+    String page = page(rows, routine);
     if (Boolean.getBoolean("updateTables")) {
       Files.writeString(PAGE, page);
     }
     assertThat(PAGE).as("-DupdateTables=true writes the page").hasContent(page);
+  }
+
+  private static String page(String rows, String routine) {
+    return """
+      # Who handles each event
+
+      An event visits these parts, in this order. [A full step](../ARCHITECTURE.md#a-step) follows if any of them has changed a fact.
+      `bin/test --module=speaker-core -Dtest=EventTableTest -DupdateTables=true` generates this page.
+
+      | event | parts | full step |
+      |---|---|---|
+      %s
+
+      `TimePassed` has no handler. In any step, a part whose deadline has come causes a full step, unless it is one of these and
+      its work is routine: %s.
+      """
+        .formatted(rows, routine);
   }
 
   private String row(String kind) {

@@ -3,7 +3,6 @@ package dev.starling.core.announce.provider;
 import dev.starling.core.Event;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.cluster.LocalNode;
-import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
 import dev.starling.core.ownership.Advertiser;
 import dev.starling.core.ownership.Assignment;
@@ -95,9 +94,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
     on.change(
         Event.LeaseChanged.class,
         (_, now, _) -> {
-          MemberTable members = local.members();
-          if (step.hasRegainedLease()
-              && !step.wasLapseHarmless(members.names(members.members()), now)) {
+          if (step.hasRegainedLease()) {
             ips.values().forEach(it -> it.schedule.doubt(now));
           }
         });
