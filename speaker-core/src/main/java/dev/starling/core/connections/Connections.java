@@ -70,7 +70,7 @@ public final class Connections implements RoutinePart, FieldSource {
 
   /** The inputs that come from other parts. */
   private record Input(
-      long election, long members, long health, Object shares, boolean settled, boolean stopping) {}
+      long election, long members, long health, Object shares, boolean settled, boolean leaving) {}
 
   private final String node;
   private final StepContext step;
@@ -84,6 +84,7 @@ public final class Connections implements RoutinePart, FieldSource {
   private final RingBuilder builder;
   private final CutOff cutOff;
   private final MemoryRequests memory;
+  private final OwnReport ownReport;
   private final PathTests paths;
 
   private final Balancing balancing;
@@ -115,7 +116,7 @@ public final class Connections implements RoutinePart, FieldSource {
   private long supportNanos = Instants.NEVER;
   private boolean used;
   private boolean ready;
-  private boolean restarting;
+
   private @Nullable RingMemory recalled;
   private long updateNanos = Instants.NEVER;
   private long afterwardsNanos = Instants.NEVER;
@@ -139,6 +140,7 @@ public final class Connections implements RoutinePart, FieldSource {
             ranks,
             drains);
     memory = new MemoryRequests(node, peers, drains);
+    ownReport = new OwnReport(step, ips, drains, ranks, peers);
     paths = new PathTests(node, members);
     balancing = new Balancing(node, members, table, admission, peers, paths, graces);
   }
@@ -151,17 +153,13 @@ public final class Connections implements RoutinePart, FieldSource {
     paths.subscribe(on);
     on.change(Event.PlanChanged.class, (it, now, _) -> plan(it, now));
     on.change(Event.ViewInstalled.class, (_, _, _) -> input = null);
+    on.change(Event.DrainRequested.class, (_, _, _) -> input = null);
     on.change(Event.SessionsChanged.class, (_, _, _) -> input = null);
     // The lease matters only to the clients of a node that has left the group or an IP.
     on.change(
         Event.LeaseChanged.class,
         (_, _, _) -> input = peers.absent().isEmpty() && resets.isIdle() ? input : null);
-    on.change(
-        Event.RestartRequested.class,
-        (_, _, _) -> {
-          restarting = true;
-          input = null;
-        });
+    on.change(Event.RestartRequested.class, (_, _, _) -> ownReport.beginRestart());
     on.report(Event.KernelReported.class, (it, now, _) -> reported(it.report(), now));
   }
 
@@ -218,11 +216,7 @@ public final class Connections implements RoutinePart, FieldSource {
     KeptIp.of(changed.connections(), changed.addresses().keySet())
         .forEach(it -> ips.put(it.ip(), it));
     used |= !ips.isEmpty();
-    drained =
-        ips.values().stream()
-            .filter(it -> it.rule().drains())
-            .map(KeptIp::ip)
-            .collect(Collectors.toSet());
+    drained = ipsWhere(it -> it.rule().drains());
     if (!planned && !inspected && !drained.isEmpty()) {
       supportNanos = nowNanos + PeerWait.LIMIT_NANOS;
     }
@@ -262,20 +256,20 @@ public final class Connections implements RoutinePart, FieldSource {
             health.revision(),
             balancing.inputs(),
             self != null && self.settled(),
-            stopping);
+            stopping || ownReport.isRestarting());
     if (forwarding.isClaiming() && Instants.hasCome(afterwardsNanos, nowNanos)) {
       afterwardsNanos = nowNanos + AFTERWARDS_NANOS;
     }
     boolean due = !now.equals(input) || Instants.hasCome(updateNanos, nowNanos);
     long announcedNanos = step.viewNanos() + Balancing.ANNOUNCING_NANOS;
-    boolean mayWait = !stopping && !restarting && !Instants.hasCome(announcedNanos, nowNanos);
+    boolean mayWait = !now.leaving && !Instants.hasCome(announcedNanos, nowNanos);
     if (due && mayWait && balancing.gainsOnlyServed(assignment, next, drained)) {
       updateNanos = announcedNanos;
     } else if (due) {
       input = now;
       assignment = next;
       facts = known;
-      update(now, nowNanos, out);
+      update(now.settled, stopping, nowNanos, out);
     }
     forwarding.sendIfDue(nowNanos, out);
     if (Instants.hasCome(afterwardsNanos, nowNanos)) {
@@ -302,7 +296,7 @@ public final class Connections implements RoutinePart, FieldSource {
     updateNanos = Instants.earlier(updateNanos, peers.expire(silence, nowNanos));
   }
 
-  private void update(Input now, long nowNanos, StepEffects out) {
+  private void update(boolean settled, boolean stopping, long nowNanos, StepEffects out) {
     followPeers(nowNanos);
     Set<ServiceIp> before = serving;
     serving = served();
@@ -319,7 +313,7 @@ public final class Connections implements RoutinePart, FieldSource {
     beginDrains(before, nowNanos, out);
     Set<ServiceIp> joining = new HashSet<>(serving);
     joining.removeAll(before);
-    if (!ready && now.settled) {
+    if (!ready && settled) {
       ready = true;
       Optional.ofNullable(peers.predecessor()).ifPresent(it -> ranks.inherit(it, nowNanos));
       joining.addAll(drains.all().keySet());
@@ -344,29 +338,15 @@ public final class Connections implements RoutinePart, FieldSource {
     } else {
       findInheritable(nowNanos);
     }
-    describe(now.stopping);
+    describe(stopping);
     updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
     afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
   }
 
   private void describe(boolean stopping) {
-    HolderReport next =
-        ips.isEmpty()
-            ? null
-            : new HolderReport(
-                support.forwards() && !drained.isEmpty(),
-                support.resets(),
-                ready,
-                restarting || stopping,
-                stopping,
-                List.copyOf(support.cards().values()),
-                keys(drains.all().keySet()),
-                servingKeys(),
-                ready ? peers.absences(step.viewNanos()) : List.of(),
-                ranks.aboveZero());
-    field.set(next);
-    balancing.describe(next);
-    report = next;
+    report = ownReport.build(support, ready, stopping);
+    field.set(report);
+    balancing.describe(report);
   }
 
   private void endLingering(long nowNanos) {
@@ -392,12 +372,12 @@ public final class Connections implements RoutinePart, FieldSource {
       inheritable = drained;
       updateNanos = Instants.earlier(updateNanos, step.viewNanos() + REPORTS_NANOS);
     } else {
-      inheritable =
-          ips.values().stream()
-              .filter(ip -> wasHeldHere(ip, nowNanos))
-              .map(KeptIp::ip)
-              .collect(Collectors.toSet());
+      inheritable = ipsWhere(ip -> wasHeldHere(ip, nowNanos));
     }
+  }
+
+  private Set<ServiceIp> ipsWhere(Predicate<KeptIp> test) {
+    return ips.values().stream().filter(test).map(KeptIp::ip).collect(Collectors.toSet());
   }
 
   private boolean wasHeldHere(KeptIp ip, long nowNanos) {
@@ -413,23 +393,6 @@ public final class Connections implements RoutinePart, FieldSource {
 
   private boolean isForwarded(KeptIp ip) {
     return support.forwards() && ip.rule().drains();
-  }
-
-  private Set<Integer> keys(Set<ServiceIp> held) {
-    Set<Integer> keys = new HashSet<>();
-    for (ServiceIp each : held) {
-      KeptIp ip = ips.get(each);
-      if (ready && ip != null && isForwarded(ip)) {
-        keys.add(ip.key());
-      }
-    }
-    return keys;
-  }
-
-  private Set<Integer> servingKeys() {
-    Set<Integer> keys = new HashSet<>(ranks.declared());
-    keys.removeAll(keys(drains.all().keySet()));
-    return keys;
   }
 
   private void beginDrains(Set<ServiceIp> before, long nowNanos, StepEffects out) {

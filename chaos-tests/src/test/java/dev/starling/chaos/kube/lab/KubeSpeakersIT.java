@@ -274,7 +274,7 @@ class KubeSpeakersIT extends SpeakersCase {
     // The API server's start may stall the speakers, and an owner announces after a lost lease.
     List<Long> lapses =
         events.stream()
-            .filter(event -> event.name().equals("permit-changed"))
+            .filter(event -> event.name().matches("permit-(changed|lapses)"))
             .map(LogEvent::nanos)
             .toList();
     for (String ip : lab.plan().serviceIps()) {
