@@ -84,6 +84,7 @@ class LeaseLapseTest {
 
     a.step(new Event.LeaseChanged(true));
 
+    assertThat(a.effects).contains(new Effect.Tell(new Note.LeaseChanged(true, 2_000)));
     assertThat(announced(a)).isNotEmpty().hasSameElementsAs(a.hand.answered());
   }
 

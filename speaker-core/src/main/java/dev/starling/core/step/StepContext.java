@@ -165,6 +165,11 @@ public final class StepContext {
     return hasLease;
   }
 
+  /** Returns when the lease last ended, which a paused speaker notices only later. */
+  public long leaseLostNanos() {
+    return leaseLostNanos;
+  }
+
   /** Whether the last {@link Event.LeaseChanged} has restored a lost lease. */
   public boolean hasRegainedLease() {
     return hasRegainedLease;

@@ -3,7 +3,6 @@ package dev.starling.status.answer;
 import dev.starling.status.cluster.Verdict;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The output and the exit code of a monitoring plugin, as Nagios and Icinga read them. */
 public record NagiosLine(Level level, String text) {
@@ -39,13 +38,15 @@ public record NagiosLine(Level level, String text) {
           case "warning" -> Level.WARNING;
           default -> Level.CRITICAL;
         };
-    String findings =
+    String text =
         verdict.findings().stream()
             .filter(it -> !verdict.summary().contains(it.message()))
-            .map(it -> " " + withNodes(it))
-            .collect(Collectors.joining());
+            .map(NagiosLine::withNodes)
+            // Some messages end with a quoted error, which has no full stop.
+            .reduce(
+                verdict.summary(), (all, next) -> all + (all.endsWith(".") ? " " : ". ") + next);
     // A monitor mails the line, and the URL that names a check may hold a secret.
-    return new NagiosLine(level, SafeText.withoutUrlSecrets(verdict.summary() + findings));
+    return new NagiosLine(level, SafeText.withoutUrlSecrets(text));
   }
 
   private static String withNodes(Verdict.Finding finding) {

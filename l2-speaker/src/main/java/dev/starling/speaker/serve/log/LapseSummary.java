@@ -90,7 +90,8 @@ public final class LapseSummary {
   /** Returns whether the note begins a lapse, or ends a harmless one. */
   private boolean follow(Note note) {
     return switch (note) {
-      case Note.LeaseChanged it -> it.held() ? open.remove("lease") : open.add("lease");
+      case Note.LeaseChanged it ->
+          it.held() ? it.lastedMillis() < SHORT_MILLIS && open.remove("lease") : open.add("lease");
       case Note.StateChanged it when it.from() == SpeakerState.ACTIVE ->
           it.to() == SpeakerState.LOCAL_STALL && open.add("state");
       case Note.StateChanged it -> it.to() == SpeakerState.ACTIVE && open.remove("state");

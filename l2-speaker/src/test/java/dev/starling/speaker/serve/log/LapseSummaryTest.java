@@ -81,6 +81,14 @@ class LapseSummaryTest {
   }
 
   @Test
+  void aLongPauseIsLoggedAlthoughTheSpeakerNoticesOnlyItsEnd() {
+    lose(30 * SECOND);
+    summary.write(new Note.LeaseChanged(true, 2_000), 30 * SECOND);
+
+    assertThat(lines).extracting(NoteLine::message).contains("permit is back after 2000 ms");
+  }
+
+  @Test
   void aLastingLapseIsLogged() {
     lose(30 * SECOND);
     summary.settle(31 * SECOND);

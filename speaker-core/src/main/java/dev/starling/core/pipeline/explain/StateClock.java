@@ -46,15 +46,17 @@ final class StateClock {
   /**
    * Sets whether the speaker has its lease, and returns a note if that has changed.
    *
+   * @param changedNanos when that has changed, if it has
    * @param settled false suppresses the note, because the leases of members that have just met flap
    */
-  List<Note> permit(boolean held, boolean settled, long nowNanos) {
+  List<Note> permit(boolean held, boolean settled, long changedNanos) {
     if (held == leaseHeld) {
       return List.of();
     }
-    var note = new Note.LeaseChanged(held, Instants.millisBetween(leaseNanos, nowNanos));
+    long nanos = Instants.later(changedNanos, leaseNanos);
+    var note = new Note.LeaseChanged(held, Instants.millisBetween(leaseNanos, nanos));
     leaseHeld = held;
-    leaseNanos = nowNanos;
+    leaseNanos = nanos;
     return settled ? List.of(note) : List.of();
   }
 }

@@ -60,7 +60,8 @@ public final class StateTracker implements ElectionPart {
 
   @Override
   public void emit(Assignment assignment, long nowNanos, StepEffects out) {
-    clock.permit(step.hasLease(), own.effective().settled(), nowNanos).forEach(out::note);
+    long leaseNanos = step.hasLease() ? nowNanos : step.leaseLostNanos();
+    clock.permit(step.hasLease(), own.effective().settled(), leaseNanos).forEach(out::note);
     QuorumStatus quorum = quorums.at(nowNanos);
     SpeakerState next = judge(quorum);
     clock.update(next, explain(next, quorum), nowNanos).forEach(out::note);
