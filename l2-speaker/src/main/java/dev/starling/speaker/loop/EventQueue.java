@@ -3,6 +3,7 @@ package dev.starling.speaker.loop;
 import dev.starling.core.Event;
 import dev.starling.membership.Stall;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +29,7 @@ public final class EventQueue {
   private final BlockingQueue<Waiting> queue = new ArrayBlockingQueue<>(CAPACITY);
   private final SortedMap<String, LongAdder> lost = new ConcurrentSkipListMap<>();
   private final AtomicReference<Event.@Nullable PlanChanged> configured = new AtomicReference<>();
+  private final StallEpisodes stalls = new StallEpisodes();
   private final LongSupplier clock;
   private final Consumer<Throwable> broken;
 
@@ -66,36 +68,25 @@ public final class EventQueue {
         && configured.getAndAccumulate(next, EventQueue::both) != null) {
       return;
     }
-    if (event instanceof Event.StallChanged(Stall stall) && cancelsLateness(stall)) {
-      return;
-    }
-    if (!queue.offer(new Happened(event, clock.getAsLong()))) {
+    var item = new Happened(event, clock.getAsLong());
+    if (!queue.offer(item)) {
       broken.accept(
           new IllegalStateException("the queue is full and cannot take a " + kind(event)));
+    } else if (event instanceof Event.StallChanged(Stall stall)) {
+      withdraw(stalls.add(stall, item));
+    } else if (event instanceof Event.ViewInstalled) {
+      stalls.viewQueued();
     }
   }
 
-  /*
-   * A starved speaker finds heartbeats late many times a second. If one such episode still waits
-   * in full, a further one that has ended before the loop saw it needs no step.
-   */
-  @SuppressWarnings("ReferenceEquality") // an earlier item may be equal
-  private boolean cancelsLateness(Stall stall) {
-    if (stall.phase() != Stall.Phase.RESUMED || isBacklogged()) {
-      return false;
-    }
-    Stall.Phase previous = null;
-    Waiting repeated = null;
-    for (Waiting item : queue) {
-      if (item instanceof Happened(Event.StallChanged(Stall each), _, _)
-          && each.member().equals(stall.member())) {
-        repeated =
-            previous == Stall.Phase.RESUMED && each.phase() == Stall.Phase.LATE ? item : null;
-        previous = each.phase();
+  /** Removes the reports of an episode, unless the loop has begun with them. */
+  @SuppressWarnings("ReferenceEquality") // a later item may be equal
+  private void withdraw(List<Waiting> episode) {
+    for (Waiting report : episode) {
+      if (!queue.removeIf(item -> item == report)) {
+        return;
       }
     }
-    Waiting late = repeated;
-    return late != null && queue.removeIf(item -> item == late);
   }
 
   /* An outsider repeats itself faster than a starved loop steps, and would delay the merge. */

@@ -18,6 +18,7 @@ import dev.starling.settings.Configs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,46 @@ class EventQueueTest {
 
     List.of(late, resumed, late, other, resumed, late, stalled, resumed, late).forEach(queue::post);
 
-    assertThat(drain()).containsExactly(late, resumed, other, late, stalled, resumed, late);
+    assertThat(drain()).containsExactly(late, other, resumed, late, stalled, resumed, late);
+  }
+
+  @Test
+  void noSeriesOfStallsFillsTheQueueEvenBesideAStormOfFrames() throws InterruptedException {
+    for (int i = 0; i < EventQueue.CAPACITY; i++) {
+      queue.offer(new Event.WitnessHeard("eth0"));
+    }
+    var random = new Random(1);
+    List<Stall.Phase> ends =
+        List.of(
+            Stall.Phase.RESUMED, Stall.Phase.HOST_SILENT, Stall.Phase.EXPIRED, Stall.Phase.REVOKED);
+    Event last = new Event.TimePassed();
+    for (int i = 0; i < EventQueue.CAPACITY; i++) {
+      queue.post(new Event.StallChanged(new Stall(PEER, Stall.Phase.LATE, i)));
+      if (random.nextBoolean()) {
+        queue.post(new Event.StallChanged(new Stall(PEER, Stall.Phase.STALLED, i)));
+      }
+      last = new Event.StallChanged(new Stall(PEER, ends.get(random.nextInt(ends.size())), i));
+      queue.post(last);
+    }
+
+    assertThat(broken).isEmpty();
+    // Four episodes of two reports, and four of three.
+    assertThat(drain()).filteredOn(Event.StallChanged.class::isInstance).hasSize(20).endsWith(last);
+  }
+
+  @Test
+  void anEpisodeStaysIfAViewFollowsItOrTheLoopHasBegunWithIt() throws InterruptedException {
+    var late = new Event.StallChanged(new Stall(PEER, Stall.Phase.LATE, 1));
+    var resumed = new Event.StallChanged(new Stall(PEER, Stall.Phase.RESUMED, 3));
+    var view = new Event.ViewInstalled(new View(new ViewId(PEER, 1), List.of(PEER), List.of()));
+
+    List.of(late, resumed, view, late, resumed).forEach(queue::post);
+    assertThat(drain()).containsExactly(late, resumed, view, late, resumed);
+
+    List.of(late, resumed).forEach(queue::post);
+    queue.poll(0);
+    List.of(late, resumed).forEach(queue::post);
+    assertThat(drain()).containsExactly(resumed, late, resumed);
   }
 
   private List<Event> drain() throws InterruptedException {
