@@ -71,9 +71,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailoverWarmUp {
   /**
-   * Each round has {@link #FAILOVERS_PER_ROUND} failovers, and with the options of bin/starling the
-   * JVM compiles a method after a dozen calls. The last failovers must run the compiled code,
-   * because its first run links its calls.
+   * Each round has {@link #FAILOVERS_PER_ROUND} failovers. The first one links the calls, and the
+   * others have the JVM compile what each step runs.
    */
   private static final int ROUNDS = Integer.getInteger("starling.warmUpRounds", 6);
 
