@@ -5,6 +5,7 @@ set -euo pipefail
 . "$(dirname "$0")/../metallb.sh"
 
 title() { echo 'MetalLB, 10 ms'; }
+traits() { echo sensitive; }
 
 # The speaker reads a field that is missing as zero, so the second half repeats the defaults.
 timers() {

@@ -7,6 +7,7 @@ keep_ips_in_restarts
 # shellcheck source=chaos-tests/bench/baseline.sh
 . "$(dirname "$0")/../baseline.sh"
 
+traits() { echo holds optional sensitive; }
 settings() { short_timers; }
 
 act "$@"

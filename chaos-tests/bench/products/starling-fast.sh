@@ -6,6 +6,7 @@ set -euo pipefail
 keep_ips_in_restarts
 
 title() { echo 'Starling, 17 ms'; }
+traits() { echo holds sensitive; }
 settings() { short_timers; }
 
 act "$@"

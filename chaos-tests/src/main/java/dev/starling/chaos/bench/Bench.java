@@ -169,8 +169,9 @@ public final class Bench implements AutoCloseable {
   }
 
   /**
-   * Measures all products in beds that stand side by side: what each takes when idle, and then the
-   * other parts of {@code course}. A product that fails is noted and left out from then on.
+   * Measures the products in beds that stand side by side: what each takes when idle, and then the
+   * other parts of {@code course}. Each {@linkplain Product#isSensitive sensitive} one has the
+   * cores to itself. A product that fails is noted and left out from then on.
    *
    * @param meanwhile jobs that run at the same time during the rest, and end before the idle time
    * @param save is called after each part
@@ -178,19 +179,14 @@ public final class Bench implements AutoCloseable {
   void sideBySide(SideBySide course, List<Runnable> meanwhile, Runnable save) {
     SequencedMap<String, Bed> all = new LinkedHashMap<>();
     try {
-      rest(all, course.restMinutes(), meanwhile);
-      idle(all);
-      save.run();
-      if (course.loadMinutes() > 0 && !all.isEmpty()) {
-        fullLoad(all, course.loadMinutes());
-        save.run();
+      List<Product> sensitive = products.stream().filter(it -> it.isSensitive(home)).toList();
+      List<Product> others = products.stream().filter(it -> !sensitive.contains(it)).toList();
+      for (Product each : sensitive) {
+        all.putAll(shift(List.of(each), course, List.of(), save));
       }
-      Map<String, Bed> tried = new LinkedHashMap<>(all);
-      tried.keySet().retainAll(course.withResets().stream().map(Product::name).toList());
-      tried.forEach((product, bed) -> attempt(product + ", stall", () -> stall(product, bed)));
-      tried.forEach((product, bed) -> attempt(product + ", rollout", () -> rollout(product, bed)));
-      save.run();
-      all.forEach((product, bed) -> attempt(product + ", stop", bed.installation()::killAll));
+      if (!others.isEmpty()) {
+        all.putAll(shift(others, course, meanwhile, save));
+      }
       // API servers take CPU time. So the products that need one come first, and their beds go.
       for (boolean beside : List.of(true, false)) {
         Map<String, Bed> group = new LinkedHashMap<>(all);
@@ -206,9 +202,33 @@ public final class Bench implements AutoCloseable {
     }
   }
 
-  /** Adds a bed of each product to {@code all}, and waits for the rest and for the jobs. */
-  private void rest(Map<String, Bed> all, double restMinutes, List<Runnable> meanwhile) {
-    for (Product product : products) {
+  /**
+   * Takes some products through the course at the same time, and returns their beds, in which no
+   * daemon runs.
+   */
+  private Map<String, Bed> shift(
+      List<Product> group, SideBySide course, List<Runnable> meanwhile, Runnable save) {
+    SequencedMap<String, Bed> all = rest(group, course.restMinutes(), meanwhile);
+    idle(all);
+    save.run();
+    if (course.loadMinutes() > 0 && !all.isEmpty()) {
+      fullLoad(all, course.loadMinutes());
+      save.run();
+    }
+    Map<String, Bed> tried = new LinkedHashMap<>(all);
+    tried.keySet().retainAll(course.withResets().stream().map(Product::name).toList());
+    tried.forEach((product, bed) -> attempt(product + ", stall", () -> stall(product, bed)));
+    tried.forEach((product, bed) -> attempt(product + ", rollout", () -> rollout(product, bed)));
+    save.run();
+    all.forEach((product, bed) -> attempt(product + ", stop", bed.installation()::killAll));
+    return all;
+  }
+
+  /** Returns a new bed of each product, once the rest and the jobs are over. */
+  private SequencedMap<String, Bed> rest(
+      List<Product> group, double restMinutes, List<Runnable> meanwhile) {
+    SequencedMap<String, Bed> all = new LinkedHashMap<>();
+    for (Product product : group) {
       String name = product.name();
       for (int tries = 0; tries < BED_ATTEMPTS && !all.containsKey(name); tries++) {
         attempt(name + ", set-up", () -> all.put(name, hushed(start(product, Purpose.PLAIN))));
@@ -217,13 +237,15 @@ public final class Bench implements AutoCloseable {
     say.accept(
         String.format(
             Locale.ROOT,
-            "Idle: all products side by side, %d s after %.1f minutes of rest",
+            "Idle: %s, %d s after %.1f minutes of rest",
+            String.join(", ", all.keySet()),
             IDLE_SECONDS,
             restMinutes));
     try (ExecutorService jobs = Executors.newCachedThreadPool()) {
       meanwhile.forEach(jobs::execute);
       Patience.pause(Headline.minutes(restMinutes).toMillis());
     }
+    return all;
   }
 
   private void record(List<Resets> list, Resets resets, String event) {
@@ -516,7 +538,8 @@ public final class Bench implements AutoCloseable {
     say.accept(
         String.format(
             Locale.ROOT,
-            "Full load: all products side by side, %d busy loops, %.1f minutes",
+            "Full load: %s, %d busy loops, %.1f minutes",
+            String.join(", ", all.keySet()),
             loops,
             minutes));
     all.values().forEach(Bed::probe);

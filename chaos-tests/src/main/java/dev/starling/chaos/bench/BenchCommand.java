@@ -139,7 +139,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--limit-minutes",
-      defaultValue = "20",
+      defaultValue = "35",
       paramLabel = "M",
       description = "When --headline ends at the latest (default: ${DEFAULT-VALUE}).")
   private double limitMinutes;
@@ -181,7 +181,7 @@ public final class BenchCommand implements Callable<Integer> {
     if (headline && (merge || !faults.isEmpty() || !course().faultTime().isPositive())) {
       System.err.println(
           "--headline takes no --merge and no --fault, and needs --limit-minutes above 8 plus"
-              + " those of rest and load; see bin/bench --help");
+              + " three times those of rest and load; see bin/bench --help");
       return 2;
     }
     if (modes() > 1 || (modes() == 1 && !faults.isEmpty())) {

@@ -31,6 +31,11 @@ record Headline(Duration limit, int runs, double restMinutes, double loadMinutes
   /** Starting the beds side by side, the idle time, the stalls, the rollouts and the first cuts. */
   private static final Duration RESERVE = Duration.ofMinutes(8);
 
+  /**
+   * The two sensitive products get their rest and their load alone, and then all others together.
+   */
+  private static final int SHIFTS = 3;
+
   /** For a last round that takes longer than the one before. */
   private static final Duration SPARE = Duration.ofSeconds(20);
 
@@ -39,7 +44,7 @@ record Headline(Duration limit, int runs, double restMinutes, double loadMinutes
 
   /** About the time for the faults of the fast products; not positive if the limit is too short. */
   Duration faultTime() {
-    return limit.minus(RESERVE).minus(minutes(restMinutes + loadMinutes));
+    return limit.minus(RESERVE).minus(minutes(SHIFTS * (restMinutes + loadMinutes)));
   }
 
   /** Measures everything, and calls {@code save} whenever there are new figures. */

@@ -121,6 +121,14 @@ public record Product(String name, Path script) {
     return Command.run(words(home, "extras")).contains("slow");
   }
 
+  /**
+   * Whether its timers are so short that other products on the same cores would make it late. It
+   * then takes more CPU time, and makes those late in turn.
+   */
+  boolean isSensitive(Path home) {
+    return Command.run(words(home, "extras")).contains("sensitive");
+  }
+
   /** Whether it leaves the IP with a host whose daemon has crashed. */
   boolean holds(Path home) {
     return Command.run(words(home, "extras")).contains("holds");
