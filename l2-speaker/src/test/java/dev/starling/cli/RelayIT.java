@@ -3,9 +3,12 @@ package dev.starling.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.speaker.report.node.NodeSamples;
 import dev.starling.speaker.report.overview.CommandRoute;
 import dev.starling.speaker.serve.http.BadRequest;
+import dev.starling.speaker.serve.http.HostGuard;
+import dev.starling.speaker.serve.http.HttpEndpoint;
 import dev.starling.speaker.serve.http.Query;
 import dev.starling.speaker.serve.http.Reply;
 import dev.starling.speaker.serve.http.Route;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +53,16 @@ class RelayIT {
   @TempDir private Path folder;
   private HttpServer server;
   private int port;
+
+  /** The JDK reads its servers' limits once in a JVM, so the speaker's endpoint must come first. */
+  @BeforeAll
+  static void setTheLimitsOfOtherTests() {
+    HttpEndpoint.startWaiting(
+            new InetSocketAddress(LOOPBACK, 0),
+            () -> ProblemCode.QUORUM_FORCED.of("", ""),
+            HostGuard.DEFAULT)
+        .close();
+  }
 
   @BeforeEach
   void start() throws IOException {

@@ -1,5 +1,6 @@
 package dev.starling.membership.seal;
 
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import javax.crypto.spec.GCMParameterSpec;
 
@@ -30,35 +31,15 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
   /** The first byte of every frame. */
   static final byte VERSION = 1;
 
-  private static final int KEY_AT = 1;
-  private static final int SESSION_AT = 5;
-  private static final int TIME_AT = 13;
-  private static final int COUNTER_AT = 17;
-  private static final int NEWEST_AT = 25;
+  /** Where the time begins, which the counter follows. */
+  private static final int NONCE_AT = 13;
+
+  private static final int NONCE_LENGTH = Integer.BYTES + Long.BYTES;
 
   /** Reads the header at {@code offset}. The caller has checked the length and the version. */
   static FrameHeader read(byte[] frame, int offset) {
-    return new FrameHeader(
-        (int) get(frame, offset + KEY_AT, offset + SESSION_AT),
-        get(frame, offset + SESSION_AT, offset + TIME_AT),
-        (int) get(frame, offset + TIME_AT, offset + COUNTER_AT),
-        get(frame, offset + COUNTER_AT, offset + NEWEST_AT),
-        (int) get(frame, offset + NEWEST_AT, offset + LENGTH));
-  }
-
-  /* Without the JVM's C2 compiler, a ByteBuffer takes several calls for each number. */
-  private static long get(byte[] frame, int from, int to) {
-    long value = 0;
-    for (int at = from; at < to; at++) {
-      value = value << Byte.SIZE | (frame[at] & 0xff);
-    }
-    return value;
-  }
-
-  private static void put(byte[] frame, int from, int to, long value) {
-    for (int at = from; at < to; at++) {
-      frame[at] = (byte) (value >> (Byte.SIZE * (to - 1 - at)));
-    }
+    ByteBuffer in = ByteBuffer.wrap(frame, offset + 1, LENGTH - 1);
+    return new FrameHeader(in.getInt(), in.getLong(), in.getInt(), in.getLong(), in.getInt());
   }
 
   /** Returns the header, unauthenticated, if the {@code length} bytes have a frame's shape. */
@@ -75,12 +56,13 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
 
   /** Writes the header to the start of {@code frame}. */
   void write(byte[] frame) {
-    frame[0] = VERSION;
-    put(frame, KEY_AT, SESSION_AT, keyId);
-    put(frame, SESSION_AT, TIME_AT, session);
-    put(frame, TIME_AT, COUNTER_AT, unixSeconds);
-    put(frame, COUNTER_AT, NEWEST_AT, counter);
-    put(frame, NEWEST_AT, LENGTH, newestId);
+    ByteBuffer.wrap(frame)
+        .put(VERSION)
+        .putInt(keyId)
+        .putLong(session)
+        .putInt(unixSeconds)
+        .putLong(counter)
+        .putInt(newestId);
   }
 
   /**
@@ -89,7 +71,6 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
    * snapshot repeats its counter.
    */
   static GCMParameterSpec parameters(byte[] frame, int offset) {
-    return new GCMParameterSpec(
-        TAG_LENGTH * Byte.SIZE, frame, offset + TIME_AT, NEWEST_AT - TIME_AT);
+    return new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, frame, offset + NONCE_AT, NONCE_LENGTH);
   }
 }
