@@ -34,6 +34,12 @@ import org.jspecify.annotations.Nullable;
 
 /** An input of the core. Each event causes one {@link Speaker#step}. */
 public sealed interface Event {
+  /** An event that an optional feature declares in its own package, and only its parts handle. */
+  non-sealed interface OfFeature extends Event {
+    /** Returns the {@code kind} label of {@code starling_lost_total}, which is a released name. */
+    String kind();
+  }
+
   /**
    * The plan, at the start and after each change.
    *

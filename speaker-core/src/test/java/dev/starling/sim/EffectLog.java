@@ -6,6 +6,7 @@ import dev.starling.core.Note;
 import dev.starling.core.PeerMessage;
 import dev.starling.core.Speaker;
 import dev.starling.core.pipeline.explain.Diagnosis;
+import dev.starling.core.step.FeatureValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -87,7 +88,7 @@ final class EffectLog {
     Diagnosis latest = speaker.diagnosis();
     if (!latest.equals(diagnosis)) {
       diagnosis = latest;
-      diagnosisHash = hash(latest);
+      diagnosisHash = hashOfFacts(latest);
     }
     digest = combine(digest, diagnosisHash);
     if (id.equals(TRACED)) {
@@ -122,7 +123,29 @@ final class EffectLog {
     };
   }
 
+  /**
+   * Ignores also how the facts are grouped. A refactoring may move a fact of the diagnosis into
+   * another record, and the speaker still behaves the same.
+   */
+  private static long hashOfFacts(@Nullable Object value) {
+    return switch (value) {
+      case null -> 0;
+      case FeatureValues values -> hashOfFacts(values.all());
+      case Map<?, ?> map -> hashOfFacts(map.keySet()) + hashOfFacts(map.values());
+      case Collection<?> items -> items.stream().mapToLong(EffectLog::hashOfFacts).sum();
+      case Supplier<?> later -> hashOfFacts(later.get());
+      case Record record -> hashOfFacts(componentsOf(record));
+      default -> combine(1, hash(value));
+    };
+  }
+
   private static long hashOfRecord(Record record) {
+    boolean named = record instanceof Effect || record instanceof Note;
+    return hashInOrder(
+        named ? record.getClass().getSimpleName().hashCode() : 3, componentsOf(record));
+  }
+
+  private static List<@Nullable Object> componentsOf(Record record) {
     List<@Nullable Object> values = new ArrayList<>();
     try {
       for (Method accessor : ACCESSORS.get(record.getClass())) {
@@ -131,8 +154,7 @@ final class EffectLog {
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("cannot read " + record.getClass(), e);
     }
-    boolean named = record instanceof Effect || record instanceof Note;
-    return hashInOrder(named ? record.getClass().getSimpleName().hashCode() : 3, values);
+    return values;
   }
 
   private static long hashInOrder(long start, Collection<?> items) {

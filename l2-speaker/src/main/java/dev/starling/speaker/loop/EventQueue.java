@@ -176,6 +176,7 @@ public final class EventQueue {
   /** The {@code kind} label of {@code starling_lost_total}: released, so not a class name. */
   private static String kind(Event event) {
     return switch (event) {
+      case Event.OfFeature it -> it.kind();
       case Event.Configured _ -> "Configured";
       case Event.PlanChanged _ -> "PlanChanged";
       case Event.HealthChanged _ -> "HealthChanged";
