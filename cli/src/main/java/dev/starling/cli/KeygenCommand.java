@@ -33,7 +33,7 @@ final class KeygenCommand implements Command {
   @Override
   public int run(ParseResult arguments, Console console) {
     if (arguments.hasMatchedOption("--output")) {
-      PrivateFile.create(arguments.matchedOptionValue("--output", ""), newKey() + "\n");
+      OutputFile.create(arguments.matchedOptionValue("--output", ""), newKey() + "\n");
     } else {
       console.out().println(newKey());
     }

@@ -1,6 +1,6 @@
 package dev.starling.cli;
 
-import dev.starling.cli.client.Parsed;
+import dev.starling.cli.client.RecordWithJson;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
 import dev.starling.cli.status.PrivateDetails;
@@ -95,7 +95,7 @@ final class StatusCommand implements Command {
             arguments.matchedOptionValue("--node", ""),
             arguments.hasMatchedOption("--problems"));
     boolean local = !arguments.hasMatchedOption("--address");
-    Supplier<Parsed<NodeStatus>> source =
+    Supplier<RecordWithJson<NodeStatus>> source =
         () -> local ? PrivateDetails.read(client) : client.status();
     if (arguments.hasMatchedOption("--watch")) {
       if (check) {
@@ -189,7 +189,7 @@ final class StatusCommand implements Command {
       Watch.Form form,
       boolean all,
       SpeakerClient client,
-      Supplier<Parsed<NodeStatus>> source,
+      Supplier<RecordWithJson<NodeStatus>> source,
       StatusFilter filter,
       Console console) {
     Watch watch = new Watch(form, all, console.out());

@@ -1,8 +1,8 @@
 package dev.starling.ipam;
 
 import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.NodeNetwork;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.Namespaces;
@@ -23,13 +23,13 @@ public final class Allocator {
   private final boolean remembering;
   private final Calls calls = new Calls();
   private Responsibility responsibility;
-  private Role role = Role.NONE;
-  private @Nullable Pools pools;
+  private AllocatorRole role = AllocatorRole.NONE;
+  private @Nullable AssignablePools pools;
   private String refusedPool = "";
   private @Nullable Namespaces namespaces;
   private @Nullable NodeNetwork network;
   private boolean reconfigured;
-  private @Nullable Term term;
+  private @Nullable AllocatorRound term;
   private String suspension = "the Services are not listed yet";
   private long assignedBefore;
   private long withdrawnBefore;
@@ -56,24 +56,25 @@ public final class Allocator {
   }
 
   /** Takes in one input. Call {@link #poll} after a batch of them. */
-  public void accept(Input input, long now) {
+  public void accept(AllocatorInput input, long now) {
     nowNanos = now;
     switch (input) {
-      case Input.RoleChanged(Role next) -> role = replaced(role, next);
-      case Input.PoolsChanged(Pools next) -> pools = replaced(pools, next);
-      case Input.PoolRefused(String pool) -> refusedPool = replaced(refusedPool, pool);
-      case Input.NamespacesChanged(var labels) ->
+      case AllocatorInput.RoleChanged(AllocatorRole next) -> role = replaced(role, next);
+      case AllocatorInput.PoolsChanged(AssignablePools next) -> pools = replaced(pools, next);
+      case AllocatorInput.PoolRefused(String pool) -> refusedPool = replaced(refusedPool, pool);
+      case AllocatorInput.NamespacesChanged(var labels) ->
           namespaces = replaced(namespaces, new Namespaces(Map.copyOf(labels)));
-      case Input.NetworkChanged(var next) -> network = replaced(network, next);
-      case Input.OthersChanged(var others) ->
+      case AllocatorInput.NetworkChanged(var next) -> network = replaced(network, next);
+      case AllocatorInput.OthersChanged(var others) ->
           responsibility = replaced(responsibility, responsibility.withOthers(others));
-      case Input.ExternalIpsAllowed(boolean allowed) ->
+      case AllocatorInput.ExternalIpsAllowed(boolean allowed) ->
           responsibility = replaced(responsibility, responsibility.withExternalIps(allowed));
-      case Input.Suspended(String reason) -> suspend(reason);
-      case Input.ServicesListed(List<Service> services) -> listed(services);
-      case Input.ServiceChanged(Service service) -> inTerm(current -> current.changed(service));
-      case Input.ServiceRemoved(ServiceKey key) -> inTerm(current -> current.removed(key));
-      case Input.Answered(long id, Reply reply) -> {
+      case AllocatorInput.Suspended(String reason) -> suspend(reason);
+      case AllocatorInput.ServicesListed(List<Service> services) -> listed(services);
+      case AllocatorInput.ServiceChanged(Service service) ->
+          inTerm(current -> current.changed(service));
+      case AllocatorInput.ServiceRemoved(ServiceKey key) -> inTerm(current -> current.removed(key));
+      case AllocatorInput.Answered(long id, Reply reply) -> {
         // The next request of an operation must follow from the latest pools.
         configure();
         calls.answered(id, reply, now);
@@ -86,7 +87,7 @@ public final class Allocator {
     return next;
   }
 
-  private void inTerm(Consumer<Term> action) {
+  private void inTerm(Consumer<AllocatorRound> action) {
     if (term != null) {
       action.accept(term);
     }
@@ -104,7 +105,8 @@ public final class Allocator {
 
   private void listed(List<Service> services) {
     if (term == null) {
-      term = new Term(responsibility, probing, remembering, services, calls, () -> nowNanos);
+      term =
+          new AllocatorRound(responsibility, probing, remembering, services, calls, () -> nowNanos);
       reconfigured = true;
     } else {
       term.listed(services);
@@ -124,7 +126,7 @@ public final class Allocator {
     configure();
     calls.tick(now);
     if (isActive()) {
-      inTerm(Term::run);
+      inTerm(AllocatorRound::run);
     }
     return calls.takeUnsent();
   }
@@ -133,11 +135,11 @@ public final class Allocator {
   public long deadlineNanos() {
     return term == null || !isActive()
         ? Long.MAX_VALUE
-        : Timers.earlier(term.deadlineNanos(), calls.deadlineNanos());
+        : KeyedDeadlines.earlier(term.deadlineNanos(), calls.deadlineNanos());
   }
 
   private boolean isActive() {
-    return role != Role.NONE && waitingFor().isEmpty();
+    return role != AllocatorRole.NONE && waitingFor().isEmpty();
   }
 
   private String waitingFor() {
@@ -155,10 +157,10 @@ public final class Allocator {
 
   /** Returns the state as of the last poll. */
   public AllocatorStatus status() {
-    Term current = term;
+    AllocatorRound current = term;
     return new AllocatorStatus(
         role,
-        role == Role.NONE ? "" : waitingFor(),
+        role == AllocatorRole.NONE ? "" : waitingFor(),
         /* metallbRuns= */ false,
         current == null ? Collections.emptySortedMap() : current.usage(),
         current == null ? Collections.emptySortedMap() : current.poolFaults(),

@@ -1,6 +1,6 @@
 package dev.starling.ipam;
 
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.ipam.model.Usage;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,12 +17,12 @@ import java.util.SortedMap;
  * @param failed requests that were refused or not answered
  */
 public record AllocatorStatus(
-    Role role,
+    AllocatorRole role,
     String waitingFor,
     boolean metallbRuns,
     SortedMap<String, Usage> pools,
     SortedMap<String, String> poolFaults,
-    List<Finding> findings,
+    List<AssignmentFinding> findings,
     long assigned,
     long withdrawn,
     long failed) {}

@@ -2,13 +2,13 @@ package dev.starling.ipam;
 
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
-import dev.starling.ipam.model.Family;
-import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.AddressFamily;
+import dev.starling.ipam.model.AssignablePools;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Usage;
+import dev.starling.ipam.rules.AssignmentRules;
 import dev.starling.ipam.rules.PoolTable;
-import dev.starling.ipam.rules.Rules;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ final class PoolReports {
   private final Set<String> writing = new HashSet<>();
   private final LongSupplier clock;
   private SortedMap<String, Usage> usage = Collections.emptySortedMap();
-  private Set<Notice> faults = Set.of();
+  private Set<EventNotice> faults = Set.of();
   private long countNanos = Long.MAX_VALUE;
 
   PoolReports(LongSupplier clock) {
@@ -46,12 +46,12 @@ final class PoolReports {
   void restart(PoolTable table, Reports reports) {
     written.clear();
     countNanos = clock.getAsLong();
-    Set<Notice> now = new LinkedHashSet<>();
+    Set<EventNotice> now = new LinkedHashSet<>();
     for (Pool pool : table.pools().all()) {
       String fault = table.faults().get(pool.name());
       if (fault != null && !table.pools().fromSettings()) {
         String text = "The pool gives out no address: " + fault;
-        now.add(new Notice("", pool.name(), pool.uid(), true, "InvalidPool", text));
+        now.add(new EventNotice("", pool.name(), pool.uid(), true, "InvalidPool", text));
       }
     }
     now.stream().filter(notice -> !faults.contains(notice)).forEach(reports::post);
@@ -63,10 +63,10 @@ final class PoolReports {
   }
 
   private void countWithin(long nanos) {
-    countNanos = Timers.earlier(countNanos, clock.getAsLong() + nanos);
+    countNanos = KeyedDeadlines.earlier(countNanos, clock.getAsLong() + nanos);
   }
 
-  void run(Rules rules, Calls calls) {
+  void run(AssignmentRules rules, Calls calls) {
     if (countNanos != Long.MAX_VALUE && countNanos - clock.getAsLong() <= 0) {
       countNanos = Long.MAX_VALUE;
       count(rules);
@@ -76,14 +76,19 @@ final class PoolReports {
     }
   }
 
-  private void count(Rules rules) {
-    Pools pools = rules.table().pools();
+  private void count(AssignmentRules rules) {
+    AssignablePools pools = rules.table().pools();
     SortedMap<String, Usage> counted = new TreeMap<>();
     unwritten.clear();
     for (Pool pool : pools.all()) {
-      long ipv4 = rules.book().held(pool, Family.IPV4);
-      long ipv6 = rules.book().held(pool, Family.IPV6);
-      var now = new Usage(ipv4, ipv6, pool.size(Family.IPV4) - ipv4, pool.size(Family.IPV6) - ipv6);
+      long ipv4 = rules.book().held(pool, AddressFamily.IPV4);
+      long ipv6 = rules.book().held(pool, AddressFamily.IPV6);
+      var now =
+          new Usage(
+              ipv4,
+              ipv6,
+              pool.size(AddressFamily.IPV4) - ipv4,
+              pool.size(AddressFamily.IPV6) - ipv6);
       counted.put(pool.name(), now);
       if (!pools.fromSettings() && !now.equals(written.get(pool.name()))) {
         unwritten.add(pool.name());

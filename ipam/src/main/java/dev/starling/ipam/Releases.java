@@ -3,8 +3,8 @@ package dev.starling.ipam;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Api;
 import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.claims.ClaimOutcome;
 import dev.starling.ipam.claims.Claims;
-import dev.starling.ipam.claims.Outcome;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.rules.AddressBook;
@@ -72,7 +72,7 @@ final class Releases {
   }
 
   private void sweepLater() {
-    sweepNanos = Timers.earlier(sweepNanos, clock.getAsLong() + RETRY_NANOS);
+    sweepNanos = KeyedDeadlines.earlier(sweepNanos, clock.getAsLong() + RETRY_NANOS);
   }
 
   void run(Calls calls) {
@@ -124,10 +124,10 @@ final class Releases {
         || book.users(ip).stream().anyMatch(service -> service.uid().equals(entry.uid()));
   }
 
-  private void ended(ServiceIp ip, Outcome outcome) {
+  private void ended(ServiceIp ip, ClaimOutcome outcome) {
     running.remove(ip);
     locks.unlock(List.of(ip));
-    if (!(outcome instanceof Outcome.Succeeded)) {
+    if (!(outcome instanceof ClaimOutcome.Succeeded)) {
       sweepLater();
     }
   }

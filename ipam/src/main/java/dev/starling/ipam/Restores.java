@@ -5,8 +5,8 @@ import dev.starling.ipam.claims.Api;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
-import dev.starling.ipam.model.Family;
-import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.AddressFamily;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.AddressBook;
@@ -54,14 +54,14 @@ final class Restores {
 
   private final boolean remembering;
   private final AddressBook book;
-  private final Agenda agenda;
+  private final DueServices agenda;
   private final Releases releases;
   private final Reports reports;
   private final LongSupplier clock;
   private final Map<ServiceKey, Arrival> arrivals = new HashMap<>();
   private final Set<ServiceKey> waiting = new TreeSet<>();
-  private final Timers<Retention> retentions = new Timers<>();
-  private final Timers<ServiceIp> firmRetentions = new Timers<>();
+  private final KeyedDeadlines<Retention> retentions = new KeyedDeadlines<>();
+  private final KeyedDeadlines<ServiceIp> firmRetentions = new KeyedDeadlines<>();
 
   /** The retentions that have ended; the latest last. */
   private final SequencedSet<Retention> ended = new LinkedHashSet<>();
@@ -78,7 +78,7 @@ final class Restores {
   Restores(
       boolean remembering,
       AddressBook book,
-      Agenda agenda,
+      DueServices agenda,
       Releases releases,
       Reports reports,
       LongSupplier clock) {
@@ -188,7 +188,8 @@ final class Restores {
     if (arrival == null || service.recordedPool().isEmpty()) {
       return false;
     }
-    List<Family> claimed = book.remembered().of(service.key()).stream().map(Family::of).toList();
+    List<AddressFamily> claimed =
+        book.remembered().of(service.key()).stream().map(AddressFamily::of).toList();
     boolean listed = newestList > arrival.listsBefore;
     boolean recorded = !service.recordedIps().isEmpty();
     // Without a list or a record of its own, the Service would certainly lose its IP.
@@ -205,7 +206,7 @@ final class Restores {
               + " It waits up to "
               + WAIT.toSeconds()
               + " s for the Lease that names its IP";
-      reports.post(Notice.about(service, false, "AwaitingClaim", text));
+      reports.post(EventNotice.about(service, false, "AwaitingClaim", text));
     }
     return true;
   }
@@ -275,7 +276,8 @@ final class Restores {
   long deadlineNanos() {
     // A list that is overdue lacks room, and the reply or timer that makes room causes a poll.
     boolean later = wantsList() && nextListNanos - clock.getAsLong() > 0;
-    long retention = Timers.earlier(retentions.deadlineNanos(), firmRetentions.deadlineNanos());
-    return Timers.earlier(retention, later ? nextListNanos : Long.MAX_VALUE);
+    long retention =
+        KeyedDeadlines.earlier(retentions.deadlineNanos(), firmRetentions.deadlineNanos());
+    return KeyedDeadlines.earlier(retention, later ? nextListNanos : Long.MAX_VALUE);
   }
 }

@@ -3,15 +3,15 @@ package dev.starling.ipam;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Api;
 import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.claims.ClaimOutcome;
 import dev.starling.ipam.claims.Claims;
-import dev.starling.ipam.claims.Outcome;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
-import dev.starling.ipam.rules.Adoption;
-import dev.starling.ipam.rules.Decision;
-import dev.starling.ipam.rules.Rules;
+import dev.starling.ipam.rules.AssignmentRules;
+import dev.starling.ipam.rules.IpAdoption;
+import dev.starling.ipam.rules.ServiceDecision;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -20,20 +20,20 @@ import java.util.function.Supplier;
 /** Carries out one decision: claims each new IP, confirms a withdrawal, and writes the status. */
 final class StatusWrite {
   private final Service service;
-  private final Decision.Write write;
+  private final ServiceDecision.Write write;
   private final Api api;
-  private final Supplier<Rules> rules;
-  private final Consumer<Outcome> then;
+  private final Supplier<AssignmentRules> rules;
+  private final Consumer<ClaimOutcome> then;
   private final boolean fromSettings;
   private final String origin;
   private final List<ServiceIp> heldAtDecision;
 
   StatusWrite(
       Service service,
-      Decision.Write write,
+      ServiceDecision.Write write,
       Api api,
-      Supplier<Rules> rules,
-      Consumer<Outcome> then) {
+      Supplier<AssignmentRules> rules,
+      Consumer<ClaimOutcome> then) {
     this.service = service;
     this.write = write;
     this.api = api;
@@ -41,11 +41,11 @@ final class StatusWrite {
     this.then = then;
     // The pools may change before the write, which must record those of the decision.
     fromSettings = rules.get().table().pools().fromSettings();
-    origin = new Adoption(rules.get()).originToRecord(service, write.ips());
+    origin = new IpAdoption(rules.get()).originToRecord(service, write.ips());
     heldAtDecision = heldForOthers();
   }
 
-  static List<ServiceIp> gained(Service service, Decision.Write write) {
+  static List<ServiceIp> gained(Service service, ServiceDecision.Write write) {
     return write.ips().stream().filter(ip -> !service.ips().contains(ip)).toList();
   }
 
@@ -65,7 +65,7 @@ final class StatusWrite {
             service,
             rules.get().book().holders(ip),
             outcome -> {
-              if (outcome instanceof Outcome.Succeeded) {
+              if (outcome instanceof ClaimOutcome.Succeeded) {
                 claim(ips.subList(1, ips.size()));
               } else {
                 then.accept(outcome);
@@ -92,7 +92,7 @@ final class StatusWrite {
 
   /* A cache may be behind by any time, so no IP is taken away on its word alone. */
   private void confirm() {
-    Decision.Withdrawal withdrawal = write.withdrawal();
+    ServiceDecision.Withdrawal withdrawal = write.withdrawal();
     if (withdrawal == null) {
       send();
       return;
@@ -107,7 +107,7 @@ final class StatusWrite {
         new Request.ReadService(rival),
         reply -> {
           if (reply instanceof Reply.Failed failure) {
-            then.accept(new Outcome.Failed(failure));
+            then.accept(new ClaimOutcome.Failed(failure));
           } else {
             confirmPools();
           }
@@ -121,13 +121,13 @@ final class StatusWrite {
           if (reply instanceof Reply.PoolsRead read && stillHolds(read)) {
             send();
           } else {
-            then.accept(Outcome.of(reply));
+            then.accept(ClaimOutcome.of(reply));
           }
         });
   }
 
   private boolean stillHolds(Reply.PoolsRead read) {
-    Rules now = rules.get();
+    AssignmentRules now = rules.get();
     SortedMap<String, String> labels = now.namespaces().labels().get(service.key().namespace());
     return read.pools().equals(now.table().pools())
         && (labels == null || labels.equals(read.namespaceLabels()))
@@ -140,8 +140,8 @@ final class StatusWrite {
         new Request.WriteStatus(
             Claim.Holder.of(service), write.ips(), write.pool(), fromSettings, origin),
         reply -> {
-          Outcome outcome = Outcome.of(reply);
-          if (outcome instanceof Outcome.Overtaken) {
+          ClaimOutcome outcome = ClaimOutcome.of(reply);
+          if (outcome instanceof ClaimOutcome.Overtaken) {
             // The watch may hang, so the next attempt must not depend on it.
             api.call(new Request.ReadService(service.key()), _ -> then.accept(outcome));
           } else {

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
@@ -117,7 +117,7 @@ class AdoptionSimTest {
       simulation.run(this::edit);
       server.others = Map.of(KUBE_VIP, "", CILIUM, "");
       Watcher leader = simulation.settle(false);
-      List<Finding> findings = leader.allocator.status().findings();
+      List<AssignmentFinding> findings = leader.allocator.status().findings();
       for (Manifest manifest : manifests.values()) {
         Draft service = live(manifest);
         assertThat(service.ips).as("%s", findings).isEqualTo(Draft.ips(manifest.ips.split(",")));
@@ -130,7 +130,7 @@ class AdoptionSimTest {
       simulation.rest(leader, 600);
       assertThat(server.requests).as("at rest").hasSize(requests);
       List<Service> before = server.list();
-      new Watcher(server, Role.LEADER, 0).runUntil(0, 600_000_000_000L, server::serve);
+      new Watcher(server, AllocatorRole.LEADER, 0).runUntil(0, 600_000_000_000L, server::serve);
       assertThat(server.list()).as("after a restart").isEqualTo(before);
       return recreated;
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
 import dev.starling.ipam.claims.Claim;
-import dev.starling.ipam.model.Family;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AddressFamily;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import java.util.Collections;
@@ -101,7 +101,7 @@ class AllocatorSimTest {
       server.delete(Draft.service("s0").key());
       server.pools(TestPools.pool("lan", "10.0.0.1-10.0.0.16", "fd00::1-fd00::16"));
       IntStream.range(0, 6).forEach(i -> server.create(synced(i)));
-      new Watcher(server, Role.LEADER, 0).runUntil(0, 1, server::serve);
+      new Watcher(server, AllocatorRole.LEADER, 0).runUntil(0, 1, server::serve);
       Map<ServiceKey, List<ServiceIp>> own =
           server.list().stream().collect(Collectors.toMap(Service::key, Service::ips));
       var random = new SplittableRandom(seed);
@@ -123,7 +123,8 @@ class AllocatorSimTest {
     Draft service = Draft.service("s" + number);
     return number % 2 == 0
         ? service
-        : service.stack(Service.FamilyPolicy.REQUIRE_DUAL_STACK, Family.IPV4, Family.IPV6);
+        : service.stack(
+            Service.FamilyPolicy.REQUIRE_DUAL_STACK, AddressFamily.IPV4, AddressFamily.IPV6);
   }
 
   private static void sync(ApiServerModel server, SplittableRandom random) {
@@ -141,7 +142,7 @@ class AllocatorSimTest {
 
   private static void assertNothingIsLeftToDo(ApiServerModel server) {
     List<Service> before = server.list();
-    new Watcher(server, Role.LEADER, 0).runUntil(0, 60_000_000_000L, server::serve);
+    new Watcher(server, AllocatorRole.LEADER, 0).runUntil(0, 60_000_000_000L, server::serve);
     // A new leader fences the claim of an allocator that has died, which changes only a version.
     assertThat(server.list().stream().map(AllocatorSimTest::assignment))
         .as("after a restart")
@@ -155,7 +156,7 @@ class AllocatorSimTest {
   private static void assertSettled(Simulation simulation, Watcher leader) {
     ApiServerModel server = simulation.server;
     List<Service> services = server.list();
-    List<Finding> findings = leader.allocator.status().findings();
+    List<AssignmentFinding> findings = leader.allocator.status().findings();
     for (Service service : services) {
       assertThat(findings.stream().anyMatch(f -> f.pending() && f.service().equals(service.key())))
           .as("a finding says why %s is pending", service)
@@ -182,17 +183,18 @@ class AllocatorSimTest {
     assertThat(server.requests.subList(before, server.requests.size())).as("at rest").isEmpty();
 
     int changes = server.serviceLog.size();
-    var successor = new Watcher(server, Role.LEADER, 0);
+    var successor = new Watcher(server, AllocatorRole.LEADER, 0);
     successor.runUntil(0, 60_000_000_000L, server::serve);
     assertThat(server.serviceLog).as("a restart finds nothing to change").hasSize(changes);
     assertThat(successor.allocator.status().pools()).isEqualTo(leader.allocator.status().pools());
   }
 
   /** After an edit of the key, a Service that can get no other IP stays on its own ports. */
-  private static boolean isKeptBeside(Service one, Service other, List<Finding> findings) {
+  private static boolean isKeptBeside(
+      Service one, Service other, List<AssignmentFinding> findings) {
     return Collections.disjoint(one.spec().ports(), other.spec().ports())
         && findings.stream()
-            .filter(it -> it.cause() == Finding.Cause.KEPT)
+            .filter(it -> it.cause() == AssignmentFinding.Cause.KEPT)
             .anyMatch(it -> it.service().equals(one.key()) || it.service().equals(other.key()));
   }
 

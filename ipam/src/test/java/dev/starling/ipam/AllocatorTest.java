@@ -12,11 +12,11 @@ import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignablePools;
+import dev.starling.ipam.model.AssignmentFinding;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.NodeNetwork;
-import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Usage;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ class AllocatorTest {
 
   private final ApiServerModel server = new ApiServerModel();
   private Function<Request, Reply> serve = server::serve;
-  private final Watcher speaker = new Watcher(server, Role.LEADER, 0);
+  private final Watcher speaker = new Watcher(server, AllocatorRole.LEADER, 0);
   private long now;
 
   @BeforeEach
@@ -55,11 +55,11 @@ class AllocatorTest {
   }
 
   private List<String> reasons() {
-    return server.notices.stream().map(Notice::reason).toList();
+    return server.notices.stream().map(EventNotice::reason).toList();
   }
 
-  private List<Finding.Cause> causes() {
-    return speaker.allocator.status().findings().stream().map(Finding::cause).toList();
+  private List<AssignmentFinding.Cause> causes() {
+    return speaker.allocator.status().findings().stream().map(AssignmentFinding::cause).toList();
   }
 
   @Test
@@ -143,9 +143,9 @@ class AllocatorTest {
   @ValueSource(booleans = {false, true})
   void aShrunkPoolRenumbersAfterItsGracePeriod(boolean fromSettings) {
     Draft web = create(service("web").holding("lan", "10.0.0.3"));
-    server.poolLog.add(new Pools(List.of(LAN), fromSettings));
+    server.poolLog.add(new AssignablePools(List.of(LAN), fromSettings));
     run(0);
-    server.poolLog.add(new Pools(List.of(pool("lan", "10.0.0.1")), fromSettings));
+    server.poolLog.add(new AssignablePools(List.of(pool("lan", "10.0.0.1")), fromSettings));
     run(fromSettings ? 179_999 : 4_999);
     assertThat(web.ips).isEqualTo(ips("10.0.0.3"));
     run(1);
@@ -156,7 +156,7 @@ class AllocatorTest {
   @Test
   void aTypoInThePoolsSubnetRenumbersNothing() {
     var nodes = new NodeNetwork(Set.of(), Set.of(new Subnet(ServiceIp.of("10.0.0.0"), 24)));
-    speaker.allocator.accept(new Input.NetworkChanged(nodes), now);
+    speaker.allocator.accept(new AllocatorInput.NetworkChanged(nodes), now);
     Draft web = create(service("web").holding("lan", "10.0.0.3"));
     server.pools(pool("lan", "10.1.0.1-10.1.0.9"));
     run(600_000);
@@ -171,10 +171,10 @@ class AllocatorTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aPoolOfTheSameNameFromTheOtherSourceRenumbersNothing(boolean fromSettings) {
-    server.poolLog.add(new Pools(List.of(LAN), fromSettings));
+    server.poolLog.add(new AssignablePools(List.of(LAN), fromSettings));
     Draft web = create(service("web"));
     run(0);
-    server.poolLog.add(new Pools(List.of(pool("lan", "10.0.1.1")), !fromSettings));
+    server.poolLog.add(new AssignablePools(List.of(pool("lan", "10.0.1.1")), !fromSettings));
     run(600_000);
     assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
     assertThat(server.notices.getLast().message())
@@ -184,7 +184,7 @@ class AllocatorTest {
 
   @Test
   void aStandbyStepsInAfterTwoSecondsAndTakesNothingAway() {
-    speaker.allocator.accept(new Input.RoleChanged(Role.STANDBY), now);
+    speaker.allocator.accept(new AllocatorInput.RoleChanged(AllocatorRole.STANDBY), now);
     Draft misplaced = create(service("old").holding("lan", "10.0.0.9"));
     Draft web = create(service("web"));
     Draft served = create(service("served"));
@@ -200,7 +200,7 @@ class AllocatorTest {
 
   @Test
   void aSuspendedAllocatorWaitsForANewList() {
-    speaker.allocator.accept(new Input.Suspended("MetalLB's controller runs"), now);
+    speaker.allocator.accept(new AllocatorInput.Suspended("MetalLB's controller runs"), now);
     Draft web = create(service("web"));
     run(60_000);
     assertThat(server.requests).isEmpty();
@@ -224,7 +224,7 @@ class AllocatorTest {
   @ParameterizedTest
   @ValueSource(strings = {"all", "source", "stale"})
   void aControllerThatOwnsTheAnnotationsIsNeitherFoughtNorBlamed(String removes) {
-    server.poolLog.add(new Pools(List.of(LAN), true));
+    server.poolLog.add(new AssignablePools(List.of(LAN), true));
     Draft web = create(service("web"));
     serve =
         request -> {
@@ -263,7 +263,7 @@ class AllocatorTest {
     }
     run(500_000);
     assertThat(web.ips).isEqualTo(foreign);
-    assertThat(causes()).containsExactly(Finding.Cause.CONTESTED);
+    assertThat(causes()).containsExactly(AssignmentFinding.Cause.CONTESTED);
     server.touch(web.fromPool("lan"));
     run(0);
     assertThat(web.ips).isEqualTo(ips("10.0.0.1"));

@@ -5,11 +5,11 @@ import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.AssignablePools;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Leftovers;
-import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.model.Usage;
@@ -25,10 +25,10 @@ import java.util.function.Consumer;
 final class ApiServerModel {
   final SortedMap<ServiceKey, Draft> services = new TreeMap<>();
   final SortedMap<ServiceIp, Claim> claims = new TreeMap<>();
-  final List<Input> serviceLog = new ArrayList<>();
-  final List<Pools> poolLog = new ArrayList<>(List.of(Pools.NONE));
+  final List<AllocatorInput> serviceLog = new ArrayList<>();
+  final List<AssignablePools> poolLog = new ArrayList<>(List.of(AssignablePools.NONE));
   final Map<String, Usage> usage = new TreeMap<>();
-  final List<Notice> notices = new ArrayList<>();
+  final List<EventNotice> notices = new ArrayList<>();
   final List<Request> requests = new ArrayList<>();
 
   /** Whether the allocators probe, and the other hosts that they find. */
@@ -55,17 +55,17 @@ final class ApiServerModel {
   Service touch(Draft service) {
     service.version = ++version;
     Service built = service.build();
-    serviceLog.add(new Input.ServiceChanged(built));
+    serviceLog.add(new AllocatorInput.ServiceChanged(built));
     return built;
   }
 
   void delete(ServiceKey key) {
     services.remove(key);
-    serviceLog.add(new Input.ServiceRemoved(key));
+    serviceLog.add(new AllocatorInput.ServiceRemoved(key));
   }
 
   void pools(Pool... pools) {
-    poolLog.add(new Pools(List.of(pools), false));
+    poolLog.add(new AssignablePools(List.of(pools), false));
   }
 
   List<Service> list() {
@@ -98,7 +98,7 @@ final class ApiServerModel {
       case Request.ReadPools _ -> new Reply.PoolsRead(poolLog.getLast(), new TreeMap<>());
       case Request.WriteUsage(String pool, Usage counts) -> done(() -> usage.put(pool, counts));
       case Request.Probe(var ips) -> probe(ips);
-      case Request.Post(Notice notice) -> done(() -> notices.add(notice));
+      case Request.Post(EventNotice notice) -> done(() -> notices.add(notice));
     };
   }
 

@@ -1,8 +1,8 @@
 package dev.starling.ipam;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.AddressFamily;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.ForeignMark;
 import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Origin;
@@ -29,7 +29,7 @@ public final class Draft {
   public final Map<String, String> annotations = new TreeMap<>();
   public String loadBalancerClass = "";
   public String loadBalancerIp = "";
-  public List<Family> families = List.of(Family.IPV4);
+  public List<AddressFamily> families = List.of(AddressFamily.IPV4);
   public FamilyPolicy policy = FamilyPolicy.SINGLE_STACK;
   public Set<String> ports = Set.of("TCP/80");
   public Map<String, String> localSelector = Map.of();
@@ -108,7 +108,7 @@ public final class Draft {
     return annotated(Annotations.FROM_POOL, pool);
   }
 
-  public Draft stack(FamilyPolicy familyPolicy, Family... order) {
+  public Draft stack(FamilyPolicy familyPolicy, AddressFamily... order) {
     policy = familyPolicy;
     families = List.of(order);
     return this;

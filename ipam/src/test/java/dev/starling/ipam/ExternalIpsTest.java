@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.NodeNetwork;
-import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Service;
 import java.util.Collections;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The addresses of {@code spec.externalIPs}. */
 class ExternalIpsTest {
   private final ApiServerModel server = new ApiServerModel();
-  private final Watcher speaker = new Watcher(server, Role.LEADER, 0);
+  private final Watcher speaker = new Watcher(server, AllocatorRole.LEADER, 0);
   private long now;
 
   private void run(long millis) {
@@ -61,7 +61,7 @@ class ExternalIpsTest {
             it -> assertThat(it).endsWith("Service default/plain has 10.0.0.1 in spec.externalIPs"),
             it -> assertThat(it).startsWith("plain externalIP:").endsWith("is not LoadBalancer"));
     assertThat(speaker.allocator.status().findings())
-        .extracting(Finding::pending)
+        .extracting(AssignmentFinding::pending)
         .containsExactly(true, false);
     server.delete(plain.key());
     run(0);
@@ -74,7 +74,7 @@ class ExternalIpsTest {
     Draft gateway = create(service("gateway").external("10.0.1.3").holding("more", "10.0.1.1"));
     run(0);
     assertThat(findings()).singleElement().asString().endsWith("kubernetes.externalIPs is off");
-    assertThat(server.notices).singleElement().matches(Notice::warning);
+    assertThat(server.notices).singleElement().matches(EventNotice::warning);
     server.externalIps = true;
     run(0);
     assertThat(gateway.ips).isEqualTo(ips("10.0.1.1", "10.0.1.3"));
@@ -122,7 +122,7 @@ class ExternalIpsTest {
         new Pool("closed", "", pool("closed", "10.0.2.1").ranges(), true, false, scope, "");
     server.pools(pool("lan", "10.0.0.1-10.0.0.9"), closed);
     speaker.allocator.accept(
-        new Input.NetworkChanged(
+        new AllocatorInput.NetworkChanged(
             new NodeNetwork(Set.copyOf(ips("10.0.0.9", "10.9.9.9")), Set.of())),
         now);
     Draft old = create(service("a-old"));
@@ -166,7 +166,7 @@ class ExternalIpsTest {
                       .noneMatch(other -> loses(other, service, ips)));
       var random = new Random(seed);
       simulation.run(() -> edit(api, random));
-      List<Finding> findings = simulation.settle(false).allocator.status().findings();
+      List<AssignmentFinding> findings = simulation.settle(false).allocator.status().findings();
       for (Service service : api.list()) {
         boolean served =
             !service.isPending() && service.ips().containsAll(service.spec().externalIps());

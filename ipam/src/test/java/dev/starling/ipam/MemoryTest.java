@@ -4,15 +4,15 @@ import static dev.starling.ipam.Draft.ips;
 import static dev.starling.ipam.Draft.service;
 import static dev.starling.ipam.TestPools.pool;
 import static dev.starling.ipam.TestPools.ranked;
-import static dev.starling.ipam.model.Family.IPV4;
-import static dev.starling.ipam.model.Family.IPV6;
+import static dev.starling.ipam.model.AddressFamily.IPV4;
+import static dev.starling.ipam.model.AddressFamily.IPV6;
 import static dev.starling.ipam.model.Service.FamilyPolicy.PREFER_DUAL_STACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.ipam.model.Family;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AddressFamily;
+import dev.starling.ipam.model.AssignmentFinding;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Leftovers;
-import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Service;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An IP stays with its Service's name through an absence, a conflict or an empty status. */
 class MemoryTest {
   private final ApiServerModel server = new ApiServerModel();
-  private Watcher speaker = new Watcher(server, Role.LEADER, 0);
+  private Watcher speaker = new Watcher(server, AllocatorRole.LEADER, 0);
   private long now;
 
   @BeforeEach
@@ -55,12 +55,12 @@ class MemoryTest {
 
   private void restartIf(boolean restart) {
     if (restart) {
-      speaker = new Watcher(server, Role.LEADER, now);
+      speaker = new Watcher(server, AllocatorRole.LEADER, now);
     }
   }
 
   private List<String> findings() {
-    return speaker.allocator.status().findings().stream().map(Finding::text).toList();
+    return speaker.allocator.status().findings().stream().map(AssignmentFinding::text).toList();
   }
 
   @ParameterizedTest
@@ -105,7 +105,11 @@ class MemoryTest {
     delete("old");
     Draft waiting =
         create(
-            service("new").stack(Service.FamilyPolicy.PREFER_DUAL_STACK, Family.IPV4, Family.IPV6));
+            service("new")
+                .stack(
+                    Service.FamilyPolicy.PREFER_DUAL_STACK,
+                    AddressFamily.IPV4,
+                    AddressFamily.IPV6));
     assertThat(findings()).singleElement().asString().contains("waits a moment");
 
     assertThat(create(service("old")).ips).isEqualTo(ips("10.0.0.1"));
@@ -169,12 +173,12 @@ class MemoryTest {
   @Test
   void noServiceIsRenumberedWhileAPoolIsRefused() {
     Draft web = create(service("web").holding("lan", "10.0.0.3"));
-    speaker.allocator.accept(new Input.PoolRefused("IPAddressPool rest"), now);
+    speaker.allocator.accept(new AllocatorInput.PoolRefused("IPAddressPool rest"), now);
     server.pools(pool("lan", "10.0.0.1"));
     run(600_000);
     assertThat(web.ips).isEqualTo(ips("10.0.0.3"));
     assertThat(findings()).singleElement().asString().endsWith("IPAddressPool rest is refused");
-    speaker.allocator.accept(new Input.PoolRefused(""), now);
+    speaker.allocator.accept(new AllocatorInput.PoolRefused(""), now);
     run(6_000);
     assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
   }
@@ -236,7 +240,7 @@ class MemoryTest {
         .hasSize(2)
         .allMatch(text -> text.contains(Leftovers.FINALIZER + " of a cloud controller"))
         .allMatch(text -> text.contains("kubectl -n default edit service old"));
-    assertThat(server.notices).extracting(Notice::reason).contains("DeletionBlocked");
+    assertThat(server.notices).extracting(EventNotice::reason).contains("DeletionBlocked");
     delete("old");
     run(request.isEmpty() ? Restores.FIRM_RETENTION.toMillis() : 0);
     assertThat(next.ips).isEqualTo(ips("10.0.0.1"));

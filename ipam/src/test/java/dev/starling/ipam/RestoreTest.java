@@ -10,9 +10,9 @@ import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.AddressFamily;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Family;
-import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Service.FamilyPolicy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Services and claims that come back from a backup, with new uids and without a status. */
 class RestoreTest {
   private final ApiServerModel server = new ApiServerModel();
-  private Watcher speaker = new Watcher(server, Role.LEADER, 0);
+  private Watcher speaker = new Watcher(server, AllocatorRole.LEADER, 0);
   private long now;
 
   private void run(long millis) {
@@ -66,12 +66,13 @@ class RestoreTest {
         List.of(
             service("new"),
             service("d"),
-            service("a").stack(FamilyPolicy.REQUIRE_DUAL_STACK, Family.IPV4, Family.IPV6),
+            service("a")
+                .stack(FamilyPolicy.REQUIRE_DUAL_STACK, AddressFamily.IPV4, AddressFamily.IPV6),
             service("udp").sharing("k", 53),
             service("tcp").sharing("k", 54),
             service("c"));
     all.forEach(server::create);
-    speaker = new Watcher(server, Role.LEADER, now);
+    speaker = new Watcher(server, AllocatorRole.LEADER, now);
     run(0);
     assertThat(all)
         .extracting(service -> service.ips.toString())
@@ -124,7 +125,7 @@ class RestoreTest {
     run(4_000);
     assertThat(unclaimed.ips).isEqualTo(ips("10.0.0.1"));
     assertThat(server.notices)
-        .extracting(Notice::reason)
+        .extracting(EventNotice::reason)
         .containsExactly("AwaitingClaim", "AwaitingClaim", "IPAllocated", "IPAllocated");
   }
 

@@ -26,7 +26,7 @@ class ShortcutTest {
   }
 
   private Watcher leader() {
-    return new Watcher(server, Role.LEADER, 0, /* remembering= */ false);
+    return new Watcher(server, AllocatorRole.LEADER, 0, /* remembering= */ false);
   }
 
   /** Runs an allocator whose watch hangs, and whose requests of one kind are delayed. */
@@ -37,7 +37,7 @@ class ShortcutTest {
           delayed.add(call.request());
         } else {
           Reply reply = shortcut.serve(server, speaker, call.request());
-          speaker.allocator.accept(new Input.Answered(call.id(), reply), 0);
+          speaker.allocator.accept(new AllocatorInput.Answered(call.id(), reply), 0);
         }
       }
     }

@@ -6,9 +6,9 @@ import static dev.starling.ipam.TestPools.pool;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
-import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.AddressFamily;
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.Service.FamilyPolicy;
 import java.util.ArrayList;
@@ -101,7 +101,7 @@ final class Simulation {
     variety = narrow && random.nextBoolean() ? 1 : 5;
     slowWritesInTen = random.nextInt(1, 7);
     slowOthersInTen = random.nextInt(3);
-    server.poolLog.add(new Pools(narrow ? List.of(NARROW) : List.of(MAIN, SPARE), false));
+    server.poolLog.add(new AssignablePools(narrow ? List.of(NARROW) : List.of(MAIN, SPARE), false));
     server.onWrite = this::check;
     // An IP of an earlier allocator has no claim.
     if (variety > 1) {
@@ -113,7 +113,7 @@ final class Simulation {
   }
 
   private Watcher start() {
-    Role role = random.nextInt(4) == 0 ? Role.STANDBY : Role.LEADER;
+    AllocatorRole role = random.nextInt(4) == 0 ? AllocatorRole.STANDBY : AllocatorRole.LEADER;
     // Allocators that reuse an IP at once race more often, and so expose a shortcut sooner.
     var speaker = new Watcher(server, role, now, /* remembering= */ shortcut == Shortcut.NONE);
     if (shortcut == Shortcut.INCOMPLETE_LIST) {
@@ -169,9 +169,12 @@ final class Simulation {
     if (prompt) {
       server.pools(MAIN, SPARE);
     }
-    for (Role role : prompt ? List.of(Role.STANDBY, Role.LEADER) : List.of(Role.LEADER)) {
-      leader.allocator.accept(new Input.RoleChanged(role), now);
-      rest(leader, role == Role.LEADER ? 1_200 : 0);
+    for (AllocatorRole role :
+        prompt
+            ? List.of(AllocatorRole.STANDBY, AllocatorRole.LEADER)
+            : List.of(AllocatorRole.LEADER)) {
+      leader.allocator.accept(new AllocatorInput.RoleChanged(role), now);
+      rest(leader, role == AllocatorRole.LEADER ? 1_200 : 0);
     }
     return leader;
   }
@@ -185,12 +188,12 @@ final class Simulation {
     switch (random.nextInt(8)) {
       case 0, 5 -> speakers.set(index, start());
       case 1 -> {
-        Role role = random.nextInt(3) == 0 ? Role.STANDBY : Role.LEADER;
-        speaker.allocator.accept(new Input.RoleChanged(role), now);
+        AllocatorRole role = random.nextInt(3) == 0 ? AllocatorRole.STANDBY : AllocatorRole.LEADER;
+        speaker.allocator.accept(new AllocatorInput.RoleChanged(role), now);
       }
       case 2 -> {
         if (random.nextBoolean()) {
-          speaker.allocator.accept(new Input.Suspended("the watch broke"), now);
+          speaker.allocator.accept(new AllocatorInput.Suspended("the watch broke"), now);
         }
         speaker.list(server.list(), now);
       }
@@ -243,7 +246,7 @@ final class Simulation {
   }
 
   private void answer(Flight flight, Reply reply) {
-    flight.from.allocator.accept(new Input.Answered(flight.call.id(), reply), now);
+    flight.from.allocator.accept(new AllocatorInput.Answered(flight.call.id(), reply), now);
   }
 
   private void editService() {
@@ -278,11 +281,14 @@ final class Simulation {
   private void reshape(Draft service) {
     switch (random.nextInt(8)) {
       case 0, 1, 2 -> service.sharing(random.nextInt(6) == 0 ? "" : "k", 80 + random.nextInt(3));
-      case 3 -> service.stack(FamilyPolicy.REQUIRE_DUAL_STACK, Family.IPV4, Family.IPV6);
-      case 4 -> service.stack(FamilyPolicy.PREFER_DUAL_STACK, Family.IPV6, Family.IPV4);
+      case 3 ->
+          service.stack(FamilyPolicy.REQUIRE_DUAL_STACK, AddressFamily.IPV4, AddressFamily.IPV6);
+      case 4 ->
+          service.stack(FamilyPolicy.PREFER_DUAL_STACK, AddressFamily.IPV6, AddressFamily.IPV4);
       case 5 ->
           service.stack(
-              FamilyPolicy.SINGLE_STACK, List.of(Family.IPV4, Family.IPV6).get(random.nextInt(2)));
+              FamilyPolicy.SINGLE_STACK,
+              List.of(AddressFamily.IPV4, AddressFamily.IPV6).get(random.nextInt(2)));
       case 6 -> service.requesting(random.nextBoolean() ? "" : "10.0.0." + random.nextInt(1, 3));
       default -> service.fromPool(List.of("", "main", "spare").get(random.nextInt(3)));
     }
@@ -296,7 +302,7 @@ final class Simulation {
         // Without IPAddressPools the settings count, here with a pool of the same name.
         boolean fromSettings = server.poolLog.size() % 2 == 0;
         server.poolLog.add(
-            new Pools(
+            new AssignablePools(
                 fromSettings ? List.of(pool("main", "10.0.1.1")) : List.of(SPARE), fromSettings));
       }
       case 2 -> server.pools(faulty(half), SPARE);

@@ -2,8 +2,8 @@ package dev.starling.ipam;
 
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.NodeNetwork;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import java.util.HashMap;
@@ -22,16 +22,16 @@ final class Watcher {
   /** The Services as the watch has shown them. */
   final Map<ServiceKey, Service> cache = new HashMap<>();
 
-  Watcher(ApiServerModel server, Role role, long now) {
+  Watcher(ApiServerModel server, AllocatorRole role, long now) {
     this(server, role, now, /* remembering= */ true);
   }
 
-  Watcher(ApiServerModel server, Role role, long now, boolean remembering) {
+  Watcher(ApiServerModel server, AllocatorRole role, long now, boolean remembering) {
     this.server = server;
     allocator = new Allocator(List.of("", "second"), server.hasSegment, remembering);
-    allocator.accept(new Input.RoleChanged(role), now);
-    allocator.accept(new Input.NamespacesChanged(Map.of("default", new TreeMap<>())), now);
-    allocator.accept(new Input.NetworkChanged(NodeNetwork.UNKNOWN), now);
+    allocator.accept(new AllocatorInput.RoleChanged(role), now);
+    allocator.accept(new AllocatorInput.NamespacesChanged(Map.of("default", new TreeMap<>())), now);
+    allocator.accept(new AllocatorInput.NetworkChanged(NodeNetwork.UNKNOWN), now);
     poolsSeen = server.poolLog.size() - 1;
     watchPools(1, now);
     list(server.list(), now);
@@ -41,15 +41,15 @@ final class Watcher {
     servicesSeen = server.serviceLog.size();
     cache.clear();
     services.forEach(service -> cache.put(service.key(), service));
-    allocator.accept(new Input.ServicesListed(services), now);
+    allocator.accept(new AllocatorInput.ServicesListed(services), now);
   }
 
   void watchServices(int events, long now) {
     for (int i = 0; i < events && servicesSeen < server.serviceLog.size(); i++) {
-      Input event = server.serviceLog.get(servicesSeen++);
-      if (event instanceof Input.ServiceChanged(Service service)) {
+      AllocatorInput event = server.serviceLog.get(servicesSeen++);
+      if (event instanceof AllocatorInput.ServiceChanged(Service service)) {
         cache.put(service.key(), service);
-      } else if (event instanceof Input.ServiceRemoved(ServiceKey key)) {
+      } else if (event instanceof AllocatorInput.ServiceRemoved(ServiceKey key)) {
         cache.remove(key);
       }
       allocator.accept(event, now);
@@ -57,14 +57,14 @@ final class Watcher {
   }
 
   void watchPools(int events, long now) {
-    allocator.accept(new Input.OthersChanged(server.others), now);
-    allocator.accept(new Input.ExternalIpsAllowed(server.externalIps), now);
+    allocator.accept(new AllocatorInput.OthersChanged(server.others), now);
+    allocator.accept(new AllocatorInput.ExternalIpsAllowed(server.externalIps), now);
     for (int i = 0; i < events && poolsSeen < server.poolLog.size(); i++) {
-      allocator.accept(new Input.PoolsChanged(server.poolLog.get(poolsSeen++)), now);
+      allocator.accept(new AllocatorInput.PoolsChanged(server.poolLog.get(poolsSeen++)), now);
     }
   }
 
-  Pools cachedPools() {
+  AssignablePools cachedPools() {
     return server.poolLog.get(poolsSeen - 1);
   }
 
@@ -76,7 +76,7 @@ final class Watcher {
       watchPools(Integer.MAX_VALUE, now);
       List<Call> calls = allocator.poll(now);
       for (Call call : calls) {
-        allocator.accept(new Input.Answered(call.id(), serve.apply(call.request())), now);
+        allocator.accept(new AllocatorInput.Answered(call.id(), serve.apply(call.request())), now);
       }
       if (calls.isEmpty()) {
         long deadline = allocator.deadlineNanos();

@@ -5,7 +5,7 @@ import dev.starling.kube.client.KubeconfigFile;
 import dev.starling.kube.client.TokenFile;
 import dev.starling.kube.client.Transport;
 import dev.starling.kube.inputs.ApiStatus;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.http.AsyncBody;
@@ -49,7 +49,7 @@ public final class ApiConnection implements AutoCloseable {
   private final KubeTimes times;
   private final String url;
   private final RequestCount requests = new RequestCount();
-  private final JsonFactory json = Json.factory();
+  private final JsonFactory json = JsonStream.factory();
   private final ConnectionMonitor monitor;
   private volatile Config config;
   private volatile Runnable activity = () -> {};
@@ -216,7 +216,7 @@ public final class ApiConnection implements AutoCloseable {
    *
    * @param silenceMillis the timeout between two chunks of the body
    * @param wholeMillis the timeout for the whole response; 0 for a watch
-   * @throws RefusedException if the status is not 2xx
+   * @throws ApiRefusedException if the status is not 2xx
    * @throws IOException if the server does not respond, or the thread is interrupted
    */
   InputStream get(String path, long silenceMillis, long wholeMillis) throws IOException {
@@ -242,7 +242,7 @@ public final class ApiConnection implements AutoCloseable {
       return GZIP.equals(response.header("Content-Encoding")) ? unpacked(stream) : stream;
     }
     try (stream) {
-      throw new RefusedException(refusal(response, stream));
+      throw new ApiRefusedException(refusal(response, stream));
     }
   }
 

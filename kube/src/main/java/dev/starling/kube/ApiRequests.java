@@ -49,7 +49,7 @@ public final class ApiRequests implements ApiCalls {
    * Sends a request once, and returns the body of its answer, of any size. The caller closes it.
    *
    * @param millis the time limit for the whole answer, once a connection stands
-   * @throws RefusedException if the status of the answer is not 2xx
+   * @throws ApiRefusedException if the status of the answer is not 2xx
    */
   public InputStream open(ApiRequest request, long millis) throws IOException {
     if (request.method().equals("GET")) {
@@ -62,7 +62,7 @@ public final class ApiRequests implements ApiCalls {
       return stream;
     }
     try (stream) {
-      throw new RefusedException(api.refusal(response, stream));
+      throw new ApiRefusedException(api.refusal(response, stream));
     }
   }
 

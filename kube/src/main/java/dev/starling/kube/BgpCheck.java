@@ -55,8 +55,8 @@ public final class BgpCheck implements AutoCloseable {
   }
 
   void run() {
-    Backoff backoff =
-        new Backoff(
+    WatchBackoff backoff =
+        new WatchBackoff(
             times.retryMax(), times.retryAfterMax(), () -> ThreadLocalRandom.current().nextLong());
     try {
       while (!closed && !check()) {
@@ -82,7 +82,7 @@ public final class BgpCheck implements AutoCloseable {
       return true;
     } catch (IOException e) {
       LOG.debug("BGPAdvertisements are not checked: {}", ApiConnection.reason(e));
-      boolean definite = e instanceof RefusedException refusal && refusal.isFinal();
+      boolean definite = e instanceof ApiRefusedException refusal && refusal.isFinal();
       if (definite) {
         none = true;
       }

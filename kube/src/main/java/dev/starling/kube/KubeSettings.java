@@ -1,6 +1,6 @@
 package dev.starling.kube;
 
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ModelRules;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -11,7 +11,7 @@ import java.util.TreeSet;
  * @param namespace of the speakers' Pods
  * @param metallbNamespace of MetalLB's objects
  * @param podSelector the label selector for the speakers' Pods
- * @param annotations the annotation keys to keep; see {@link Rules#annotations}
+ * @param annotations the annotation keys to keep; see {@link ModelRules#annotations}
  */
 public record KubeSettings(
     String namespace,

@@ -8,10 +8,10 @@ import dev.starling.kube.inputs.PoolReader;
 import dev.starling.kube.inputs.ServiceReader;
 import dev.starling.kube.inputs.SliceReader;
 import dev.starling.kube.model.AddressPool;
-import dev.starling.kube.model.Advertisement;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
@@ -71,7 +71,8 @@ public final class KubeSource implements AutoCloseable {
   private final ObjectStore<KubeNode> nodes = store("nodes", NODES_BYTES);
   private final ObjectStore<SpeakerPod> pods = store("pods", OTHERS_BYTES);
   private final ObjectStore<AddressPool> pools = store("ipaddresspools", OTHERS_BYTES);
-  private final ObjectStore<Advertisement> advertisements = store("l2advertisements", OTHERS_BYTES);
+  private final ObjectStore<L2Advertisement> advertisements =
+      store("l2advertisements", OTHERS_BYTES);
   private final List<ObjectStore<?>> stores =
       List.of(services, slices, nodes, pods, pools, advertisements);
   private final List<Reflector<?>> reflectors;

@@ -8,8 +8,8 @@ import dev.starling.kube.writer.RandomKey;
 import dev.starling.kube.writer.StatusReader;
 import dev.starling.kube.writer.WriteExchange;
 import dev.starling.kube.writer.WriterPlace;
+import dev.starling.kube.writes.AnnouncingProtocol;
 import dev.starling.kube.writes.Members;
-import dev.starling.kube.writes.Protocol;
 import dev.starling.kube.writes.SeenStatus;
 import dev.starling.kube.writes.StatusNames;
 import dev.starling.kube.writes.WriteNote;
@@ -48,7 +48,7 @@ public final class KubeWrites implements AutoCloseable {
       ApiConnection api,
       KubeTimes times,
       WriterRules rules,
-      Protocol protocol,
+      AnnouncingProtocol protocol,
       WriterPlace place,
       Consumer<WriteNote> tell) {
     WriteExchange exchange =
@@ -62,7 +62,7 @@ public final class KubeWrites implements AutoCloseable {
     writer = new KubeWriter(rules, exchange, tell);
     ApiHealth health = new ApiHealth(() -> "writes to it are delayed");
     String namespace = KubeResource.encode(place.namespace());
-    seeksOrphans = rules.status() && protocol == Protocol.BGP;
+    seeksOrphans = rules.status() && protocol == AnnouncingProtocol.BGP;
     orphanSink = new StatusSink(writer);
     orphanWatches =
         selector ->
@@ -90,7 +90,7 @@ public final class KubeWrites implements AutoCloseable {
   }
 
   private static KubeResource<SeenStatus> statuses(
-      Protocol protocol, String namespace, String selector) {
+      AnnouncingProtocol protocol, String namespace, String selector) {
     String path = "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/" + protocol.resource();
     String query = selector.isEmpty() ? "" : "labelSelector=" + KubeResource.encode(selector);
     return new KubeResource<>(protocol.resource(), path, query, null, true, new StatusReader());

@@ -62,7 +62,7 @@ final class Listing<T> {
       ApiObject<T> object =
           api.object(ApiRequests.get(resource.objectPath(name)), reader, times.list());
       return new ObjectList<>(List.of(object), object.version(), "");
-    } catch (RefusedException e) {
+    } catch (ApiRefusedException e) {
       if (e.status().code() == ApiStatus.NOT_FOUND) {
         return new ObjectList<>(List.of(), "", "");
       }

@@ -51,7 +51,7 @@ public final class Reflector<T> implements Runnable {
   private final ApiConnection api;
   private final ApiHealth health;
   private final KubeTimes times;
-  private final Backoff backoff;
+  private final WatchBackoff backoff;
   private final StatusChanges statusChanges = new StatusChanges();
   private final KindRecord record;
 
@@ -116,7 +116,7 @@ public final class Reflector<T> implements Runnable {
     reader = new CarefulReader<>(resource.name(), resource.reader());
     listing = new Listing<>(resource, reader, sink, api, times);
     backoff =
-        new Backoff(
+        new WatchBackoff(
             times.retryFirst(), times.retryMax(), () -> ThreadLocalRandom.current().nextLong());
   }
 
@@ -163,7 +163,7 @@ public final class Reflector<T> implements Runnable {
       stage = Stage.LISTING;
       try {
         pauseMillis = listAndWatch();
-      } catch (RefusedException e) {
+      } catch (ApiRefusedException e) {
         pauseMillis = refused(e);
       } catch (DeadConnectionException e) {
         pauseMillis = unreachable(e);
@@ -348,7 +348,7 @@ public final class Reflector<T> implements Runnable {
         }
         version = upTo;
       }
-      case WatchEvent.Failed<T>(ApiStatus status) -> throw new RefusedException(status);
+      case WatchEvent.Failed<T>(ApiStatus status) -> throw new ApiRefusedException(status);
       case WatchEvent.Unknown<T>() -> {
         dropVersion("an event was not understood");
         throw new IOException("received an unrecognised watch event");
@@ -404,7 +404,7 @@ public final class Reflector<T> implements Runnable {
     }
   }
 
-  private long refused(RefusedException refusal) {
+  private long refused(ApiRefusedException refusal) {
     ApiStatus status = refusal.status();
     if (refusal.isFinal()) {
       awayNanos = null;
@@ -474,7 +474,7 @@ public final class Reflector<T> implements Runnable {
     return backoff.nextMillis();
   }
 
-  private long failed(RefusedException refusal) {
+  private long failed(ApiRefusedException refusal) {
     String why = ApiConnection.reason(refusal);
     if (refusal.isFinal() && !closed) {
       record.lose(why);

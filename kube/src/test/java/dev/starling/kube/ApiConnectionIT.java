@@ -133,7 +133,7 @@ class ApiConnectionIT {
   @Test
   void aRefusalSaysWhyAndForHowLong() {
     server.answer(PATH, FakeApi.refusal(429, 7));
-    RefusedException refusal = catchThrowableOfType(RefusedException.class, () -> read(PATH));
+    ApiRefusedException refusal = catchThrowableOfType(ApiRefusedException.class, () -> read(PATH));
     assertThat(refusal).hasMessage("429 no");
     assertThat(refusal.status()).isEqualTo(new ApiStatus(429, "no", 7));
   }

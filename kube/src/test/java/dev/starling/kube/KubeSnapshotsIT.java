@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.kube.model.BalanceFacts;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.store.NamespaceQuotas;
 import java.io.IOException;
@@ -52,7 +52,7 @@ class KubeSnapshotsIT {
 
   private void start(Consumer<Snapshot> listener, int watches) {
     var settings =
-        new KubeSettings("here", "there", "a=b", Rules.DEFAULTS.annotations(), FakeApi.TIMES);
+        new KubeSettings("here", "there", "a=b", ModelRules.DEFAULTS.annotations(), FakeApi.TIMES);
     KubeSource made = new KubeSource(api, settings, listener, broken::add);
     source = made;
     made.start();

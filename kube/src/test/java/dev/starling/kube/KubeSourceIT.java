@@ -3,7 +3,7 @@ package dev.starling.kube;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.Snapshot;
 import java.io.IOException;
 import java.time.Duration;
@@ -54,7 +54,7 @@ class KubeSourceIT {
     source =
         new KubeSource(
             api,
-            new KubeSettings("here", "there", "a=b", Rules.DEFAULTS.annotations(), times),
+            new KubeSettings("here", "there", "a=b", ModelRules.DEFAULTS.annotations(), times),
             snapshots::add,
             broken::add);
   }

@@ -6,17 +6,17 @@ import static org.awaitility.Awaitility.await;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.writer.WriteExchange;
 import dev.starling.kube.writer.WriterPlace;
+import dev.starling.kube.writes.AnnouncingProtocol;
 import dev.starling.kube.writes.Members;
-import dev.starling.kube.writes.Outcome;
 import dev.starling.kube.writes.OwnedService;
 import dev.starling.kube.writes.Owner;
 import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.Ownership;
-import dev.starling.kube.writes.Protocol;
 import dev.starling.kube.writes.ServiceEvent;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.kube.writes.StatusContent;
 import dev.starling.kube.writes.Write;
 import dev.starling.kube.writes.WriteNote;
+import dev.starling.kube.writes.WriteOutcome;
 import dev.starling.kube.writes.WriterRules;
 import java.io.IOException;
 import java.io.InputStream;
@@ -115,10 +115,10 @@ class KubeWritesIT {
   }
 
   private KubeWrites start(String node, ApiConnection api) {
-    return start(node, Protocol.LAYER2, api);
+    return start(node, AnnouncingProtocol.LAYER2, api);
   }
 
-  private KubeWrites start(String node, Protocol protocol, ApiConnection api) {
+  private KubeWrites start(String node, AnnouncingProtocol protocol, ApiConnection api) {
     WriterRules rules = new WriterRules(node, true, true, null);
     KubeWrites writes = new KubeWrites(api, TIMES, rules, protocol, PLACE, notes::add);
     running.add(writes);
@@ -144,7 +144,7 @@ class KubeWritesIT {
     services.put(
         new ObjectName("shop", name),
         new OwnedService(uid, List.of("192.0.2.1"), new TreeSet<>(List.of("eth0")), owner));
-    running.forEach(writes -> writes.writer().owners(new Ownership(services)));
+    running.forEach(writes -> writes.writer().owners(new ServiceOwners(services)));
   }
 
   private static StatusContent content(String node, String name) {
@@ -215,14 +215,14 @@ class KubeWritesIT {
     new WriteExchange(
             "n3",
             PLACE,
-            Protocol.BGP,
+            AnnouncingProtocol.BGP,
             new ApiRequests(speaker, TIMES),
             InstantSource.system(),
             () -> "")
-        .perform(Protocol.BGP.apply(orphan), 0);
+        .perform(AnnouncingProtocol.BGP.apply(orphan), 0);
     assertThat(bgpStatusOf("n3")).contains("routed");
     first.watchOrphans(new Members(new TreeSet<>(List.of("n1", "n2")), true));
-    first.writer().owners(new Ownership(new TreeMap<>()));
+    first.writer().owners(new ServiceOwners(new TreeMap<>()));
     await().until(() -> !bgpStatusOf("n1").contains("routed"));
     await().until(() -> !bgpStatusOf("n3").contains("routed"));
     assertThat(bgpStatusOf("n2")).contains("routed");
@@ -230,13 +230,14 @@ class KubeWritesIT {
   }
 
   private KubeWrites announce(String node, String uid, String... peers) {
-    KubeWrites writes = start(node, Protocol.BGP, speaker);
+    KubeWrites writes = start(node, AnnouncingProtocol.BGP, speaker);
     var service =
         new OwnedService(
             uid, List.of("192.0.2.1"), new TreeSet<>(List.of(peers)), new Owner.Node(node, "", ""));
     writes
         .writer()
-        .owners(new Ownership(new TreeMap<>(Map.of(new ObjectName("shop", "routed"), service))));
+        .owners(
+            new ServiceOwners(new TreeMap<>(Map.of(new ObjectName("shop", "routed"), service))));
     return writes;
   }
 
@@ -286,15 +287,15 @@ class KubeWritesIT {
   void aRepeatedWriteChangesNothing() {
     StatusContent content = content("n7", "again");
     WriteExchange exchange = exchange(speaker);
-    Outcome first = exchange.perform(new Write.ApplyStatus(content), 0);
-    assertThat(first).isInstanceOf(Outcome.Written.class);
+    WriteOutcome first = exchange.perform(new Write.ApplyStatus(content), 0);
+    assertThat(first).isInstanceOf(WriteOutcome.Written.class);
     assertThat(exchange.perform(new Write.ApplyStatus(content), 0)).isEqualTo(first);
-    String uid = ((Outcome.Written) first).uid();
+    String uid = ((WriteOutcome.Written) first).uid();
     Write another = new Write.DeleteStatus(content.name(), "another-uid");
-    assertThat(exchange.perform(another, 0)).isInstanceOf(Outcome.Conflicted.class);
+    assertThat(exchange.perform(another, 0)).isInstanceOf(WriteOutcome.Conflicted.class);
     Write delete = new Write.DeleteStatus(content.name(), uid);
-    assertThat(exchange.perform(delete, 0)).isEqualTo(new Outcome.Deleted());
-    assertThat(exchange.perform(delete, 0)).isEqualTo(new Outcome.Deleted());
+    assertThat(exchange.perform(delete, 0)).isEqualTo(new WriteOutcome.Deleted());
+    assertThat(exchange.perform(delete, 0)).isEqualTo(new WriteOutcome.Deleted());
   }
 
   @Test
@@ -312,7 +313,7 @@ class KubeWritesIT {
     WriteExchange exchange = exchange(speaker);
     for (int i = 0; i < 2; i++) {
       assertThat(exchange.perform(new Write.PostEvent("k", event), 0))
-          .isInstanceOf(Outcome.Written.class);
+          .isInstanceOf(WriteOutcome.Written.class);
     }
     assertThat(eventsOf(uid)).isEqualTo(1);
   }
@@ -333,7 +334,7 @@ class KubeWritesIT {
         .untilAsserted(
             () ->
                 assertThat(exchange(speaker).perform(new Write.PostEvent("k", event), 0))
-                    .isInstanceOf(Outcome.Refused.class));
+                    .isInstanceOf(WriteOutcome.Refused.class));
   }
 
   @Test
@@ -345,9 +346,9 @@ class KubeWritesIT {
     String path = secrets + "/memberlist";
     String version = field(get(admin, path), "resourceVersion");
     assertThat(exchange(speaker).perform(new Write.RotateKey(version), 0))
-        .isInstanceOf(Outcome.Written.class);
+        .isInstanceOf(WriteOutcome.Written.class);
     assertThat(exchange(speaker).perform(new Write.RotateKey(version), 0))
-        .isInstanceOf(Outcome.Conflicted.class);
+        .isInstanceOf(WriteOutcome.Conflicted.class);
     assertThat(get(admin, path))
         .contains("\"secretkey\":\"YSBuZXcga2V5\"", "\"other\":\"c3RheXM=\"")
         .contains("\"starling.dev/rotated-at\":\"20");

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import io.fabric8.kubernetes.client.internal.CertUtils;
 import java.io.IOException;
@@ -65,7 +65,8 @@ class RealApiIT {
     source =
         new KubeSource(
             api,
-            new KubeSettings("default", "default", "app=x", Rules.DEFAULTS.annotations(), TIMES),
+            new KubeSettings(
+                "default", "default", "app=x", ModelRules.DEFAULTS.annotations(), TIMES),
             snapshots::add,
             broken::add);
     source.start();
@@ -237,7 +238,7 @@ class RealApiIT {
     List<Snapshot> seen = new CopyOnWriteArrayList<>();
     KubeTimes times = KubeTimes.DEFAULTS;
     var settings =
-        new KubeSettings("default", "default", "app=x", Rules.DEFAULTS.annotations(), times);
+        new KubeSettings("default", "default", "app=x", ModelRules.DEFAULTS.annotations(), times);
     try (var relay = new TcpRelay("127.0.0.1", server.port());
         var relayed = new ApiConnection(kubeconfig("127.0.0.1", relay, ""), times, pings);
         var behind = new KubeSource(relayed, settings, seen::add, broken::add)) {

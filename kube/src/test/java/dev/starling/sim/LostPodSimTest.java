@@ -8,11 +8,11 @@ import dev.starling.histories.seeds.Seeded;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.kube.plan.Planner;
@@ -28,8 +28,8 @@ import java.util.TreeSet;
 class LostPodSimTest {
   private static final long MS = 1_000_000;
   private static final int IPS = 6;
-  private static final Rules RULES =
-      new Rules(
+  private static final ModelRules RULES =
+      new ModelRules(
           "",
           NodeRules.DEFAULTS,
           "policy",

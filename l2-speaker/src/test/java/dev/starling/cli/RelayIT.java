@@ -9,9 +9,9 @@ import dev.starling.speaker.report.overview.CommandRoute;
 import dev.starling.speaker.serve.http.BadRequest;
 import dev.starling.speaker.serve.http.HostGuard;
 import dev.starling.speaker.serve.http.HttpEndpoint;
+import dev.starling.speaker.serve.http.HttpReply;
+import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.Query;
-import dev.starling.speaker.serve.http.Reply;
-import dev.starling.speaker.serve.http.Route;
 import dev.starling.status.answer.Answer;
 import dev.starling.status.cluster.Verdict;
 import dev.starling.status.node.NodeStatus;
@@ -46,7 +46,7 @@ class RelayIT {
   private final NodeStatus status = NodeSamples.host();
   private final List<String> queries = new CopyOnWriteArrayList<>();
   private volatile NodeStatus.Config config = new NodeStatus.Config("/s.yaml", "", List.of());
-  private volatile Route route =
+  private volatile HttpRoute route =
       new CommandRoute(
           () -> config, () -> status, () -> new Verdict("warning", "a|b $(id) %s", 0, List.of()));
 
@@ -74,7 +74,7 @@ class RelayIT {
         exchange -> {
           try (exchange) {
             queries.add(exchange.getRequestURI().getQuery());
-            Reply reply = reply(exchange.getRequestURI().getRawQuery());
+            HttpReply reply = reply(exchange.getRequestURI().getRawQuery());
             exchange.sendResponseHeaders(reply.code(), reply.length());
             reply.body().writeTo(exchange.getResponseBody());
           }
@@ -111,13 +111,13 @@ class RelayIT {
   @ParameterizedTest
   @ValueSource(strings = {"ok\n", "n1 owns it.\nstarling-ex", "\033[2J\nstarling-exit 0\n"})
   void aForeignOrCutResponseIsNoAnswer(String body) throws IOException, InterruptedException {
-    route = _ -> Reply.text(200, body);
+    route = _ -> HttpReply.text(200, body);
     assertRelayed(null, "owns", "web");
   }
 
   @Test
   void aSpeakerWithoutTheRouteGivesNoAnswer() throws IOException, InterruptedException {
-    route = _ -> Reply.text(404, "starling-exit 0\n");
+    route = _ -> HttpReply.text(404, "starling-exit 0\n");
     assertRelayed(null, "owns", "web");
   }
 
@@ -143,11 +143,11 @@ class RelayIT {
     assertThat(reply(query + "s.yaml").code()).as("relative to another folder").isEqualTo(400);
   }
 
-  private Reply reply(String query) {
+  private HttpReply reply(String query) {
     try {
       return route.answer(Query.of(query));
     } catch (BadRequest _) {
-      return Reply.text(400, "refused\n");
+      return HttpReply.text(400, "refused\n");
     }
   }
 

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
+import dev.starling.core.health.CheckVerdict.State;
 import dev.starling.core.health.ExclusionCause;
 import dev.starling.core.health.HealthRange;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.PrivateText;
-import dev.starling.core.health.Verdict.State;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
@@ -240,7 +240,7 @@ class FollowedPrimarySimTest {
   }
 
   private Verdicts.Member member(MixedHost host) {
-    var role = new dev.starling.core.health.Verdict(requireNonNull(roles.get(host)), 0);
+    var role = new dev.starling.core.health.CheckVerdict(requireNonNull(roles.get(host)), 0);
     var check =
         new CheckState(role, 0, 0, 0, 0, PrivateText.NONE, 0)
             .report(SERVICE, "role", EXCLUDED, true, 0);

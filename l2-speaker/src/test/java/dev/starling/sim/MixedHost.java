@@ -6,6 +6,7 @@ import dev.starling.core.Note;
 import dev.starling.core.Owners;
 import dev.starling.core.connections.buckets.BalanceStatus;
 import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.CheckVerdict;
 import dev.starling.core.health.CommandScheduler;
 import dev.starling.core.health.ElectionState;
 import dev.starling.core.health.ExpectedRole;
@@ -13,7 +14,6 @@ import dev.starling.core.health.OwnerCheck;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.health.Thresholds;
-import dev.starling.core.health.Verdict;
 import dev.starling.core.health.serviceprobe.Observation;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.election.ServiceIp;
@@ -567,9 +567,15 @@ final class MixedHost {
   }
 
   private ApplicationStatus.Check check(ServiceSettings service) {
-    var state = sick ? Verdict.State.FAILING : Verdict.State.PASSING;
+    var state = sick ? CheckVerdict.State.FAILING : CheckVerdict.State.PASSING;
     return new CheckState(
-            tested ? new Verdict(state, 0) : Verdict.UNTESTED, 0, 0, 0, 0, PrivateText.NONE, 0)
+            tested ? new CheckVerdict(state, 0) : CheckVerdict.UNTESTED,
+            0,
+            0,
+            0,
+            0,
+            PrivateText.NONE,
+            0)
         .report(service.name(), "tcp", service.checks().getFirst().penalty(), false, 0);
   }
 

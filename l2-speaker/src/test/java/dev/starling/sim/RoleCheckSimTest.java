@@ -90,7 +90,8 @@ class RoleCheckSimTest {
     List<Check> checks = new ArrayList<>();
     for (MixedHost host : player.hosts) {
       var state =
-          dev.starling.core.health.Verdict.UNTESTED.after(results[host.index], Thresholds.DEFAULT);
+          dev.starling.core.health.CheckVerdict.UNTESTED.after(
+              results[host.index], Thresholds.DEFAULT);
       Penalty sum = HealthRange.HEALTHY.with(state.state(), EXCLUDED).worst();
       player.cluster.step(host.node(), new Event.HealthChanged("db", sum.health()));
       checks.add(

@@ -2,9 +2,9 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.health.CheckVerdict.State;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.PrivateText;
-import dev.starling.core.health.Verdict.State;
 import dev.starling.histories.script.Script;
 import dev.starling.speaker.apps.health.CheckState;
 import dev.starling.speaker.report.overview.Verdicts;
@@ -115,7 +115,7 @@ class ServiceDownSimTest {
   }
 
   private static Check check(State state, int weight) {
-    var verdict = new dev.starling.core.health.Verdict(state, 0);
+    var verdict = new dev.starling.core.health.CheckVerdict(state, 0);
     return new CheckState(verdict, 0, 0, 0, 0, PrivateText.NONE, 0)
         .report("db", "tcp", new Penalty(weight), false, 0);
   }

@@ -61,7 +61,7 @@ class ParsersTest {
 
   private static final Map<String, String> FUZZED =
       Map.ofEntries(
-          Map.entry(ARP_NDP + "netlink.Reply", "NetlinkReplyFuzzTest"),
+          Map.entry(ARP_NDP + "netlink.NetlinkReplyReader", "NetlinkReplyFuzzTest"),
           Map.entry(ARP_NDP + "wire.ArpPacket", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.EchoPacket", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.Ethernet", "WireFuzzTest"),
@@ -78,7 +78,7 @@ class ParsersTest {
           Map.entry("dev.starling.election.ServiceIp", "LiteralsFuzzTest"),
           Map.entry("dev.starling.netfilter.Conntrack", "ReplyFuzzTest"),
           Map.entry("dev.starling.netfilter.TcpSockets", "ReplyFuzzTest"),
-          Map.entry("dev.starling.frr.vty.Replies", "RepliesFuzzTest"),
+          Map.entry("dev.starling.frr.vty.VtyReplies", "VtyRepliesFuzzTest"),
           Map.entry("dev.starling.ipam.rules.RequestedIps", "AssignFuzzTest"),
           Map.entry("dev.starling.ipam.rules.Sharing", "AssignFuzzTest"),
           Map.entry(MEMBERSHIP + "KeyFile", "KeyFileFuzzTest"),
@@ -91,7 +91,7 @@ class ParsersTest {
           Map.entry("dev.starling.status.json.Json", "StatusFuzzTest"),
           Map.entry("dev.starling.kube.assign.json.PoolSpecReader", "AssignFuzzTest"),
           Map.entry(SPEAKER + "serve.http.Query", "HttpEndpointFuzzTest"),
-          Map.entry("dev.starling.settings.config.Addresses", "ConfigFileFuzzTest"),
+          Map.entry("dev.starling.settings.config.AddressReader", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.bgp.LabelReader", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.assign.PoolAddresses", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.Encodings", "ConfigFileFuzzTest"),
@@ -106,7 +106,7 @@ class ParsersTest {
           Map.entry("dev.starling.settings.config.bgp.BgpValues", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.bgp.ForeignKeys", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.frr.model.Community", "ConfigFileFuzzTest"),
-          Map.entry("dev.starling.settings.config.health.ProbeReader", "ConfigFileFuzzTest"),
+          Map.entry("dev.starling.settings.config.health.CheckProbeReader", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.core.connections.requests.HolderReport", "HolderReportFuzzTest"),
           Map.entry("dev.starling.core.connections.balance.OfferField", "OfferFieldFuzzTest"),
           Map.entry("dev.starling.core.connections.pathtest.PathField", "PathFieldFuzzTest"),
@@ -120,9 +120,10 @@ class ParsersTest {
           Map.entry(SPEAKER + "apps.primary.SlotFile", "TermFileFuzzTest"),
           Map.entry(SPEAKER + "apps.webhook.ProxyVariables", "WebhookFuzzTest"),
           Map.entry(SPEAKER + "apps.webhook.WebhookClient", "WebhookFuzzTest"),
-          Map.entry(SPEAKER + "apps.probe.ProbeMessage", "ProbeMessageFuzzTest"),
+          Map.entry(SPEAKER + "apps.probe.ServiceProbeMessage", "ServiceProbeMessageFuzzTest"),
           Map.entry("dev.starling.core.announce.bgp.RouteReport", "RouteReportFuzzTest"),
-          Map.entry("dev.starling.core.absence.restart.GraceProbes", "GraceProbesFuzzTest"),
+          Map.entry(
+              "dev.starling.core.absence.restart.GraceServiceProbes", "GraceServiceProbesFuzzTest"),
           Map.entry("dev.starling.core.absence.restart.RestartField", "RestartFieldFuzzTest"),
           Map.entry("dev.starling.core.ownership.damping.DampingField", "DampingFieldFuzzTest"),
           Map.entry("dev.starling.core.step.wire.ExtensionFields", "PeerMessageFuzzTest"),
@@ -138,7 +139,7 @@ class ParsersTest {
           Map.entry("dev.starling.core.absence.primary.PrimaryField", "PrimaryFieldFuzzTest"),
           Map.entry("dev.starling.core.ownership.placement.Allotment", "StandingFuzzTest"),
           Map.entry("dev.starling.membership.tls.Pem", "HealthFuzzTest"),
-          Map.entry(SPEAKER + "apps.health.StatusLine", "HealthFuzzTest"),
+          Map.entry(SPEAKER + "apps.health.HttpStatusLine", "HealthFuzzTest"),
           Map.entry(SPEAKER + "serve.http.HttpEndpoint", "HttpEndpointFuzzTest"),
           Map.entry("dev.starling.settings.keepalived.Directive", "KeepalivedFuzzTest"),
           Map.entry("dev.starling.settings.keepalived.Includes", "KeepalivedFuzzTest"),
@@ -163,12 +164,12 @@ class ParsersTest {
           Map.entry("dev.starling.kube.inputs.SnapshotCodec", "InputsFuzzTest"),
           Map.entry("dev.starling.ipam.syntax.AddressRange", "AddressRangeFuzzTest"),
           Map.entry("dev.starling.kube.writer.KeySecretReader", "WriterFuzzTest"),
-          Map.entry("dev.starling.kube.writer.Replies", "WriterFuzzTest"),
+          Map.entry("dev.starling.kube.writer.WriteReplies", "WriterFuzzTest"),
           Map.entry("dev.starling.kube.writes.KeyRotation", "WriterFuzzTest"),
           Map.entry(SPEAKER + "report.overview.peers.OverviewMessage", "OverviewFuzzTest"),
           Map.entry("dev.starling.status.answer.Answer", "CommandFuzzTest"),
           Map.entry(SPEAKER + "report.overview.CommandRoute", "CommandFuzzTest"),
-          Map.entry("dev.starling.status.cluster.RouteTable", "OverviewFuzzTest"),
+          Map.entry("dev.starling.status.cluster.RoutedIps", "OverviewFuzzTest"),
           Map.entry("dev.starling.status.cluster.Drain", "OverviewFuzzTest"),
           Map.entry(SCRIPT + "Tokens", "ScriptFuzzTest"),
           Map.entry("dev.starling.settings.host.Gateways", "GatewaysFuzzTest"));
@@ -176,14 +177,15 @@ class ParsersTest {
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
           Map.entry("dev.starling.cli.UnitRestart", "splits the properties that systemctl prints"),
-          Map.entry(SPEAKER + "apps.probe.ProbedHost", "compares twelve bytes with two constants"),
+          Map.entry(
+              SPEAKER + "apps.probe.ServiceProbeHost", "compares twelve bytes with two constants"),
           Map.entry(ARP_NDP + "responder.RecentAskers", "splits an IP address into numbers"),
           Map.entry("dev.starling.netfilter.GatewayLayout", "masks an IPv4 address"),
           Map.entry("dev.starling.arpndp.link.LinkSettings", "masks an IPv4 address"),
           Map.entry("dev.starling.core.step.problems.ProblemCode", "looks a word up in a map"),
           Map.entry(SCRIPT + "ScriptFile", "hands over to Script"),
           Map.entry(SCRIPT + "Service", "splits the IPs that it has joined"),
-          Map.entry("dev.starling.kube.model.Rules", "splits the classes that it has joined"),
+          Map.entry("dev.starling.kube.model.ModelRules", "splits the classes that it has joined"),
           Map.entry(ARP_NDP + "link.InterfaceFiles", "one number of the kernel's in each file"),
           Map.entry(ARP_NDP + "link.Netlink", "one number of the kernel's in each sysctl"),
           Map.entry("dev.starling.netfilter.ConntrackSettings", "one number in each sysctl"),
@@ -230,9 +232,9 @@ class ParsersTest {
           Map.entry(
               "dev.starling.settings.config.ConfigReader", "reads the defaults of the settings"),
           Map.entry(
-              "dev.starling.cli.doctor.probe.KernelFiles", "the kernel's numbers, by patterns"),
+              "dev.starling.cli.doctor.survey.KernelFiles", "the kernel's numbers, by patterns"),
           Map.entry(
-              "dev.starling.cli.doctor.probe.ProcessProbe", "the kernel's numbers, by patterns"),
+              "dev.starling.cli.doctor.survey.ProcessSurvey", "the kernel's numbers, by patterns"),
           Map.entry("dev.starling.frr.driver.KernelTopology", "the kernel's table of routes"),
           Map.entry(SPEAKER + "serve.control.RingFile", "hands over to Json and HolderReport"),
           Map.entry("dev.starling.settings.host.Account", "splits the lines of /etc/passwd"),

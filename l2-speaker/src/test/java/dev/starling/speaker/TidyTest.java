@@ -130,6 +130,16 @@ class TidyTest {
                 assertThat(files).as(name).anyMatch(file -> file.endsWith("package-info.java")));
   }
 
+  /** A reader who looks a class up by its name must find only one. The lab is not shipped. */
+  @Test
+  void noTwoClassesOfTheProductShareAName() throws IOException {
+    assertThat(sources())
+        .filteredOn(file -> file.toString().matches("(?!.*/chaos-tests/).*/src/main/.*"))
+        .map(file -> file.getFileName().toString())
+        .filteredOn(name -> !name.equals("package-info.java"))
+        .doesNotHaveDuplicates();
+  }
+
   /** What is imported or quoted is as long as it is: the formatter breaks neither. */
   private static boolean isQuotation(List<String> lines, int index) {
     String line = lines.get(index).strip();

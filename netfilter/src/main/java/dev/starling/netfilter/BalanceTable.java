@@ -48,7 +48,7 @@ public final class BalanceTable implements AutoCloseable {
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Map<Family, Written> written = new EnumMap<>(Family.class);
-  private final Map<Family, Sessions> sessions = new EnumMap<>(Family.class);
+  private final Map<Family, BalanceSessions> sessions = new EnumMap<>(Family.class);
   private final Map<Family, FlowSampler> samplers = new EnumMap<>(Family.class);
   private final Function<Boolean, Duration> idleTimes;
   private final TableListing listing;
@@ -150,9 +150,9 @@ public final class BalanceTable implements AutoCloseable {
       }
     }
     Sets.addIps(batch, family, next.ips, ips, lifetime);
-    Sets.addIps(batch, family, Sessions.PREFIX + next.ips, ips, lifetime);
+    Sets.addIps(batch, family, BalanceSessions.PREFIX + next.ips, ips, lifetime);
     addHook(batch, family, next, byLink);
-    sessionsOf(family).recordRequests(batch, Sessions.PREFIX + next.ips);
+    sessionsOf(family).recordRequests(batch, BalanceSessions.PREFIX + next.ips);
     batch.commit();
     written.put(family, next);
     if (!intact || last == null || !last.flows.equals(all)) {
@@ -192,8 +192,8 @@ public final class BalanceTable implements AutoCloseable {
     }
   }
 
-  private Sessions sessionsOf(Family family) {
-    return sessions.computeIfAbsent(family, _ -> new Sessions(listing, family, idleTimes));
+  private BalanceSessions sessionsOf(Family family) {
+    return sessions.computeIfAbsent(family, _ -> new BalanceSessions(listing, family, idleTimes));
   }
 
   private String addChain(Batch batch, Family family, Buckets buckets, int ttlMax)
@@ -202,7 +202,7 @@ public final class BalanceTable implements AutoCloseable {
     batch.add(Batch.NEW_CHAIN, family).text(Batch.CHAIN_NAME, chain);
     List<@Nullable ServiceIp> gateways = buckets.gateways();
     Supplier<Rule> rule = () -> new Rule(batch, family, chain);
-    Sessions.acceptReplies(rule.get());
+    BalanceSessions.acceptReplies(rule.get());
     // nft cannot load an empty map.
     if (gateways.stream().anyMatch(Objects::nonNull)) {
       FlowSampler.addRules(rule, ttlMax + 1);
@@ -213,7 +213,7 @@ public final class BalanceTable implements AutoCloseable {
           .dupByHash(buckets.byClient(), gateways.size(), map)
           .drop();
     }
-    Sessions.addRules(rule, buckets, ttlMax);
+    BalanceSessions.addRules(rule, buckets, ttlMax);
     batch.commitIfLarge();
     return chain;
   }
@@ -228,7 +228,7 @@ public final class BalanceTable implements AutoCloseable {
               new Rule(batch, family, HOOK_CHAIN)
                   .arrivesOn(link.getKey())
                   .destinationIn(next.ips)
-                  .ttlAbove(Sessions.LAST_TTL - 1);
+                  .ttlAbove(BalanceSessions.LAST_TTL - 1);
       for (boolean byPort : List.of(true, false)) {
         Map<Flows, String> chains = new HashMap<>(link.getValue());
         chains.keySet().removeIf(flows -> (flows.port() != 0) != byPort);
@@ -263,7 +263,7 @@ public final class BalanceTable implements AutoCloseable {
         }
       }
       Set<String> unused = new HashSet<>(listing.chainsOfRules(family));
-      unused.removeAll(Set.of(HOOK_CHAIN, Sessions.CHAIN));
+      unused.removeAll(Set.of(HOOK_CHAIN, BalanceSessions.CHAIN));
       used.chains.values().forEach(unused::remove);
       for (String chain : unused) {
         batch.delete(Batch.DELETE_CHAIN, family).text(Batch.CHAIN_NAME, chain);

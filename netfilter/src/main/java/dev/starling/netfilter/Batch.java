@@ -1,7 +1,7 @@
 package dev.starling.netfilter;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import java.io.IOException;
 
 /** Changes to nf_tables. The kernel applies those between two commits at once, or not at all. */
@@ -50,7 +50,7 @@ final class Batch {
 
   private final NetlinkChannel netlink;
   private final String table;
-  private Request out = begin();
+  private NetlinkRequestWriter out = begin();
   private int setId;
 
   Batch(NetlinkChannel netlink, String table) {
@@ -58,15 +58,17 @@ final class Batch {
     this.table = table;
   }
 
-  private static Request begin() {
-    return new Request().message(BEGIN, 0, 0, SUBSYSTEM);
+  private static NetlinkRequestWriter begin() {
+    return new NetlinkRequestWriter().message(BEGIN, 0, 0, SUBSYSTEM);
   }
 
-  Request add(int type, Family family) {
-    return out.message(type, Request.CREATE | Request.APPEND, family.number).text(TABLE, table);
+  NetlinkRequestWriter add(int type, Family family) {
+    return out.message(
+            type, NetlinkRequestWriter.CREATE | NetlinkRequestWriter.APPEND, family.number)
+        .text(TABLE, table);
   }
 
-  Request delete(int type, Family family) {
+  NetlinkRequestWriter delete(int type, Family family) {
     return out.message(type, 0, family.number).text(TABLE, table);
   }
 

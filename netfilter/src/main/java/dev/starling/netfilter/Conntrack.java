@@ -2,9 +2,9 @@ package dev.starling.netfilter;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkException;
-import dev.starling.arpndp.netlink.RefusedException;
-import dev.starling.arpndp.netlink.Reply;
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRefusedException;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -98,7 +98,7 @@ public final class Conntrack implements AutoCloseable {
       ServiceIp client, int clientPort, ServiceIp service, int servicePort, State state) {}
 
   interface Visitor {
-    boolean visit(Connection connection, Reply entry) throws IOException;
+    boolean visit(Connection connection, NetlinkReplyReader entry) throws IOException;
   }
 
   /**
@@ -107,11 +107,12 @@ public final class Conntrack implements AutoCloseable {
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Key(boolean ipv6, int direction, byte[] tuple, int zone, int id) {
-    static Key of(Connection connection, Reply entry) throws IOException {
+    static Key of(Connection connection, NetlinkReplyReader entry) throws IOException {
       return of(connection, entry, CTA_TUPLE_ORIG);
     }
 
-    static Key of(Connection connection, Reply entry, int direction) throws IOException {
+    static Key of(Connection connection, NetlinkReplyReader entry, int direction)
+        throws IOException {
       return new Key(
           connection.service.isIpv6(),
           direction,
@@ -120,8 +121,9 @@ public final class Conntrack implements AutoCloseable {
           entry.number(entry.find(CTA_ID)));
     }
 
-    Request request(int type) {
-      Request out = new Request().message(type, 0, Request.family(ipv6));
+    NetlinkRequestWriter request(int type) {
+      NetlinkRequestWriter out =
+          new NetlinkRequestWriter().message(type, 0, NetlinkRequestWriter.family(ipv6));
       out.bytes(direction, tuple).u32(CTA_ID, id);
       return zone == 0 ? out : out.u16(CTA_ZONE, zone);
     }
@@ -168,7 +170,7 @@ public final class Conntrack implements AutoCloseable {
         && sockets.forEach(ips, it -> seen.contains(it) || visitServer(it, ips, visitor));
   }
 
-  private static boolean isTranslated(Connection it, Reply entry) throws IOException {
+  private static boolean isTranslated(Connection it, NetlinkReplyReader entry) throws IOException {
     Connection reply =
         connection(entry, entry.find(CTA_TUPLE_REPLY), it.service.isIpv6(), it.state);
     // The source of a reply stands in the place of the client.
@@ -233,7 +235,7 @@ public final class Conntrack implements AutoCloseable {
     change(strict, key -> liberal(tcpInfo(key.request(CT_NEW))));
   }
 
-  private static boolean isLiberal(Reply entry) throws IOException {
+  private static boolean isLiberal(NetlinkReplyReader entry) throws IOException {
     int tcp = entry.find(entry.find(CTA_PROTOINFO), CTA_PROTOINFO_TCP);
     return (entry.number(entry.find(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL)) >> 8 & BE_LIBERAL) != 0;
   }
@@ -241,25 +243,29 @@ public final class Conntrack implements AutoCloseable {
   /** A client's bare ACK leaves an entry without a reply, whose packets still count as unknown. */
   private void establish(Connection it) throws IOException {
     // The kernel refuses this status for an assured entry, which needs no change.
-    if (netlink.attempt(established(it, Request.EXCLUSIVE), _ -> true) != 0
+    if (netlink.attempt(established(it, NetlinkRequestWriter.EXCLUSIVE), _ -> true) != 0
         && netlink.attempt(replied(it, 0), _ -> true) != NetlinkException.EBUSY) {
       netlink.ifPresent(established(it, 0), _ -> true);
     }
   }
 
-  private static Request established(Connection it, int flags) {
-    Request out = replied(it, Request.CREATE | flags).u32(CTA_TIMEOUT, ADOPTED_SECONDS);
+  private static NetlinkRequestWriter established(Connection it, int flags) {
+    NetlinkRequestWriter out =
+        replied(it, NetlinkRequestWriter.CREATE | flags).u32(CTA_TIMEOUT, ADOPTED_SECONDS);
     return liberal(tcpInfo(out).bytes(CTA_PROTOINFO_TCP_STATE, TCP_ESTABLISHED));
   }
 
-  private static Request replied(Connection it, int flags) {
-    Request out = new Request().message(CT_NEW, flags, Request.family(it.service.isIpv6()));
+  private static NetlinkRequestWriter replied(Connection it, int flags) {
+    NetlinkRequestWriter out =
+        new NetlinkRequestWriter()
+            .message(CT_NEW, flags, NetlinkRequestWriter.family(it.service.isIpv6()));
     tuple(out.nest(CTA_TUPLE_ORIG), it.client, it.clientPort, it.service, it.servicePort).end();
     tuple(out.nest(CTA_TUPLE_REPLY), it.service, it.servicePort, it.client, it.clientPort).end();
     return out.u32(CTA_STATUS, IPS_CONFIRMED | IPS_SEEN_REPLY);
   }
 
-  private static Request tuple(Request out, ServiceIp from, int fromPort, ServiceIp to, int port) {
+  private static NetlinkRequestWriter tuple(
+      NetlinkRequestWriter out, ServiceIp from, int fromPort, ServiceIp to, int port) {
     out.nest(CTA_TUPLE_IP);
     out.bytes(from.isIpv6() ? CTA_IP_V6_SRC : CTA_IP_V4_SRC, from.address().getAddress());
     out.bytes(to.isIpv6() ? CTA_IP_V6_DST : CTA_IP_V4_DST, to.address().getAddress()).end();
@@ -267,12 +273,12 @@ public final class Conntrack implements AutoCloseable {
     return out.u16(CTA_PROTO_SRC_PORT, fromPort).u16(CTA_PROTO_DST_PORT, port).end();
   }
 
-  private static Request tcpInfo(Request out) {
+  private static NetlinkRequestWriter tcpInfo(NetlinkRequestWriter out) {
     return out.nest(CTA_PROTOINFO).nest(CTA_PROTOINFO_TCP);
   }
 
   /** Completes a {@link #tcpInfo}: conntrack then leaves the check of the window to the socket. */
-  private static Request liberal(Request out) {
+  private static NetlinkRequestWriter liberal(NetlinkRequestWriter out) {
     out.bytes(CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, BE_LIBERAL, BE_LIBERAL);
     return out.bytes(CTA_PROTOINFO_TCP_FLAGS_REPLY, BE_LIBERAL, BE_LIBERAL).end().end();
   }
@@ -293,15 +299,18 @@ public final class Conntrack implements AutoCloseable {
     forEach(closed, key -> doom(key, marks));
     for (int mark : marks) {
       netlink.send(
-          new Request().message(CT_DELETE, 0, 0).u32(CTA_MARK, mark).u32(CTA_MARK_MASK, -1));
+          new NetlinkRequestWriter()
+              .message(CT_DELETE, 0, 0)
+              .u32(CTA_MARK, mark)
+              .u32(CTA_MARK_MASK, -1));
     }
   }
 
   private void doom(Key key, Set<Integer> marks) throws IOException {
     // With an empty mask, the kernel inverts the bits.
-    Request invert = key.request(CT_NEW).u32(CTA_MARK, DOOMED).u32(CTA_MARK_MASK, 0);
+    NetlinkRequestWriter invert = key.request(CT_NEW).u32(CTA_MARK, DOOMED).u32(CTA_MARK_MASK, 0);
     boolean[] spared = {false};
-    Reply.Reader judge =
+    NetlinkReplyReader.Reader judge =
         entry -> {
           int mark = entry.number(entry.find(CTA_MARK));
           if (Integer.bitCount(mark ^ DOOMED) < Integer.bitCount(mark)) {
@@ -361,7 +370,7 @@ public final class Conntrack implements AutoCloseable {
     int[] suffixes = suffixes(endpoints);
     List<Key> keys = new ArrayList<>();
     for (boolean ipv6 : endpoints.stream().map(ServiceIp::isIpv6).distinct().toList()) {
-      Reply.Reader reader =
+      NetlinkReplyReader.Reader reader =
           entry -> {
             int reply = entry.find(entry.find(CTA_TUPLE_REPLY), CTA_TUPLE_IP);
             int endpoint = entry.find(reply, ipv6 ? CTA_IP_V6_SRC : CTA_IP_V4_SRC);
@@ -381,19 +390,23 @@ public final class Conntrack implements AutoCloseable {
             }
             return keys.size() < CHANGES_MAX;
           };
-      netlink.exchange(new Request().message(CT_GET, Request.DUMP, Request.family(ipv6)), reader);
+      netlink.exchange(
+          new NetlinkRequestWriter()
+              .message(CT_GET, NetlinkRequestWriter.DUMP, NetlinkRequestWriter.family(ipv6)),
+          reader);
     }
     return keys;
   }
 
   /** Returns {@link State#NONE} for a state that is not known, and for another protocol. */
-  private static State stateOf(Reply entry) throws IOException {
+  private static State stateOf(NetlinkReplyReader entry) throws IOException {
     int tcp = entry.find(entry.find(CTA_PROTOINFO), CTA_PROTOINFO_TCP);
     int state = entry.number(entry.find(tcp, CTA_PROTOINFO_TCP_STATE)) & 0xff;
     return state < STATES.size() ? STATES.get(state) : State.NONE;
   }
 
-  private <T> void change(List<T> entries, Function<T, Request> request) throws IOException {
+  private <T> void change(List<T> entries, Function<T, NetlinkRequestWriter> request)
+      throws IOException {
     forEach(entries, each -> netlink.ifPresent(request.apply(each), _ -> true));
   }
 
@@ -412,7 +425,7 @@ public final class Conntrack implements AutoCloseable {
       }
       try {
         change.apply(each);
-      } catch (RefusedException e) {
+      } catch (NetlinkRefusedException e) {
         if (e.errno != NetlinkException.EEXIST && e.errno != NetlinkException.EBUSY) {
           throw e;
         }
@@ -437,8 +450,10 @@ public final class Conntrack implements AutoCloseable {
    * Kernels before 5.8 ignore the filter. It takes one address, and some kernels invert it for
    * IPv6.
    */
-  private static Request request(boolean ipv6, Set<ServiceIp> ips) {
-    Request out = new Request().message(CT_GET, Request.DUMP, Request.family(ipv6));
+  private static NetlinkRequestWriter request(boolean ipv6, Set<ServiceIp> ips) {
+    NetlinkRequestWriter out =
+        new NetlinkRequestWriter()
+            .message(CT_GET, NetlinkRequestWriter.DUMP, NetlinkRequestWriter.family(ipv6));
     out.nest(CTA_TUPLE_ORIG).nest(CTA_TUPLE_PROTO).bytes(CTA_PROTO_NUM, TCP).end();
     int flags = FILTER_PROTO_NUM;
     if (!ipv6 && ips.size() == 1) {
@@ -447,10 +462,13 @@ public final class Conntrack implements AutoCloseable {
           .bytes(CTA_IP_V4_DST, ips.iterator().next().address().getAddress())
           .end();
     }
-    return out.end().nest(CTA_FILTER).bytes(CTA_FILTER_ORIG_FLAGS, Request.hostOrder(flags)).end();
+    return out.end()
+        .nest(CTA_FILTER)
+        .bytes(CTA_FILTER_ORIG_FLAGS, NetlinkRequestWriter.hostOrder(flags))
+        .end();
   }
 
-  static Reply.Reader reader(
+  static NetlinkReplyReader.Reader reader(
       boolean ipv6, Set<ServiceIp> ips, Predicate<State> states, Visitor visitor) {
     int[] suffixes = suffixes(ips);
     return entry -> {
@@ -471,7 +489,7 @@ public final class Conntrack implements AutoCloseable {
     };
   }
 
-  static Connection connection(Reply entry, int tuple, boolean ipv6, State state)
+  static Connection connection(NetlinkReplyReader entry, int tuple, boolean ipv6, State state)
       throws IOException {
     int addresses = entry.find(tuple, CTA_TUPLE_IP);
     int ports = entry.find(tuple, CTA_TUPLE_PROTO);

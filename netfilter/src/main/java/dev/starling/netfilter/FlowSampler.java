@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
  */
 final class FlowSampler {
   /** The flows that have sent a SYN. While the set is full, further flows are not sampled. */
-  private static final String OPENED = Sessions.PREFIX + "opened";
+  private static final String OPENED = BalanceSessions.PREFIX + "opened";
 
   /** The opened flows that have sent another segment. It must outlast them, and never be full. */
-  private static final String CONTINUED = Sessions.PREFIX + "continued";
+  private static final String CONTINUED = BalanceSessions.PREFIX + "continued";
 
   private static final int OPENED_MAX = 512;
   private static final Duration LIFETIME = Duration.ofSeconds(4);

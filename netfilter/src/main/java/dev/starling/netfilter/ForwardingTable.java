@@ -60,7 +60,7 @@ public final class ForwardingTable implements AutoCloseable {
     return name;
   }
 
-  /** Has the next writes include a {@link ProbeChain} with this token; none for 0. */
+  /** Has the next writes include a {@link PathProbeChain} with this token; none for 0. */
   public void forwardProbes(long token) {
     probeToken = token;
   }
@@ -126,7 +126,7 @@ public final class ForwardingTable implements AutoCloseable {
     for (Family family : families) {
       deleteOthers(batch, family, chain, ips.containsKey(family));
       if (probeToken != 0) {
-        ProbeChain.add(batch, family, probeToken);
+        PathProbeChain.add(batch, family, probeToken);
       }
     }
     batch.commit();
@@ -219,13 +219,13 @@ public final class ForwardingTable implements AutoCloseable {
     for (String old : Set.copyOf(listing.chainsOfRules(family))) {
       boolean used = old.equals(HOOK_CHAIN) || (detours && old.equals(ForeignFlows.CHAIN));
       used |= detours && old.equals(ResetGuard.CHAIN);
-      used |= old.equals(ProbeChain.NAME) && probeToken != 0;
+      used |= old.equals(PathProbeChain.NAME) && probeToken != 0;
       if (!old.equals(chain) && !used) {
         batch.delete(Batch.DELETE_CHAIN, family).text(Batch.CHAIN_NAME, old);
       }
     }
     for (String old : listing.sets(family)) {
-      boolean probes = old.equals(ProbeGateways.NAME) && probeToken != 0;
+      boolean probes = old.equals(PathProbePeers.NAME) && probeToken != 0;
       if (!probes && !old.startsWith(chain) && !(detours && ForeignFlows.SETS.contains(old))) {
         batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, old);
         batch.commitIfLarge();

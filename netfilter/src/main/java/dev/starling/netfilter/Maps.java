@@ -1,6 +1,6 @@
 package dev.starling.netfilter;
 
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Buckets.Flows;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class Maps {
 
   /** Tells nft that the keys are in host order: a type, a length and a value. */
   private static final byte[] HOST_ORDER_KEYS =
-      Request.struct(6).put((byte) 0).put((byte) 4).putInt(1).array();
+      NetlinkRequestWriter.struct(6).put((byte) 0).put((byte) 4).putInt(1).array();
 
   private Maps() {}
 
@@ -52,7 +52,8 @@ final class Maps {
         .u32(SET_DATA_TYPE, Sets.addressType(family))
         .u32(SET_DATA_LENGTH, family.addressBytes)
         .bytes(SET_USER_DATA, HOST_ORDER_KEYS);
-    Request out = batch.add(Batch.NEW_ELEMENTS, family).text(Batch.SET_NAME, ANONYMOUS);
+    NetlinkRequestWriter out =
+        batch.add(Batch.NEW_ELEMENTS, family).text(Batch.SET_NAME, ANONYMOUS);
     out.u32(ELEMENTS_SET_ID, id).nest(Sets.ELEMENTS);
     for (int bucket = 0; bucket < gateways.size(); bucket++) {
       ServiceIp gateway = gateways.get(bucket);
@@ -78,7 +79,7 @@ final class Maps {
         .u32(Sets.KEY_LENGTH, bytes)
         .u32(SET_DATA_TYPE, TYPE_VERDICT);
     for (var rest = chains.entrySet().iterator(); rest.hasNext(); ) {
-      Request out =
+      NetlinkRequestWriter out =
           batch.add(Batch.NEW_ELEMENTS, family).text(Batch.SET_NAME, map).nest(Sets.ELEMENTS);
       for (int count = 0; count < CHAINS_MAX && rest.hasNext(); count++) {
         var each = rest.next();

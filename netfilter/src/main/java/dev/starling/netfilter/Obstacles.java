@@ -4,8 +4,8 @@ import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkException;
-import dev.starling.arpndp.netlink.RefusedException;
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRefusedException;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,11 +38,11 @@ public final class Obstacles {
     try (var netlink = NetlinkChannel.netfilter()) {
       new Batch(netlink, TABLE).check();
       suspect = Obstacle.NO_CONNTRACK;
-      netlink.send(new Request().message(CT_GET_STATS, 0, 0));
+      netlink.send(new NetlinkRequestWriter().message(CT_GET_STATS, 0, 0));
       try {
         checkTables(netlink, families);
         return Optional.empty();
-      } catch (RefusedException e) {
+      } catch (NetlinkRefusedException e) {
         checkRule(netlink, families, it -> it.state(Rule.CT_NEW));
         suspect = Obstacle.NO_DUP;
         checkRule(netlink, families, Rule::dupToSource);
@@ -54,7 +54,7 @@ public final class Obstacles {
       }
     } catch (IOException e) {
       boolean denied =
-          e instanceof RefusedException refused && refused.errno == NetlinkException.EPERM;
+          e instanceof NetlinkRefusedException refused && refused.errno == NetlinkException.EPERM;
       return Optional.of(denied ? Obstacle.NO_NET_ADMIN : suspect);
     }
   }
@@ -66,7 +66,7 @@ public final class Obstacles {
           ForwardingTable.addChain(
               batch, family, CHAIN, List.of(sample(family)), Duration.ofSeconds(1));
       ForwardingTable.addHooks(batch, family, CHAIN, ips.orElseThrow());
-      ProbeChain.add(batch, family, 1);
+      PathProbeChain.add(batch, family, 1);
       batch.check();
     }
   }
@@ -144,7 +144,7 @@ public final class Obstacles {
   /** OVN-Kubernetes has this chain only in its local gateway mode. */
   private static boolean hasLocalGateway() throws IOException {
     try (var netlink = NetlinkChannel.netfilter()) {
-      Request query = new Request().message(Batch.GET_CHAIN, 0, INET);
+      NetlinkRequestWriter query = new NetlinkRequestWriter().message(Batch.GET_CHAIN, 0, INET);
       query.text(Batch.TABLE, "ovn-kubernetes").text(Batch.CHAIN_NAME, "ovn-kube-local-gw-masq");
       return netlink.ifPresent(query, _ -> true);
     }
@@ -177,7 +177,8 @@ public final class Obstacles {
 
   private static boolean hasChain(NetlinkChannel netlink, Family family, String table, String chain)
       throws IOException {
-    Request query = new Request().message(Batch.GET_CHAIN, 0, family.number);
+    NetlinkRequestWriter query =
+        new NetlinkRequestWriter().message(Batch.GET_CHAIN, 0, family.number);
     return netlink.ifPresent(
         query.text(Batch.TABLE, table).text(Batch.CHAIN_NAME, chain), _ -> true);
   }

@@ -3,7 +3,7 @@ package dev.starling.netfilter;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkException;
-import dev.starling.arpndp.netlink.RefusedException;
+import dev.starling.arpndp.netlink.NetlinkRefusedException;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.HalfOpenProbe;
 import java.io.IOException;
@@ -79,7 +79,7 @@ public final class RedrawTable implements AutoCloseable {
     addRules(batch, family, "check");
     try {
       batch.check();
-    } catch (RefusedException e) {
+    } catch (NetlinkRefusedException e) {
       Obstacle container = Obstacle.UNPRIVILEGED_CONTAINER;
       if (e.errno == NetlinkException.EPERM
           && Obstacles.ofKernel(Set.of(family)).filter(container::equals).isPresent()) {

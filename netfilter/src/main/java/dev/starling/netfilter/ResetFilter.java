@@ -1,6 +1,6 @@
 package dev.starling.netfilter;
 
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,7 +23,7 @@ final class ResetFilter {
   /** The fourth word of the TCP header: no options, only the flag RST, and the window 0. */
   private static final int BARE_RESET = 0x5004_0000;
 
-  private final ByteBuffer out = Request.struct(4_096 * Long.BYTES);
+  private final ByteBuffer out = NetlinkRequestWriter.struct(4_096 * Long.BYTES);
 
   private ResetFilter() {}
 

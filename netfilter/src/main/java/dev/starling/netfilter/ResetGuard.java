@@ -4,9 +4,9 @@ import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.LinkSettings;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.netlink.NetlinkSocket;
-import dev.starling.arpndp.netlink.Reply;
-import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -90,13 +90,16 @@ public final class ResetGuard implements AutoCloseable {
       if (!ips.equals(guarded.put(link, ips))) {
         refused.add(link);
         // A new qdisc pauses the link for an instant, so it does not wait for the first move.
-        if (netlink.attempt(qdisc(NEW_QDISC, Request.CREATE | Request.EXCLUSIVE, link), _ -> true)
+        if (netlink.attempt(
+                qdisc(
+                    NEW_QDISC, NetlinkRequestWriter.CREATE | NetlinkRequestWriter.EXCLUSIVE, link),
+                _ -> true)
             == 0) {
           new LinkSettings(new Netlink())
               .record(new LinkSettings.Former(link, LinkSettings.QDISC, 0));
         }
         // This fails if another kind of qdisc has the place.
-        netlink.send(qdisc(NEW_QDISC, Request.CREATE, link));
+        netlink.send(qdisc(NEW_QDISC, NetlinkRequestWriter.CREATE, link));
         write(link, ips);
         refused.remove(link);
       }
@@ -120,21 +123,26 @@ public final class ResetGuard implements AutoCloseable {
       } else {
         byte[] program = ResetFilter.of(family, own);
         byte[] length = new byte[2];
-        Request.struct(2).putShort((short) (program.length / Long.BYTES)).get(0, length);
-        Request out = filter(NEW_FILTER, link, family).nest(TCA_OPTIONS).bytes(BPF_LENGTH, length);
+        NetlinkRequestWriter.struct(2)
+            .putShort((short) (program.length / Long.BYTES))
+            .get(0, length);
+        NetlinkRequestWriter out =
+            filter(NEW_FILTER, link, family).nest(TCA_OPTIONS).bytes(BPF_LENGTH, length);
         netlink.send(out.bytes(BPF_PROGRAM, program).hostInt(BPF_FLAGS, DIRECT_ACTION).end());
       }
     }
   }
 
-  private Request filter(int type, int link, Family family) {
+  private NetlinkRequestWriter filter(int type, int link, Family family) {
     boolean ipv6 = family == Family.IPV6;
     char protocol =
-        Request.struct(2).put(HexFormat.of().parseHex(ipv6 ? "86dd" : "0800")).getChar(0);
+        NetlinkRequestWriter.struct(2)
+            .put(HexFormat.of().parseHex(ipv6 ? "86dd" : "0800"))
+            .getChar(0);
     int priority = FILTER_PRIORITY + (ipv6 ? 1 : 0);
     return message(
             type,
-            type == DELETE_FILTER ? 0 : Request.CREATE,
+            type == DELETE_FILTER ? 0 : NetlinkRequestWriter.CREATE,
             link,
             handle,
             EGRESS,
@@ -142,13 +150,15 @@ public final class ResetGuard implements AutoCloseable {
         .text(TCA_KIND, "bpf");
   }
 
-  private static Request qdisc(int type, int flags, int link) {
+  private static NetlinkRequestWriter qdisc(int type, int flags, int link) {
     return message(type, flags, link, CLSACT_HANDLE, CLSACT_PARENT, 0).text(TCA_KIND, "clsact");
   }
 
-  private static Request message(int type, int flags, int link, int handle, int parent, int info) {
-    ByteBuffer header = Request.struct(TCMSG_BYTES).putInt(0).putInt(link).putInt(handle);
-    return new Request().message(type, flags, header.putInt(parent).putInt(info));
+  private static NetlinkRequestWriter message(
+      int type, int flags, int link, int handle, int parent, int info) {
+    ByteBuffer header =
+        NetlinkRequestWriter.struct(TCMSG_BYTES).putInt(0).putInt(link).putInt(handle);
+    return new NetlinkRequestWriter().message(type, flags, header.putInt(parent).putInt(info));
   }
 
   static List<HostChange.Found> filters(HostChange.Scope scope) throws IOException {
@@ -158,7 +168,7 @@ public final class ResetGuard implements AutoCloseable {
       for (HostNetwork.Device link : scope.host().devices()) {
         for (Filter each : list(kernel, link.index(), EGRESS)) {
           if (each.isGuard() && (cluster == null || each.handle == handleOf(cluster))) {
-            Request removal =
+            NetlinkRequestWriter removal =
                 message(DELETE_FILTER, 0, link.index(), each.handle, EGRESS, each.info);
             found.add(
                 new HostChange.Found(
@@ -206,13 +216,17 @@ public final class ResetGuard implements AutoCloseable {
     List<Filter> all = new ArrayList<>();
     var _ =
         kernel.attempt(
-            message(GET_FILTER, Request.DUMP, link, 0, parent, 0),
-            in -> all.add(new Filter(in.hostInt(Reply.BODY, 8), in.hostInt(Reply.BODY, 16))));
+            message(GET_FILTER, NetlinkRequestWriter.DUMP, link, 0, parent, 0),
+            in ->
+                all.add(
+                    new Filter(
+                        in.hostInt(NetlinkReplyReader.BODY, 8),
+                        in.hostInt(NetlinkReplyReader.BODY, 16))));
     return all;
   }
 
   /* The link may have vanished. */
-  private static void delete(Request request) throws IOException {
+  private static void delete(NetlinkRequestWriter request) throws IOException {
     try (var kernel = NetlinkChannel.small(NetlinkSocket::route)) {
       var _ = kernel.attempt(request, _ -> true);
     }

@@ -2,9 +2,9 @@ package dev.starling.netfilter;
 
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.netlink.NetlinkSocket;
-import dev.starling.arpndp.netlink.Reply;
-import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.io.IOException;
@@ -51,35 +51,35 @@ public final class RoutingRules implements AutoCloseable {
   /** Returns the rules by ascending priority number. Needs no capability. */
   public List<Entry> list(Family family) throws IOException {
     List<Entry> rules = new ArrayList<>();
-    ByteBuffer header = Request.struct(HEADER_BYTES).put((byte) family.number);
+    ByteBuffer header = NetlinkRequestWriter.struct(HEADER_BYTES).put((byte) family.number);
     // A kernel without rules for the family reports an error, and has none.
     kernel.attempt(
-        new Request().message(RTM_GETRULE, Request.DUMP, header),
+        new NetlinkRequestWriter().message(RTM_GETRULE, NetlinkRequestWriter.DUMP, header),
         in ->
             in.number(in.findAfter(HEADER_BYTES, FRA_PROTOCOL)) != RouteTable.PROTOCOL
                 || rules.add(read(in)));
     return rules;
   }
 
-  private static Entry read(Reply in) throws IOException {
+  private static Entry read(NetlinkReplyReader in) throws IOException {
     ServiceIp to = address(in, FRA_DST);
     return new Entry(
         in.hostIntOr(in.findAfter(HEADER_BYTES, FRA_PRIORITY), 0),
         address(in, FRA_SRC),
         in.hostIntOr(in.findAfter(HEADER_BYTES, FRA_FWMARK), 0),
-        to == null ? null : new Subnet(to, in.u8(Reply.BODY, 1)),
+        to == null ? null : new Subnet(to, in.u8(NetlinkReplyReader.BODY, 1)),
         in.hostIntOr(in.findAfter(HEADER_BYTES, FRA_TABLE), 0),
         in.hostIntOr(in.findAfter(HEADER_BYTES, FRA_SUPPRESS_PREFIXLEN), SUPPRESS_NONE));
   }
 
-  private static @Nullable ServiceIp address(Reply in, int type) throws IOException {
+  private static @Nullable ServiceIp address(NetlinkReplyReader in, int type) throws IOException {
     int attribute = in.findAfter(HEADER_BYTES, type);
-    return attribute == Reply.ABSENT ? null : ServiceIp.ofBytes(in.address(attribute));
+    return attribute == NetlinkReplyReader.ABSENT ? null : ServiceIp.ofBytes(in.address(attribute));
   }
 
   public void add(Family family, Entry rule) throws IOException {
     // With EXCLUSIVE, some kernels take a rule for the duplicate of one with more selectors.
-    kernel.send(request(RTM_NEWRULE, Request.CREATE, family, rule));
+    kernel.send(request(RTM_NEWRULE, NetlinkRequestWriter.CREATE, family, rule));
   }
 
   /** Removes a listed rule, if it is still there. */
@@ -87,11 +87,12 @@ public final class RoutingRules implements AutoCloseable {
     kernel.ifPresent(request(RTM_DELRULE, 0, family, rule), _ -> true);
   }
 
-  private static Request request(int type, int flags, Family family, Entry rule) {
-    ByteBuffer header = Request.struct(HEADER_BYTES).put((byte) family.number);
+  private static NetlinkRequestWriter request(int type, int flags, Family family, Entry rule) {
+    ByteBuffer header = NetlinkRequestWriter.struct(HEADER_BYTES).put((byte) family.number);
     header.put((byte) (rule.to == null ? 0 : rule.to.length()));
     header.put((byte) (rule.from == null ? 0 : Byte.SIZE * family.addressBytes));
-    Request out = new Request().message(type, flags, header.put(7, FR_ACT_TO_TBL));
+    NetlinkRequestWriter out =
+        new NetlinkRequestWriter().message(type, flags, header.put(7, FR_ACT_TO_TBL));
     if (rule.to != null) {
       out.address(FRA_DST, rule.to.first().address());
     }

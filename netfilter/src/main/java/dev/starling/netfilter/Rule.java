@@ -1,6 +1,6 @@
 package dev.starling.netfilter;
 
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.nio.ByteBuffer;
@@ -85,7 +85,7 @@ final class Rule {
   private static final int LIMIT_INVERTED = 1;
   private static final int NAT_DESTINATION = 1;
 
-  private final Request out;
+  private final NetlinkRequestWriter out;
   private final Family family;
 
   Rule(Batch batch, Family family, String chain) {
@@ -95,7 +95,7 @@ final class Rule {
 
   Rule state(int anyOf) {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATE));
-    return mask(Request.hostOrder(anyOf)).compare(UNEQUAL, new byte[4]);
+    return mask(NetlinkRequestWriter.hostOrder(anyOf)).compare(UNEQUAL, new byte[4]);
   }
 
   /** Matches the packets of the end that has begun a flow. */
@@ -105,19 +105,19 @@ final class Rule {
 
   Rule withoutNat() {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
-    return mask(Request.hostOrder(IPS_NAT)).compare(EQUAL, new byte[4]);
+    return mask(NetlinkRequestWriter.hostOrder(IPS_NAT)).compare(EQUAL, new byte[4]);
   }
 
   /** Matches the first packet of a flow after a DNAT, while conntrack can still forget it. */
   Rule justTranslated() {
     translated();
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
-    return mask(Request.hostOrder(IPS_CONFIRMED)).compare(EQUAL, new byte[4]);
+    return mask(NetlinkRequestWriter.hostOrder(IPS_CONFIRMED)).compare(EQUAL, new byte[4]);
   }
 
   Rule translated() {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
-    return mask(Request.hostOrder(IPS_DST_NAT)).compare(UNEQUAL, new byte[4]);
+    return mask(NetlinkRequestWriter.hostOrder(IPS_DST_NAT)).compare(UNEQUAL, new byte[4]);
   }
 
   /** Gives the packet the destination that it had before its DNAT. Follows {@link #transport}. */
@@ -159,11 +159,11 @@ final class Rule {
   }
 
   Rule priority(int value) {
-    return meta(META_PRIORITY).compare(EQUAL, Request.hostOrder(value));
+    return meta(META_PRIORITY).compare(EQUAL, NetlinkRequestWriter.hostOrder(value));
   }
 
   Rule setPriority(int value) {
-    immediate(REGISTER, Request.hostOrder(value));
+    immediate(REGISTER, NetlinkRequestWriter.hostOrder(value));
     return end(expression("meta").u32(3, REGISTER).u32(2, META_PRIORITY));
   }
 
@@ -185,8 +185,11 @@ final class Rule {
 
   /** Matches if these bits of the mark have the value {@code from}, and changes only them. */
   Rule replaceMark(int bits, int from, int to) {
-    meta(META_MARK).mask(Request.hostOrder(bits)).compare(EQUAL, Request.hostOrder(from));
-    meta(META_MARK).bitwise(Request.hostOrder(~bits), Request.hostOrder(to));
+    meta(META_MARK)
+        .mask(NetlinkRequestWriter.hostOrder(bits))
+        .compare(EQUAL, NetlinkRequestWriter.hostOrder(from));
+    meta(META_MARK)
+        .bitwise(NetlinkRequestWriter.hostOrder(~bits), NetlinkRequestWriter.hostOrder(to));
     return end(expression("meta").u32(3, REGISTER).u32(2, META_MARK));
   }
 
@@ -278,7 +281,7 @@ final class Rule {
     return end(excess(out.nest(7).text(1, "limit").nest(2), perSecond, burst).end().end());
   }
 
-  private static Request excess(Request limit, int perSecond, int burst) {
+  private static NetlinkRequestWriter excess(NetlinkRequestWriter limit, int perSecond, int burst) {
     limit.bytes(1, ByteBuffer.allocate(Long.BYTES).putLong(perSecond).array());
     limit.bytes(2, ByteBuffer.allocate(Long.BYTES).putLong(1).array());
     return limit.u32(3, burst).u32(5, LIMIT_INVERTED);
@@ -286,7 +289,7 @@ final class Rule {
 
   /** Sets the conntrack zone of this direction. Replies find the flow without a rule. */
   Rule setOriginalZone(short zone) {
-    immediate(REGISTER, Request.struct(Short.BYTES).putShort(zone).array());
+    immediate(REGISTER, NetlinkRequestWriter.struct(Short.BYTES).putShort(zone).array());
     return end(expression("ct").u32(4, REGISTER).u32(2, CT_ZONE).bytes(3, CT_ORIGINAL));
   }
 
@@ -421,12 +424,12 @@ final class Rule {
     return end(storeInIpHeader(family.ttl, 1));
   }
 
-  private Request storeInIpHeader(int offset, int bytes) {
+  private NetlinkRequestWriter storeInIpHeader(int offset, int bytes) {
     store(NETWORK_HEADER, offset, bytes);
     return family == Family.IPV4 ? out.u32(6, CHECKSUM_INET).u32(7, IPV4_CHECKSUM) : out;
   }
 
-  private Request store(int header, int offset, int bytes) {
+  private NetlinkRequestWriter store(int header, int offset, int bytes) {
     return expression("payload").u32(5, REGISTER).u32(2, header).u32(3, offset).u32(4, bytes);
   }
 
@@ -546,7 +549,7 @@ final class Rule {
     out.end();
   }
 
-  private Request verdict(int code) {
+  private NetlinkRequestWriter verdict(int code) {
     return expression("immediate").u32(1, VERDICT_REGISTER).nest(2).nest(2).u32(1, code);
   }
 
@@ -582,15 +585,15 @@ final class Rule {
     end(data(2, value));
   }
 
-  private Request data(int type, byte[] value) {
+  private NetlinkRequestWriter data(int type, byte[] value) {
     return out.nest(type).bytes(Batch.DATA_VALUE, value).end();
   }
 
-  private Request expression(String name) {
+  private NetlinkRequestWriter expression(String name) {
     return out.nest(Batch.LIST_ELEMENT).text(1, name).nest(2);
   }
 
-  private Rule end(Request expression) {
+  private Rule end(NetlinkRequestWriter expression) {
     expression.end().end();
     return this;
   }

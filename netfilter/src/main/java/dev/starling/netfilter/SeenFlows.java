@@ -1,6 +1,6 @@
 package dev.starling.netfilter;
 
-import dev.starling.arpndp.netlink.Reply;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ final class SeenFlows {
   private boolean sorted;
 
   /** Adds the connection of a conntrack entry's attribute {@code tuple}. */
-  void add(Reply entry, int tuple, boolean ipv6) throws IOException {
+  void add(NetlinkReplyReader entry, int tuple, boolean ipv6) throws IOException {
     if (size == FLOWS_MAX) {
       return;
     }

@@ -2,7 +2,7 @@ package dev.starling.netfilter;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkException;
-import dev.starling.arpndp.netlink.RefusedException;
+import dev.starling.arpndp.netlink.NetlinkRefusedException;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ public final class SetDeletion {
       batch.check();
       return true;
     } catch (IOException e) {
-      return (e instanceof RefusedException it && it.errno == NetlinkException.EOPNOTSUPP)
+      return (e instanceof NetlinkRefusedException it && it.errno == NetlinkException.EOPNOTSUPP)
           ? false
           : null;
     }

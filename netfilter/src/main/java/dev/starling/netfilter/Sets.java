@@ -1,6 +1,6 @@
 package dev.starling.netfilter;
 
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,7 +50,7 @@ final class Sets {
   }
 
   /** Completes a message that adds or deletes elements. */
-  static void elements(Request out, String set, List<byte[]> keys) {
+  static void elements(NetlinkRequestWriter out, String set, List<byte[]> keys) {
     out.text(Batch.SET_NAME, set).nest(ELEMENTS);
     keys.forEach(
         key ->
@@ -87,13 +87,14 @@ final class Sets {
         .u32(KEY_LENGTH, 2 * (family.addressBytes + Integer.BYTES));
   }
 
-  private static Request add(Batch batch, Family family, String set, int size, Duration lifetime) {
+  private static NetlinkRequestWriter add(
+      Batch batch, Family family, String set, int size, Duration lifetime) {
     return add(batch, family, set, 0, size)
         .bytes(SET_TIMEOUT, ByteBuffer.allocate(Long.BYTES).putLong(lifetime.toMillis()).array());
   }
 
   /** Begins a set or a map of at most {@code size} elements. */
-  static Request add(Batch batch, Family family, String set, int id, int size) {
+  static NetlinkRequestWriter add(Batch batch, Family family, String set, int id, int size) {
     return batch
         .add(Batch.NEW_SET, family)
         .text(Batch.SET_NAME, set)

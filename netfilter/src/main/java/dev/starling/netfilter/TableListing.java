@@ -1,7 +1,7 @@
 package dev.starling.netfilter;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +34,7 @@ record TableListing(NetlinkChannel netlink, String name) {
   int generation() throws IOException {
     int[] id = {0};
     netlink.exchange(
-        new Request().message(Batch.GET_GENERATION, 0, 0),
+        new NetlinkRequestWriter().message(Batch.GET_GENERATION, 0, 0),
         reply -> {
           id[0] = reply.number(reply.find(GENERATION_ID));
           return true;
@@ -58,13 +58,15 @@ record TableListing(NetlinkChannel netlink, String name) {
   }
 
   boolean hasSet(Family family, String set) throws IOException {
-    Request query = new Request().message(Batch.GET_SET, 0, family.number);
+    NetlinkRequestWriter query =
+        new NetlinkRequestWriter().message(Batch.GET_SET, 0, family.number);
     return netlink.ifPresent(query.text(Batch.TABLE, name).text(Batch.SET_NAME, set), _ -> true);
   }
 
   /** Whether a set has the IP, and keeps it for longer than {@code least}. */
   boolean hasIp(String set, ServiceIp ip, Duration least) throws IOException {
-    Request query = new Request().message(Batch.GET_ELEMENTS, 0, Family.of(ip).number);
+    NetlinkRequestWriter query =
+        new NetlinkRequestWriter().message(Batch.GET_ELEMENTS, 0, Family.of(ip).number);
     query.text(Batch.TABLE, name).text(Batch.SET_NAME, set).nest(Sets.ELEMENTS);
     query.nest(Batch.LIST_ELEMENT).nest(Sets.ELEMENT_KEY).address(Batch.DATA_VALUE, ip.address());
     int[] millis = {0};
@@ -98,7 +100,8 @@ record TableListing(NetlinkChannel netlink, String name) {
 
   /** Deletes the table of a family, if it is there. */
   void remove(Family family) throws IOException {
-    Request query = new Request().message(Batch.GET_TABLE, 0, family.number);
+    NetlinkRequestWriter query =
+        new NetlinkRequestWriter().message(Batch.GET_TABLE, 0, family.number);
     if (netlink.ifPresent(query.text(Batch.TABLE, name), _ -> true)) {
       var batch = new Batch(netlink, name);
       batch.delete(Batch.DELETE_TABLE, family);
@@ -112,7 +115,9 @@ record TableListing(NetlinkChannel netlink, String name) {
       List<HostChange.Found> found = new ArrayList<>();
       String cluster = scope.cluster();
       for (Family family : ConntrackSettings.isLoaded() ? Family.values() : new Family[0]) {
-        Request all = new Request().message(Batch.GET_TABLE, Request.DUMP, family.number);
+        NetlinkRequestWriter all =
+            new NetlinkRequestWriter()
+                .message(Batch.GET_TABLE, NetlinkRequestWriter.DUMP, family.number);
         for (String name : new TableListing(scope.tables(), "").names(all, Batch.TABLE)) {
           var table = new TableListing(scope.tables(), name);
           if (cluster == null
@@ -128,11 +133,13 @@ record TableListing(NetlinkChannel netlink, String name) {
     };
   }
 
-  private Request dump(int type, Family family) {
-    return new Request().message(type, Request.DUMP, family.number).text(Batch.TABLE, name);
+  private NetlinkRequestWriter dump(int type, Family family) {
+    return new NetlinkRequestWriter()
+        .message(type, NetlinkRequestWriter.DUMP, family.number)
+        .text(Batch.TABLE, name);
   }
 
-  private List<String> names(Request query, int attribute) throws IOException {
+  private List<String> names(NetlinkRequestWriter query, int attribute) throws IOException {
     List<String> names = new ArrayList<>();
     netlink.ifPresent(query, each -> names.add(each.text(each.find(attribute))));
     return names;

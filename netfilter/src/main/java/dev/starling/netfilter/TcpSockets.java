@@ -1,13 +1,13 @@
 package dev.starling.netfilter;
 
-import static dev.starling.arpndp.netlink.Reply.BODY;
+import static dev.starling.arpndp.netlink.NetlinkReplyReader.BODY;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.arpndp.netlink.NetlinkException;
+import dev.starling.arpndp.netlink.NetlinkRefusedException;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.netlink.NetlinkSocket;
-import dev.starling.arpndp.netlink.RefusedException;
-import dev.starling.arpndp.netlink.Reply;
-import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,7 +57,7 @@ public final class TcpSockets implements AutoCloseable {
   /** Names a socket to the kernel. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   public record Key(int family, byte[] id) {
-    public static Key of(Reply entry) throws IOException {
+    public static Key of(NetlinkReplyReader entry) throws IOException {
       return new Key(entry.u8(BODY, FAMILY), entry.bytes(BODY, ID, ID_BYTES));
     }
   }
@@ -65,7 +65,7 @@ public final class TcpSockets implements AutoCloseable {
   /** Takes a socket, and the message that lists it. */
   public interface Visitor {
     /** Returns whether it wants the next socket. */
-    boolean visit(Socket socket, Reply entry) throws IOException;
+    boolean visit(Socket socket, NetlinkReplyReader entry) throws IOException;
   }
 
   private final NetlinkChannel netlink;
@@ -90,14 +90,14 @@ public final class TcpSockets implements AutoCloseable {
    * @return whether the list was complete
    */
   boolean forEach(Set<ServiceIp> ips, Predicate<Socket> visitor) throws IOException {
-    Reply.Reader matching = reader(ips, (socket, _) -> visitor.test(socket));
-    Reply.Reader reader = entry -> isAbandoned(entry) || matching.read(entry);
+    NetlinkReplyReader.Reader matching = reader(ips, (socket, _) -> visitor.test(socket));
+    NetlinkReplyReader.Reader reader = entry -> isAbandoned(entry) || matching.read(entry);
     return (ips.stream().allMatch(ServiceIp::isIpv6) || list(Family.IPV4, reader))
         && (ips.isEmpty() || list(Family.IPV6, reader));
   }
 
   /** Servers forget sockets that their clients have closed, and no drain should wait for those. */
-  private static boolean isAbandoned(Reply entry) throws IOException {
+  private static boolean isAbandoned(NetlinkReplyReader entry) throws IOException {
     return entry.u8(BODY, STATE) == CLOSE_WAIT && entry.hostInt(BODY, SEND_QUEUE) == 0;
   }
 
@@ -106,7 +106,7 @@ public final class TcpSockets implements AutoCloseable {
    * The visitor must take them all.
    */
   public void forEachWaiting(Set<ServiceIp> ips, Visitor visitor) throws IOException {
-    Reply.Reader reader = reader(ips, visitor);
+    NetlinkReplyReader.Reader reader = reader(ips, visitor);
     // An IPv6 socket may have an IPv4 connection.
     for (Family family : Family.values()) {
       int errno = netlink.attempt(dump(family, WAITING), reader);
@@ -120,12 +120,12 @@ public final class TcpSockets implements AutoCloseable {
 
   /** Passes on the sockets of these IPs that have unread data and none to send. */
   void forEachUnread(Set<ServiceIp> ips, Visitor visitor) throws IOException {
-    Reply.Reader matching = reader(ips, visitor);
+    NetlinkReplyReader.Reader matching = reader(ips, visitor);
     for (Family family : Family.values()) {
       ByteBuffer query =
           query(family.number, SENDING).put(EXTENSIONS, (byte) (1 << (TCP_INFO - 1)));
       netlink.exchange(
-          new Request().message(SOCK_DIAG_BY_FAMILY, Request.DUMP, query),
+          new NetlinkRequestWriter().message(SOCK_DIAG_BY_FAMILY, NetlinkRequestWriter.DUMP, query),
           entry ->
               entry.hostInt(BODY, SEND_QUEUE) > 0
                   || entry.hostInt(BODY, RECEIVE_QUEUE) == 0
@@ -134,10 +134,11 @@ public final class TcpSockets implements AutoCloseable {
   }
 
   /** Returns how many bytes the program has read from such a socket. */
-  static long bytesRead(Reply entry) throws IOException {
+  static long bytesRead(NetlinkReplyReader entry) throws IOException {
     byte[] received =
         entry.bytes(entry.findAfter(MESSAGE_BYTES, TCP_INFO), BYTES_RECEIVED, Long.BYTES);
-    return Request.struct(Long.BYTES).put(received).getLong(0) - entry.hostInt(BODY, RECEIVE_QUEUE);
+    return NetlinkRequestWriter.struct(Long.BYTES).put(received).getLong(0)
+        - entry.hostInt(BODY, RECEIVE_QUEUE);
   }
 
   /** A listening socket. With a {@code full} accept queue, the kernel drops its SYNs. */
@@ -149,7 +150,7 @@ public final class TcpSockets implements AutoCloseable {
     for (Family family : Family.values()) {
       ByteBuffer query = query(family.number, 1 << LISTEN).put((byte) (port >> 8)).put((byte) port);
       netlink.exchange(
-          new Request().message(SOCK_DIAG_BY_FAMILY, Request.DUMP, query),
+          new NetlinkRequestWriter().message(SOCK_DIAG_BY_FAMILY, NetlinkRequestWriter.DUMP, query),
           entry ->
               found.add(
                   new Listener(
@@ -162,7 +163,7 @@ public final class TcpSockets implements AutoCloseable {
   /** Aborts a socket, and returns the kernel's error, or 0. */
   public int abort(Key socket) throws IOException {
     ByteBuffer query = query(socket.family, WAITING).put(socket.id);
-    return netlink.attempt(new Request().message(SOCK_DESTROY, 0, query), _ -> true);
+    return netlink.attempt(new NetlinkRequestWriter().message(SOCK_DESTROY, 0, query), _ -> true);
   }
 
   /** Whether the kernel has the module {@code tcp_diag}. */
@@ -170,20 +171,21 @@ public final class TcpSockets implements AutoCloseable {
     return netlink.ifPresent(dump(Family.IPV4, 0), _ -> true);
   }
 
-  private static Request dump(Family family, int states) {
-    return new Request().message(SOCK_DIAG_BY_FAMILY, Request.DUMP, query(family.number, states));
+  private static NetlinkRequestWriter dump(Family family, int states) {
+    return new NetlinkRequestWriter()
+        .message(SOCK_DIAG_BY_FAMILY, NetlinkRequestWriter.DUMP, query(family.number, states));
   }
 
   /** Returns a struct inet_diag_req_v2, positioned at the socket's ID. */
   private static ByteBuffer query(int family, int states) {
-    ByteBuffer query = Request.struct(REQUEST_BYTES);
+    ByteBuffer query = NetlinkRequestWriter.struct(REQUEST_BYTES);
     return query.put((byte) family).put(TCP).putShort((short) 0).putInt(states);
   }
 
-  private boolean list(Family family, Reply.Reader reader) throws IOException {
+  private boolean list(Family family, NetlinkReplyReader.Reader reader) throws IOException {
     try {
       return netlink.exchange(dump(family, SENDING), reader);
-    } catch (RefusedException e) {
+    } catch (NetlinkRefusedException e) {
       if (e.errno != NetlinkException.ENOENT) {
         throw e;
       }
@@ -191,7 +193,7 @@ public final class TcpSockets implements AutoCloseable {
     }
   }
 
-  static Reply.Reader reader(Set<ServiceIp> ips, Visitor visitor) {
+  static NetlinkReplyReader.Reader reader(Set<ServiceIp> ips, Visitor visitor) {
     int[] suffixes = Conntrack.suffixes(ips);
     return entry -> {
       int length = entry.u8(BODY, FAMILY) == Family.IPV6.number ? 16 : 4;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.starling.arpndp.netlink.Reply;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.wake.NextHopsCheck;
 import java.io.IOException;
@@ -63,9 +63,10 @@ class ReplyFuzzTest {
     read(bytes, NextHopsCheck.neighbour(text));
   }
 
-  private static void read(byte[] bytes, Reply.Reader reader) {
+  private static void read(byte[] bytes, NetlinkReplyReader.Reader reader) {
     try {
-      assertThat(new Reply(ByteBuffer.wrap(bytes)).read(bytes.length, reader)).isTrue();
+      assertThat(new NetlinkReplyReader(ByteBuffer.wrap(bytes)).read(bytes.length, reader))
+          .isTrue();
     } catch (IOException e) {
       assertThat(e).hasMessage("malformed netlink reply");
     }

@@ -9,7 +9,7 @@ import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.core.announce.provider.RouteCommand;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.health.serviceprobe.PeerPort;
-import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Routing;
@@ -125,7 +125,7 @@ public sealed interface Effect {
   record AskKernel(KernelRequest request) implements Effect {}
 
   /** Run a round of service probes, and post {@link Event.ServicesProbed}. */
-  record ProbeServices(ProbeRound round) implements Effect {}
+  record ProbeServices(ServiceProbeRound round) implements Effect {}
 
   /** Probe the node of an absent speaker, and post {@link Event.PeerProbed}. */
   record ProbePeer(MemberId peer, List<PeerPort> ports) implements Effect {}

@@ -10,8 +10,8 @@ import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.health.Mandate;
 import dev.starling.core.health.linkcheck.ReplyPath;
 import dev.starling.core.health.serviceprobe.PeerPort;
-import dev.starling.core.health.serviceprobe.ProbePlan;
 import dev.starling.core.health.serviceprobe.RoundResult;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.ServiceHealth;
@@ -72,7 +72,7 @@ public sealed interface Event {
       Map<ServiceIp, ConnectionRule> connections,
       HashOrders orders,
       List<ServiceRoute> serviceRoutes,
-      ProbePlan probes)
+      ServiceProbePlan probes)
       implements Event {
 
     /** A plan from a source that all nodes share. */
@@ -88,7 +88,7 @@ public sealed interface Event {
           Map.of(),
           HashOrders.NONE,
           List.of(),
-          ProbePlan.NONE);
+          ServiceProbePlan.NONE);
     }
 
     /** Whether the IP has a connection drain. */
@@ -100,7 +100,7 @@ public sealed interface Event {
     /** Returns the names of the services that have service probes. */
     public Set<String> probedServices() {
       return probes.targets().values().stream()
-          .map(ProbePlan.Target::service)
+          .map(ServiceProbePlan.Target::service)
           .collect(Collectors.toSet());
     }
 

@@ -3,7 +3,7 @@ package dev.starling.core;
 import static dev.starling.core.Cast.setOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.step.bgpplan.BgpPlan;
@@ -46,7 +46,7 @@ class SpeakerAddressTest {
             Map.of(),
             HashOrders.NONE,
             List.of(),
-            ProbePlan.NONE));
+            ServiceProbePlan.NONE));
     address("eth1", "203.0.113.11/24", "2001:db8::11/64");
     address("eth2", "198.51.100.11/24");
     step(new Event.LinkSeen(Cast.link("eth1", true, false)));
@@ -113,7 +113,7 @@ class SpeakerAddressTest {
             Map.of(),
             HashOrders.NONE,
             List.of(),
-            ProbePlan.NONE));
+            ServiceProbePlan.NONE));
     alone.step(
         new Event.LinkAddressed(
             "eth2", List.of(new LinkAddress(ServiceIp.of("192.0.2.1"), 24)), List.of()));

@@ -9,7 +9,7 @@ import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.step.bgpplan.BgpPlan;
@@ -72,7 +72,7 @@ final class SpeakerAtRest {
         connections,
         HashOrders.NONE,
         List.of(),
-        ProbePlan.NONE);
+        ServiceProbePlan.NONE);
   }
 
   void step(Event event) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
@@ -89,7 +89,7 @@ class SpeakerCardsTest {
             Map.of(),
             HashOrders.NONE,
             List.of(),
-            ProbePlan.NONE));
+            ServiceProbePlan.NONE));
     step(new Event.LinksConfigured());
     CARDS.forEach(card -> step(new Event.LinkSeen(Cast.link(card, true, false))));
     step(new Event.ViewInstalled(PAIR));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.core.announce.l2.LinkPlan;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
@@ -82,7 +82,7 @@ class SpeakerRoutesTest {
             Map.of(),
             HashOrders.NONE,
             List.of(),
-            ProbePlan.NONE));
+            ServiceProbePlan.NONE));
   }
 
   private void start(RoutedService... services) {

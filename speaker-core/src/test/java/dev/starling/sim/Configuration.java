@@ -5,7 +5,7 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.requests.ConnectionRule;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.step.bgpplan.BgpPlan;
@@ -46,7 +46,7 @@ final class Configuration {
 
   Map<ServiceIp, ConnectionRule> connections = Map.of();
 
-  ProbePlan probes = ProbePlan.NONE;
+  ServiceProbePlan probes = ServiceProbePlan.NONE;
 
   /** Changes the services that have an owner. */
   UnaryOperator<List<ServicePlan>> elected = services -> services;

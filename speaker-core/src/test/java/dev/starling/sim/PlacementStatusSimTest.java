@@ -7,7 +7,7 @@ import dev.starling.core.Event;
 import dev.starling.core.FlightRecord;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.SpeakerStatus;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.LocalHealth;
 import dev.starling.core.ownership.placement.PlacementRules;
@@ -168,7 +168,7 @@ class PlacementStatusSimTest {
         Map.of(),
         HashOrders.NONE,
         List.of(),
-        ProbePlan.NONE);
+        ServiceProbePlan.NONE);
   }
 
   @Test

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
 import dev.starling.core.health.serviceprobe.Observation;
-import dev.starling.core.health.serviceprobe.ProbePlan;
-import dev.starling.core.health.serviceprobe.ProbePlan.Pods;
 import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan.Pods;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.election.ServiceIp;
 import java.time.Duration;
@@ -50,27 +50,27 @@ class PodNetworkSimTest {
           case HOST_ENDPOINTS -> Pods.ON_HOSTS;
           default -> other;
         };
-    Map<ServicePort, ProbePlan.Target> targets =
+    Map<ServicePort, ServiceProbePlan.Target> targets =
         switch (evidence) {
           case ANOTHER_SERVICE, LOCAL_PODS, HOST_ENDPOINTS ->
               Map.of(new ServicePort(second, 80), target(probed));
           case ITS_OWN_PORT, REFUSED_PORT ->
               Map.of(
                   new ServicePort(first, 80),
-                  new ProbePlan.Target("web", Set.of(), false, false, pods));
+                  new ServiceProbePlan.Target("web", Set.of(), false, false, pods));
           case NO_TCP_PORT -> Map.of();
         };
     if (evidence == Evidence.REFUSED_PORT) {
       placed.cluster.probes.closedToPeers.add(first);
     }
-    plan(placed, new ProbePlan(true, targets, Map.of(first, pods, second, probed)));
+    plan(placed, new ServiceProbePlan(true, targets, Map.of(first, pods, second, probed)));
   }
 
-  private static ProbePlan.Target target(Pods pods) {
-    return new ProbePlan.Target("web", null, false, false, pods);
+  private static ServiceProbePlan.Target target(Pods pods) {
+    return new ServiceProbePlan.Target("web", null, false, false, pods);
   }
 
-  private static void plan(PlacedCluster placed, ProbePlan plan) {
+  private static void plan(PlacedCluster placed, ServiceProbePlan plan) {
     placed.cluster.configuration.probes = plan;
     IntStream.range(0, placed.size).forEach(placed::reload);
   }
@@ -187,7 +187,8 @@ class PodNetworkSimTest {
           ServiceIp ip = placed.cluster.ips.getFirst();
           plan(
               placed,
-              new ProbePlan(true, Map.of(new ServicePort(ip, 80), target(pods)), Map.of(ip, pods)));
+              new ServiceProbePlan(
+                  true, Map.of(new ServicePort(ip, 80), target(pods)), Map.of(ip, pods)));
           placed.cluster.probes.clients = Observation.Clients.NONE;
           history.accept(placed);
         });
@@ -243,7 +244,7 @@ class PodNetworkSimTest {
         _ -> false,
         placed -> {
           // A new Service has not been probed yet.
-          placed.cluster.configuration.probes = ProbePlan.NONE;
+          placed.cluster.configuration.probes = ServiceProbePlan.NONE;
           placed.reload(0);
           placed.cluster.runMillis(100);
           placed.cluster.configuration.probes = SimProbes.planOf(placed.cluster.ips.subList(0, 3));
@@ -283,7 +284,7 @@ class PodNetworkSimTest {
     simulate(
         _ -> false,
         placed -> {
-          placed.cluster.configuration.probes = ProbePlan.NONE;
+          placed.cluster.configuration.probes = ServiceProbePlan.NONE;
           hint(placed, 0, true);
           expectOwnerAfter(placed, 500, "n2");
           hint(placed, 0, false);

@@ -6,9 +6,9 @@ import dev.starling.core.Event;
 import dev.starling.core.connections.buckets.BalanceStatus.Alone;
 import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.health.serviceprobe.Observation;
-import dev.starling.core.health.serviceprobe.ProbePlan;
 import dev.starling.core.health.serviceprobe.RoundResult.Forwarding;
 import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.placement.ClusterDemotion;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.step.problems.Problem;
@@ -314,13 +314,14 @@ class ServiceProbeSimTest {
     balanced(
         run -> {
           Cluster cluster = run.cluster;
-          Map<ServicePort, ProbePlan.Target> targets = new LinkedHashMap<>();
+          Map<ServicePort, ServiceProbePlan.Target> targets = new LinkedHashMap<>();
           for (int port : List.of(80, 443)) {
             for (ServiceIp ip : run.ips) {
-              targets.put(new ServicePort(ip, port), new ProbePlan.Target("web", null, false));
+              targets.put(
+                  new ServicePort(ip, port), new ServiceProbePlan.Target("web", null, false));
             }
           }
-          cluster.configuration.probes = new ProbePlan(true, targets, Map.of());
+          cluster.configuration.probes = new ServiceProbePlan(true, targets, Map.of());
           cluster.probes.unusedPorts.addAll(List.of(80, 443));
           run.start(0);
           run.start(1);

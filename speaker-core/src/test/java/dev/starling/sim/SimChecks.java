@@ -3,12 +3,12 @@ package dev.starling.sim;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.CheckVerdict;
 import dev.starling.core.health.HealthRange;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.Reruns;
 import dev.starling.core.health.RunHistory;
 import dev.starling.core.health.Thresholds;
-import dev.starling.core.health.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -85,9 +85,9 @@ final class SimChecks {
     int failing = 0;
     long lag = 0;
     for (Worker worker : workers) {
-      Verdict.State state = worker.history.verdict().state();
+      CheckVerdict.State state = worker.history.verdict().state();
       range = range.with(state, worker.check.penalty);
-      failing |= state == Verdict.State.FAILING ? Reruns.bit(worker.check.name) : 0;
+      failing |= state == CheckVerdict.State.FAILING ? Reruns.bit(worker.check.name) : 0;
       lag = Math.max(lag, worker.check.lagNanos());
     }
     Penalty sum = range.resolve(null);

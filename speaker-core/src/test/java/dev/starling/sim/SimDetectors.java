@@ -2,7 +2,7 @@ package dev.starling.sim;
 
 import dev.starling.core.Event;
 import dev.starling.membership.MemberId;
-import dev.starling.membership.detect.Effect;
+import dev.starling.membership.detect.DetectorEffect;
 import dev.starling.membership.detect.Signal;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,33 +21,34 @@ final class SimDetectors {
   }
 
   /** Carries out what a detector wants. */
-  void perform(SimNode node, List<Effect> effects) {
+  void perform(SimNode node, List<DetectorEffect> effects) {
     for (var effect : effects) {
       switch (effect) {
-        case Effect.Send(MemberId to, Signal signal) -> signal(node, to, signal);
-        case Effect.SendRoutine(MemberId to, Signal signal) -> sendRoutine(node, to, signal);
-        case Effect.Suspect(MemberId of, long heard, boolean silent, boolean first) -> {
+        case DetectorEffect.Send(MemberId to, Signal signal) -> signal(node, to, signal);
+        case DetectorEffect.SendRoutine(MemberId to, Signal signal) ->
+            sendRoutine(node, to, signal);
+        case DetectorEffect.Suspect(MemberId of, long heard, boolean silent, boolean first) -> {
           if (first) {
             cluster.say(node.name + " suspects " + of);
             cluster.step(node, new Event.Suspected(of, heard, silent));
           }
           cluster.groups.suspect(node, of);
         }
-        case Effect.Unsuspect(MemberId of) -> {
+        case DetectorEffect.Unsuspect(MemberId of) -> {
           node.suspected.remove(of);
           cluster.step(node, new Event.Unsuspected(of));
         }
-        case Effect.Dropped it ->
+        case DetectorEffect.Dropped it ->
             cluster.step(
                 node, new Event.Dropped(it.subject(), it.observer(), it.view(), it.heardNanos()));
-        case Effect.Knock(MemberId at) -> knock(node, at);
-        case Effect.StallChanged(var stall) -> {
+        case DetectorEffect.Knock(MemberId at) -> knock(node, at);
+        case DetectorEffect.StallChanged(var stall) -> {
           cluster.say(node.name + " sees " + stall);
           cluster.step(node, new Event.StallChanged(stall));
         }
-        case Effect.EchoUnanswered(var members) ->
+        case DetectorEffect.EchoUnanswered(var members) ->
             cluster.step(node, new Event.EchoUnanswered(members));
-        case Effect.ProbeHost probe -> cluster.kernels.probe(node, probe);
+        case DetectorEffect.ProbeHost probe -> cluster.kernels.probe(node, probe);
       }
     }
     wakeDetector(node);
@@ -107,7 +108,7 @@ final class SimDetectors {
   }
 
   void readBatch(SimNode node) {
-    List<Effect> effects = new ArrayList<>();
+    List<DetectorEffect> effects = new ArrayList<>();
     for (Waiting it : node.batch) {
       effects.addAll(
           node.detector.receivedRoutine(it.from, it.signal, it.arrivedNanos, cluster.nowNanos()));

@@ -3,7 +3,7 @@ package dev.starling.sim;
 import dev.starling.core.Effect.JudgeStall;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.StallPolicy;
-import dev.starling.membership.detect.Effect;
+import dev.starling.membership.detect.DetectorEffect;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ final class SimKernels {
     random = new SplittableRandom(seed + 57);
   }
 
-  void probe(SimNode from, Effect.ProbeHost probe) {
+  void probe(SimNode from, DetectorEffect.ProbeHost probe) {
     SimNode to = cluster.node(probe.member());
     if (to != null && !filtering.contains(to.index)) {
       carry(from, to, () -> carry(to, from, () -> socket(from).add(probe.number())));
@@ -74,7 +74,7 @@ final class SimKernels {
   }
 
   /** What the detector's thread does when its deadline has come. */
-  List<Effect> tick(SimNode node) {
+  List<DetectorEffect> tick(SimNode node) {
     long now = cluster.nowNanos();
     if (node.detector.awaitsHostReplies()) {
       socket(node).forEach(number -> node.detector.hostReplied(number, now));

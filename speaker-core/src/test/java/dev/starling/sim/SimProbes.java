@@ -8,12 +8,12 @@ import dev.starling.core.health.serviceprobe.Observation.Clients;
 import dev.starling.core.health.serviceprobe.Observation.Listening;
 import dev.starling.core.health.serviceprobe.Observation.Replies;
 import dev.starling.core.health.serviceprobe.PeerPort;
-import dev.starling.core.health.serviceprobe.ProbePlan;
-import dev.starling.core.health.serviceprobe.ProbeRound;
 import dev.starling.core.health.serviceprobe.RoundResult;
 import dev.starling.core.health.serviceprobe.RoundResult.Forwarding;
 import dev.starling.core.health.serviceprobe.RoundResult.ProxyHealth;
 import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -76,16 +76,16 @@ final class SimProbes {
   }
 
   /** Returns a plan with one port for each IP. */
-  static ProbePlan planOf(List<ServiceIp> ips) {
-    Map<ServicePort, ProbePlan.Target> targets = new LinkedHashMap<>();
+  static ServiceProbePlan planOf(List<ServiceIp> ips) {
+    Map<ServicePort, ServiceProbePlan.Target> targets = new LinkedHashMap<>();
     ips.forEach(
-        ip -> targets.put(new ServicePort(ip, 80), new ProbePlan.Target("web", null, true)));
-    Map<ServiceIp, ProbePlan.Pods> assigned = new HashMap<>();
-    ips.forEach(ip -> assigned.put(ip, ProbePlan.Pods.NONE));
-    return new ProbePlan(true, targets, assigned);
+        ip -> targets.put(new ServicePort(ip, 80), new ServiceProbePlan.Target("web", null, true)));
+    Map<ServiceIp, ServiceProbePlan.Pods> assigned = new HashMap<>();
+    ips.forEach(ip -> assigned.put(ip, ServiceProbePlan.Pods.NONE));
+    return new ServiceProbePlan(true, targets, assigned);
   }
 
-  void run(SimNode node, ProbeRound round) {
+  void run(SimNode node, ServiceProbeRound round) {
     SimNode partner = Objects.requireNonNull(cluster.node(round.partner()));
     if (!partner.isAwake(cluster.nowNanos())
         || !cluster.faults.areConnected(node.index, partner.index)) {
@@ -108,7 +108,7 @@ final class SimProbes {
               !round.kind().compares() || own.passes(count)
                   ? null
                   : replies(partner.index, port, count),
-              round.kind() == ProbeRound.Kind.WATCH ? clientsOf(node.index) : Clients.NONE,
+              round.kind() == ServiceProbeRound.Kind.WATCH ? clientsOf(node.index) : Clients.NONE,
               round.exposed().contains(port) && !own.passes(count) && passesFromHost(node.index)));
       millis = own.passes(count) ? millis : round.kind().waitMillis;
     }

@@ -1,8 +1,8 @@
 package dev.starling.arpndp.link;
 
 import dev.starling.arpndp.netlink.NetlinkException;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.netlink.NetlinkSocket;
-import dev.starling.arpndp.netlink.Request;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -140,7 +140,9 @@ public final class AddressEvents implements AutoCloseable {
       return;
     }
     try {
-      socket.send(new Request().message(NLMSG_NOOP, Request.ACK, Request.struct(0)));
+      socket.send(
+          new NetlinkRequestWriter()
+              .message(NLMSG_NOOP, NetlinkRequestWriter.ACK, NetlinkRequestWriter.struct(0)));
     } catch (NetlinkException _) {
       // The wait still ends at its timeout.
     }

@@ -3,9 +3,9 @@ package dev.starling.arpndp.link;
 import static dev.starling.arpndp.link.NetlinkRequests.IFINFOMSG_BYTES;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.netlink.NetlinkSocket;
-import dev.starling.arpndp.netlink.Reply;
-import dev.starling.arpndp.netlink.Request;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,19 +42,23 @@ public final class LinkStack {
           NetlinkRequests.links(),
           in -> {
             links.take(in);
-            if (in.findAfter(IFINFOMSG_BYTES, IFLA_LINK_NETNSID) == Reply.ABSENT) {
+            if (in.findAfter(IFINFOMSG_BYTES, IFLA_LINK_NETNSID) == NetlinkReplyReader.ABSENT) {
               parents.put(
-                  in.hostInt(Reply.BODY, 4),
+                  in.hostInt(NetlinkReplyReader.BODY, 4),
                   in.hostIntOr(in.findAfter(IFINFOMSG_BYTES, IFLA_LINK), 0));
             }
             return true;
           });
       // A kernel without queueing disciplines refuses this.
       channel.attempt(
-          new Request().message(RTM_GETQDISC, Request.DUMP, Request.struct(TCMSG_BYTES)),
+          new NetlinkRequestWriter()
+              .message(
+                  RTM_GETQDISC,
+                  NetlinkRequestWriter.DUMP,
+                  NetlinkRequestWriter.struct(TCMSG_BYTES)),
           in -> {
             if (in.text(in.findAfter(TCMSG_BYTES, TCA_KIND)).equals("fq")) {
-              fq.add(in.hostInt(Reply.BODY, 4));
+              fq.add(in.hostInt(NetlinkReplyReader.BODY, 4));
             }
             return true;
           });

@@ -1,8 +1,8 @@
 package dev.starling.arpndp.link;
 
 import dev.starling.arpndp.netlink.NetlinkException;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.netlink.NetlinkSocket;
-import dev.starling.arpndp.netlink.Request;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -143,7 +143,7 @@ public final class Netlink implements HostNetwork {
     }
   }
 
-  NetlinkReply dump(Request request) throws IOException {
+  NetlinkReply dump(NetlinkRequestWriter request) throws IOException {
     NetlinkReply reply = change(request, 0);
     for (int attempt = 1; attempt < DUMP_ATTEMPTS && reply.isInterrupted(); attempt++) {
       reply = change(request, 0);
@@ -151,7 +151,7 @@ public final class Netlink implements HostNetwork {
     return reply;
   }
 
-  NetlinkReply change(Request request, int harmlessErrno) throws IOException {
+  NetlinkReply change(NetlinkRequestWriter request, int harmlessErrno) throws IOException {
     NetlinkReply reply = exchange(request);
     if (reply.errno() != 0 && reply.errno() != harmlessErrno) {
       throw NetlinkSocket.failure(reply.errno());
@@ -163,12 +163,12 @@ public final class Netlink implements HostNetwork {
    * Sends a request and reads the reply, which the kernel produces synchronously. Each request uses
    * a new socket, so that it cannot read the remainder of an earlier reply.
    */
-  NetlinkReply exchange(Request request) throws IOException {
+  NetlinkReply exchange(NetlinkRequestWriter request) throws IOException {
     return exchange(request, /* filtered= */ false);
   }
 
   /** With {@code filtered}, the kernel dumps only entries that match the request's header. */
-  NetlinkReply exchange(Request request, boolean filtered) throws IOException {
+  NetlinkReply exchange(NetlinkRequestWriter request, boolean filtered) throws IOException {
     NetlinkReply reply = new NetlinkReply(buffer);
     try (NetlinkSocket socket = NetlinkSocket.route()) {
       if (filtered) {

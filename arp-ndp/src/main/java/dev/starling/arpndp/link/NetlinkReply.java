@@ -12,15 +12,15 @@ import static dev.starling.arpndp.link.NetlinkRequests.IFLA_INET_CONF;
 import static dev.starling.arpndp.link.NetlinkRequests.RTMSG_BYTES;
 import static dev.starling.arpndp.link.NetlinkRequests.RTM_NEWADDR;
 import static dev.starling.arpndp.link.NetlinkRequests.RT_SCOPE_HOST;
-import static dev.starling.arpndp.netlink.Reply.BODY;
-import static dev.starling.arpndp.netlink.Request.AF_INET;
-import static dev.starling.arpndp.netlink.Request.AF_INET6;
+import static dev.starling.arpndp.netlink.NetlinkReplyReader.BODY;
+import static dev.starling.arpndp.netlink.NetlinkRequestWriter.AF_INET;
+import static dev.starling.arpndp.netlink.NetlinkRequestWriter.AF_INET6;
 
 import dev.starling.arpndp.link.HostNetwork.Address;
 import dev.starling.arpndp.link.HostNetwork.Arp;
 import dev.starling.arpndp.link.HostNetwork.Device;
 import dev.starling.arpndp.netlink.NetlinkException;
-import dev.starling.arpndp.netlink.Reply;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -57,11 +57,11 @@ final class NetlinkReply {
   /** The index of the link by which the route leaves; 0 without a route. */
   int egress;
 
-  private final Reply in;
+  private final NetlinkReplyReader in;
 
   /** The caller receives each datagram into {@code buffer}. */
   NetlinkReply(ByteBuffer buffer) {
-    in = new Reply(buffer);
+    in = new NetlinkReplyReader(buffer);
   }
 
   int errno() {

@@ -1,9 +1,9 @@
 package dev.starling.arpndp.link;
 
-import static dev.starling.arpndp.netlink.Request.struct;
+import static dev.starling.arpndp.netlink.NetlinkRequestWriter.struct;
 
 import dev.starling.arpndp.link.HostNetwork.ManagedAddress;
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -46,66 +46,75 @@ final class NetlinkRequests {
 
   private NetlinkRequests() {}
 
-  static Request links() {
+  static NetlinkRequestWriter links() {
     return dump(RTM_GETLINK, struct(IFINFOMSG_BYTES))
         .hostInt(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
   }
 
-  static Request link(int device) {
-    return new Request()
-        .message(RTM_GETLINK, Request.ACK, struct(IFINFOMSG_BYTES).putInt(4, device))
+  static NetlinkRequestWriter link(int device) {
+    return new NetlinkRequestWriter()
+        .message(RTM_GETLINK, NetlinkRequestWriter.ACK, struct(IFINFOMSG_BYTES).putInt(4, device))
         .hostInt(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
   }
 
-  static Request addresses() {
+  static NetlinkRequestWriter addresses() {
     return dump(RTM_GETADDR, struct(IFADDRMSG_BYTES));
   }
 
-  static Request ipv6Addresses() {
-    return dump(RTM_GETADDR, struct(IFADDRMSG_BYTES).put((byte) Request.AF_INET6));
+  static NetlinkRequestWriter ipv6Addresses() {
+    return dump(RTM_GETADDR, struct(IFADDRMSG_BYTES).put((byte) NetlinkRequestWriter.AF_INET6));
   }
 
-  static Request rules(boolean ipv6) {
-    return dump(RTM_GETRULE, struct(RTMSG_BYTES).put(Request.family(ipv6)));
+  static NetlinkRequestWriter rules(boolean ipv6) {
+    return dump(RTM_GETRULE, struct(RTMSG_BYTES).put(NetlinkRequestWriter.family(ipv6)));
   }
 
-  private static Request dump(int type, ByteBuffer header) {
-    return new Request().message(type, Request.DUMP, header);
+  private static NetlinkRequestWriter dump(int type, ByteBuffer header) {
+    return new NetlinkRequestWriter().message(type, NetlinkRequestWriter.DUMP, header);
   }
 
-  static Request route(InetAddress ip) {
+  static NetlinkRequestWriter route(InetAddress ip) {
     return route(ip, null);
   }
 
-  static Request route(InetAddress ip, @Nullable InetAddress source) {
+  static NetlinkRequestWriter route(InetAddress ip, @Nullable InetAddress source) {
     return route(ip, source, 0);
   }
 
-  static Request route(InetAddress ip, @Nullable InetAddress source, int vrf) {
+  static NetlinkRequestWriter route(InetAddress ip, @Nullable InetAddress source, int vrf) {
     return route(ip, source, vrf, 0);
   }
 
-  static Request route(InetAddress ip, @Nullable InetAddress source, int vrf, int routeFlags) {
+  static NetlinkRequestWriter route(
+      InetAddress ip, @Nullable InetAddress source, int vrf, int routeFlags) {
     byte bits = (byte) (8 * ip.getAddress().length);
     ByteBuffer header = struct(RTMSG_BYTES).put(family(ip)).put(bits);
     header.put(source == null ? 0 : bits).putInt(8, routeFlags);
-    Request out = new Request().message(RTM_GETROUTE, Request.ACK, header).address(RTA_DST, ip);
+    NetlinkRequestWriter out =
+        new NetlinkRequestWriter()
+            .message(RTM_GETROUTE, NetlinkRequestWriter.ACK, header)
+            .address(RTA_DST, ip);
     if (source != null) {
       out.address(RTA_SRC, source);
     }
     return vrf == 0 ? out : out.hostInt(RTA_OIF, vrf);
   }
 
-  static Request setSysctl(int device, int id, int value) {
-    Request out =
-        new Request().message(RTM_SETLINK, Request.ACK, struct(IFINFOMSG_BYTES).putInt(4, device));
-    out.nest(IFLA_AF_SPEC).nest(Request.AF_INET).nest(IFLA_INET_CONF);
+  static NetlinkRequestWriter setSysctl(int device, int id, int value) {
+    NetlinkRequestWriter out =
+        new NetlinkRequestWriter()
+            .message(
+                RTM_SETLINK, NetlinkRequestWriter.ACK, struct(IFINFOMSG_BYTES).putInt(4, device));
+    out.nest(IFLA_AF_SPEC).nest(NetlinkRequestWriter.AF_INET).nest(IFLA_INET_CONF);
     return out.hostInt(id, value).end().end().end();
   }
 
-  static Request add(ManagedAddress address, int seconds, boolean replace) {
-    int flags = Request.ACK | Request.CREATE | (replace ? Request.REPLACE : Request.EXCLUSIVE);
-    Request out = address(RTM_NEWADDR, flags, address);
+  static NetlinkRequestWriter add(ManagedAddress address, int seconds, boolean replace) {
+    int flags =
+        NetlinkRequestWriter.ACK
+            | NetlinkRequestWriter.CREATE
+            | (replace ? NetlinkRequestWriter.REPLACE : NetlinkRequestWriter.EXCLUSIVE);
+    NetlinkRequestWriter out = address(RTM_NEWADDR, flags, address);
     int noDad = address.ip() instanceof Inet6Address ? IFA_F_NODAD : 0;
     boolean onCard = address.device() != HostNetwork.LOOPBACK;
     // The prefix route of a /128 would outlive the address.
@@ -119,12 +128,12 @@ final class NetlinkRequests {
     return out.bytes(IFA_CACHEINFO, lifetimes);
   }
 
-  static Request remove(ManagedAddress address) {
-    return address(RTM_DELADDR, Request.ACK, address);
+  static NetlinkRequestWriter remove(ManagedAddress address) {
+    return address(RTM_DELADDR, NetlinkRequestWriter.ACK, address);
   }
 
   /** IPv4 never selects an address with host scope as a source; IPv6 ignores the field. */
-  private static Request address(int type, int flags, ManagedAddress address) {
+  private static NetlinkRequestWriter address(int type, int flags, ManagedAddress address) {
     int scope =
         address.device() == HostNetwork.LOOPBACK || address.ip().isLoopbackAddress()
             ? RT_SCOPE_HOST
@@ -135,13 +144,13 @@ final class NetlinkRequests {
         .put((byte) 0)
         .put((byte) scope)
         .putInt(address.device());
-    return new Request()
+    return new NetlinkRequestWriter()
         .message(type, flags, header)
         .address(IFA_LOCAL, address.ip())
         .address(IFA_ADDRESS, address.ip());
   }
 
   private static byte family(InetAddress ip) {
-    return Request.family(ip instanceof Inet6Address);
+    return NetlinkRequestWriter.family(ip instanceof Inet6Address);
   }
 }

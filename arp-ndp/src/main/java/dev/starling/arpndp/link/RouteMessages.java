@@ -1,12 +1,12 @@
 package dev.starling.arpndp.link;
 
 import static dev.starling.arpndp.link.NetlinkRequests.RTMSG_BYTES;
-import static dev.starling.arpndp.netlink.Reply.BODY;
+import static dev.starling.arpndp.netlink.NetlinkReplyReader.BODY;
 
 import dev.starling.arpndp.link.RouteTable.Entry;
 import dev.starling.arpndp.netlink.NetlinkException;
-import dev.starling.arpndp.netlink.Reply;
-import dev.starling.arpndp.netlink.Request;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.wire.IpAddresses;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -40,36 +40,46 @@ final class RouteMessages {
     return route.to() instanceof Inet6Address;
   }
 
-  static Request list(boolean ipv6) {
-    ByteBuffer header = Request.struct(RTMSG_BYTES).put(Request.family(ipv6));
-    return new Request()
-        .message(RTM_GETROUTE, Request.DUMP, header.put(5, (byte) RouteTable.PROTOCOL));
+  static NetlinkRequestWriter list(boolean ipv6) {
+    ByteBuffer header =
+        NetlinkRequestWriter.struct(RTMSG_BYTES).put(NetlinkRequestWriter.family(ipv6));
+    return new NetlinkRequestWriter()
+        .message(
+            RTM_GETROUTE, NetlinkRequestWriter.DUMP, header.put(5, (byte) RouteTable.PROTOCOL));
   }
 
   /** Asks for the entry of the table that a packet would take. */
-  static Request match(InetAddress destination, @Nullable InetAddress source, int vrf) {
+  static NetlinkRequestWriter match(
+      InetAddress destination, @Nullable InetAddress source, int vrf) {
     return NetlinkRequests.route(destination, source, vrf, RTM_F_FIB_MATCH);
   }
 
-  static Request add(Entry route, int seconds, boolean exclusive) {
-    int flags = Request.ACK | Request.CREATE | (exclusive ? Request.EXCLUSIVE : 0);
+  static NetlinkRequestWriter add(Entry route, int seconds, boolean exclusive) {
+    int flags =
+        NetlinkRequestWriter.ACK
+            | NetlinkRequestWriter.CREATE
+            | (exclusive ? NetlinkRequestWriter.EXCLUSIVE : 0);
     int scope = route.via() == null && !isIpv6(route) ? RT_SCOPE_LINK : 0;
-    Request out = route(NetlinkReply.RTM_NEWROUTE, flags, route, scope);
+    NetlinkRequestWriter out = route(NetlinkReply.RTM_NEWROUTE, flags, route, scope);
     return isIpv6(route) ? out.hostInt(RTA_EXPIRES, seconds) : out;
   }
 
   /** The kernel also matches the protocol, so only Starling's routes can be removed. */
-  static Request remove(Entry route) {
-    return route(RTM_DELROUTE, Request.ACK, route, RT_SCOPE_NOWHERE);
+  static NetlinkRequestWriter remove(Entry route) {
+    return route(RTM_DELROUTE, NetlinkRequestWriter.ACK, route, RT_SCOPE_NOWHERE);
   }
 
-  private static Request route(int type, int flags, Entry route, int scope) {
-    ByteBuffer header = Request.struct(RTMSG_BYTES);
-    header.put(Request.family(isIpv6(route))).put((byte) route.prefixLength()).put(new byte[3]);
+  private static NetlinkRequestWriter route(int type, int flags, Entry route, int scope) {
+    ByteBuffer header = NetlinkRequestWriter.struct(RTMSG_BYTES);
+    header
+        .put(NetlinkRequestWriter.family(isIpv6(route)))
+        .put((byte) route.prefixLength())
+        .put(new byte[3]);
     header.put((byte) RouteTable.PROTOCOL).put((byte) scope);
     header.put((byte) (!route.isOfService() && route.via() == null ? RTN_THROW : RTN_UNICAST));
     header.putInt(route.onLink() ? RTNH_F_ONLINK : 0);
-    Request out = new Request().message(type, flags, header).address(RTA_DST, route.to());
+    NetlinkRequestWriter out =
+        new NetlinkRequestWriter().message(type, flags, header).address(RTA_DST, route.to());
     put(out, RTA_GATEWAY, route.via());
     put(out, RTA_PREFSRC, route.source());
     return out.hostInt(RTA_OIF, route.device())
@@ -77,20 +87,20 @@ final class RouteMessages {
         .hostInt(RTA_TABLE, (int) route.table());
   }
 
-  private static void put(Request out, int type, @Nullable InetAddress ip) {
+  private static void put(NetlinkRequestWriter out, int type, @Nullable InetAddress ip) {
     if (ip != null) {
       out.address(type, ip);
     }
   }
 
   /** Returns the route in a message, or null if it is not Starling's. */
-  static @Nullable Entry own(Reply in) throws NetlinkException {
+  static @Nullable Entry own(NetlinkReplyReader in) throws NetlinkException {
     int family = in.u8(BODY, 0);
-    int bytes = family == Request.AF_INET ? 4 : 16;
+    int bytes = family == NetlinkRequestWriter.AF_INET ? 4 : 16;
     int length = in.u8(BODY, 1);
     int flags = in.hostInt(BODY, 8);
     if (in.u8(BODY, 5) != RouteTable.PROTOCOL
-        || (family != Request.AF_INET && family != Request.AF_INET6)
+        || (family != NetlinkRequestWriter.AF_INET && family != NetlinkRequestWriter.AF_INET6)
         || (flags & RTM_F_CLONED) != 0
         || length > Byte.SIZE * bytes) {
       return null;
@@ -116,11 +126,11 @@ final class RouteMessages {
         (flags & RTNH_F_ONLINK) != 0);
   }
 
-  private static long number(Reply in, int type) throws NetlinkException {
+  private static long number(NetlinkReplyReader in, int type) throws NetlinkException {
     return Integer.toUnsignedLong(in.hostIntOr(in.findAfter(RTMSG_BYTES, type), 0));
   }
 
-  private static @Nullable InetAddress address(Reply in, int attribute, int length)
+  private static @Nullable InetAddress address(NetlinkReplyReader in, int attribute, int length)
       throws NetlinkException {
     return in.length(attribute) == 0 ? null : address(in.bytes(attribute, 0, length));
   }

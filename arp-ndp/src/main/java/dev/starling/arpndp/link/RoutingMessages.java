@@ -2,10 +2,10 @@ package dev.starling.arpndp.link;
 
 import static dev.starling.arpndp.link.NetlinkRequests.IFINFOMSG_BYTES;
 import static dev.starling.arpndp.link.NetlinkRequests.RTMSG_BYTES;
-import static dev.starling.arpndp.netlink.Reply.BODY;
+import static dev.starling.arpndp.netlink.NetlinkReplyReader.BODY;
 
 import dev.starling.arpndp.netlink.NetlinkException;
-import dev.starling.arpndp.netlink.Reply;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
 import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.arpndp.wire.MacAddress;
 import java.net.InetAddress;
@@ -44,7 +44,7 @@ final class RoutingMessages {
   private final Set<Integer> detected = new HashSet<>();
   private boolean localRuleSeen;
 
-  void take(Reply in) throws NetlinkException {
+  void take(NetlinkReplyReader in) throws NetlinkException {
     switch (in.type()) {
       case NetlinkReply.RTM_NEWLINK -> card(in);
       case NetlinkRequests.RTM_NEWADDR -> address(in);
@@ -58,7 +58,7 @@ final class RoutingMessages {
     return detecting.stream().filter(link -> !detected.contains(link)).collect(Collectors.toSet());
   }
 
-  private void card(Reply in) throws NetlinkException {
+  private void card(NetlinkReplyReader in) throws NetlinkException {
     int index = in.hostInt(BODY, 4);
     int mac = in.findAfter(IFINFOMSG_BYTES, IFLA_ADDRESS);
     int kind = in.find(in.findAfter(IFINFOMSG_BYTES, IFLA_LINKINFO), IFLA_INFO_KIND);
@@ -73,14 +73,14 @@ final class RoutingMessages {
             in.length(mac) == MacAddress.LENGTH ? MacAddress.read(in.bytes(mac), 0) : null));
   }
 
-  private void address(Reply in) throws NetlinkException {
+  private void address(NetlinkReplyReader in) throws NetlinkException {
     if (in.u8(BODY, 3) == RT_SCOPE_LINK) {
       int flags = in.u8(BODY, 2) & (IFA_F_TENTATIVE | IFA_F_OPTIMISTIC_OR_DADFAILED);
       (flags == IFA_F_TENTATIVE ? detecting : detected).add(in.hostInt(BODY, 4));
     }
   }
 
-  private void route(Reply in) throws NetlinkException {
+  private void route(NetlinkReplyReader in) throws NetlinkException {
     type =
         switch (in.u8(BODY, 7)) {
           case RTN_UNICAST -> HostRouting.Type.UNICAST;
@@ -97,7 +97,7 @@ final class RoutingMessages {
   }
 
   /* The kernel lists the rules in their order. */
-  private void rule(Reply in) throws NetlinkException {
+  private void rule(NetlinkReplyReader in) throws NetlinkException {
     suppressesDefault |=
         in.u8(BODY, 4) == RT_TABLE_MAIN
             && in.hostIntOr(in.findAfter(RTMSG_BYTES, FRA_SUPPRESS_PREFIXLEN), -1) == 0;

@@ -49,27 +49,29 @@ public final class NetlinkChannel implements AutoCloseable {
     return new NetlinkChannel(opener, 8 * 1_024, 1 << 18);
   }
 
-  public void send(Request request) throws IOException {
+  public void send(NetlinkRequestWriter request) throws IOException {
     exchange(request, _ -> true);
   }
 
   /**
    * Returns whether the reader has taken the whole reply.
    *
-   * @throws RefusedException if the kernel reports an error
+   * @throws NetlinkRefusedException if the kernel reports an error
    */
-  public boolean exchange(Request request, Reply.Reader reader) throws IOException {
-    var reply = new Reply(buffer);
+  public boolean exchange(NetlinkRequestWriter request, NetlinkReplyReader.Reader reader)
+      throws IOException {
+    var reply = new NetlinkReplyReader(buffer);
     boolean whole = transfer(request, reply, reader);
     if (reply.errno() != 0) {
-      throw new RefusedException(reply.errno());
+      throw new NetlinkRefusedException(reply.errno());
     }
     return whole;
   }
 
   /** Returns the kernel's error, or 0. The reader must take the whole reply. */
-  public int attempt(Request request, Reply.Reader reader) throws IOException {
-    var reply = new Reply(buffer);
+  public int attempt(NetlinkRequestWriter request, NetlinkReplyReader.Reader reader)
+      throws IOException {
+    var reply = new NetlinkReplyReader(buffer);
     if (!transfer(request, reply, reader)) {
       throw new NetlinkException("the kernel's reply is too long");
     }
@@ -78,7 +80,9 @@ public final class NetlinkChannel implements AutoCloseable {
 
   /** The kernel writes the reply during the system calls, so an empty socket marks its end. */
   @SuppressWarnings("ThreadPriorityCheck")
-  private boolean transfer(Request request, Reply reply, Reply.Reader reader) throws IOException {
+  private boolean transfer(
+      NetlinkRequestWriter request, NetlinkReplyReader reply, NetlinkReplyReader.Reader reader)
+      throws IOException {
     NetlinkSocket open = socket == null ? opener.open() : socket;
     socket = open;
     boolean empty = false;
@@ -104,10 +108,11 @@ public final class NetlinkChannel implements AutoCloseable {
   }
 
   /** Like {@link #exchange}, but returns false if the request's object does not exist. */
-  public boolean ifPresent(Request request, Reply.Reader reader) throws IOException {
+  public boolean ifPresent(NetlinkRequestWriter request, NetlinkReplyReader.Reader reader)
+      throws IOException {
     try {
       return exchange(request, reader);
-    } catch (RefusedException e) {
+    } catch (NetlinkRefusedException e) {
       if (e.errno != NetlinkException.ENOENT) {
         throw e;
       }

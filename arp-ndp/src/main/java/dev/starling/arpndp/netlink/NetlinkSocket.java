@@ -75,7 +75,7 @@ public final class NetlinkSocket implements AutoCloseable {
     Libc.setsockopt(socket, SOL_NETLINK, NETLINK_GET_STRICT_CHK, on, on.length);
   }
 
-  public void send(Request request) throws NetlinkException {
+  public void send(NetlinkRequestWriter request) throws NetlinkException {
     byte[] message = request.toBytes();
     if (Libc.send(socket, message, new NativeLong(message.length), 0).longValue() < 0) {
       throw failure(Native.getLastError());

@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A responder's counters. One thread writes; others may read slightly stale values. */
 public final class Counters {
-  private final Map<DropReason, AtomicLong> drops = new EnumMap<>(DropReason.class);
+  private final Map<FrameDropReason, AtomicLong> drops = new EnumMap<>(FrameDropReason.class);
   private final Map<AnswerKind, AtomicLong> answers = new EnumMap<>(AnswerKind.class);
   private final AtomicLong told = new AtomicLong();
   private final AtomicLong suppressed = new AtomicLong();
 
   Counters() {
-    for (DropReason reason : DropReason.values()) {
+    for (FrameDropReason reason : FrameDropReason.values()) {
       drops.put(reason, new AtomicLong());
     }
     for (AnswerKind kind : AnswerKind.values()) {
@@ -22,7 +22,7 @@ public final class Counters {
   }
 
   /** Frames that got no answer for {@code reason}. */
-  public long dropped(DropReason reason) {
+  public long dropped(FrameDropReason reason) {
     return of(drops, reason).getOpaque();
   }
 
@@ -41,7 +41,7 @@ public final class Counters {
     return suppressed.getOpaque();
   }
 
-  void countDrop(DropReason reason) {
+  void countDrop(FrameDropReason reason) {
     increment(of(drops, reason));
   }
 

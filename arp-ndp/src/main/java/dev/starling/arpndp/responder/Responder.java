@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first failing check gives the drop reason. The order is: format, own frame, foreign claim,
  * operation, sender, ownership, permit and rate limit. So only an otherwise answerable frame counts
- * as {@link DropReason#NO_PERMIT} or {@link DropReason#RATE_LIMITED}.
+ * as {@link FrameDropReason#NO_PERMIT} or {@link FrameDropReason#RATE_LIMITED}.
  */
 public final class Responder {
   /** Bytes that the buffer for answers must hold. */
@@ -43,7 +43,7 @@ public final class Responder {
   private final RecentAskers askers = new RecentAskers();
   private final byte[] captureScratch = new byte[UnansweredRequests.KEPT_BYTES];
 
-  private final ProbeReplies replies;
+  private final LinkProbeReplies replies;
   private volatile AnswerTable published = AnswerTable.EMPTY;
 
   /** The end of the permit for the frame that the capture thread handles. */
@@ -66,7 +66,7 @@ public final class Responder {
     this.leaseUntilNanos = leaseUntilNanos;
     this.limit = limit;
     this.radar = new RadarGate(radar, counters);
-    replies = new ProbeReplies(radar, clock);
+    replies = new LinkProbeReplies(radar, clock);
   }
 
   /** The default limit, far above normal load: 20,000 answers a second, in bursts of 2,000. */
@@ -165,14 +165,14 @@ public final class Responder {
    * Handles the first {@code length} bytes of {@code frame}, and writes the answer.
    *
    * @param out at least {@link #LONGEST_ANSWER} bytes
-   * @return the answer's length, above 0; or a drop reason, see {@link DropReason#ofVerdict}
+   * @return the answer's length, above 0; or a drop reason, see {@link FrameDropReason#ofVerdict}
    */
   public int respond(byte[] frame, int length, byte[] out) {
     // In this order: a permit that returns after a pause is valid only with the latest table.
     frameLeaseNanos = leaseUntilNanos.getAsLong();
     int verdict = judge(published, frame, Math.min(length, frame.length), out);
     if (verdict < 0) {
-      counters.countDrop(DropReason.ofVerdict(verdict));
+      counters.countDrop(FrameDropReason.ofVerdict(verdict));
     }
     return verdict;
   }
@@ -180,10 +180,10 @@ public final class Responder {
   private int judge(AnswerTable table, byte[] frame, int length, byte[] out) {
     Malformed fault = Ethernet.faultOf(frame, length);
     if (fault != null) {
-      return DropReason.of(fault).verdict();
+      return FrameDropReason.of(fault).verdict();
     }
     if (isOwn(table, Octets.u48(frame, Ethernet.SOURCE))) {
-      return DropReason.OWN_FRAME.verdict();
+      return FrameDropReason.OWN_FRAME.verdict();
     }
     int at = Ethernet.payloadOffset(frame);
     return switch (Ethernet.typeAt(frame, at)) {
@@ -194,27 +194,27 @@ public final class Responder {
             case NeighborAdvertisement.TYPE -> judgeAdvertisement(table, frame, length);
             default -> judgeOtherIpv6(frame, length);
           };
-      default -> DropReason.OTHER_PROTOCOL.verdict();
+      default -> FrameDropReason.OTHER_PROTOCOL.verdict();
     };
   }
 
   private static int judgeOtherIpv6(byte[] frame, int length) {
     Malformed fault = NeighborSolicitation.faultOf(frame, length);
     if (fault == Malformed.FRAGMENT || fault == Malformed.TOO_SHORT) {
-      return DropReason.of(fault).verdict();
+      return FrameDropReason.of(fault).verdict();
     }
-    return DropReason.OTHER_PROTOCOL.verdict();
+    return FrameDropReason.OTHER_PROTOCOL.verdict();
   }
 
   private int judgeArp(AnswerTable table, byte[] frame, int length, byte[] out) {
     Malformed fault = ArpPacket.faultOf(frame, length);
     if (fault != null) {
-      return DropReason.of(fault).verdict();
+      return FrameDropReason.of(fault).verdict();
     }
     int at = Ethernet.payloadOffset(frame);
     long senderMac = Octets.u48(frame, at + ArpPacket.SENDER_MAC);
     if (isOwn(table, senderMac)) {
-      return DropReason.OWN_FRAME.verdict();
+      return FrameDropReason.OWN_FRAME.verdict();
     }
     int senderIp = Octets.i32(frame, at + ArpPacket.SENDER_IP);
     int targetIp = Octets.i32(frame, at + ArpPacket.TARGET_IP);
@@ -227,22 +227,22 @@ public final class Responder {
       replies.arpReply(senderIp, senderMac);
     }
     if ((states && table.isService(sender)) || table.isOwned(sender)) {
-      return DropReason.FOREIGN_CLAIM.verdict();
+      return FrameDropReason.FOREIGN_CLAIM.verdict();
     }
     if (!asks) {
-      return DropReason.NOT_A_QUESTION.verdict();
+      return FrameDropReason.NOT_A_QUESTION.verdict();
     }
     int target = table.find(targetIp);
-    DropReason reason = arpSenderFault(table, frame, senderMac, senderIp);
+    FrameDropReason reason = arpSenderFault(table, frame, senderMac, senderIp);
     if (reason == null && !isHost(targetIp)) {
-      reason = DropReason.BAD_TARGET_IP;
+      reason = FrameDropReason.BAD_TARGET_IP;
     }
     if (reason == null) {
       if (senderIp != 0 && sender == AddressIndex.ABSENT) {
         askers.add(senderMac, senderIp);
       }
       if (deferral.ignoresArp(senderMac, senderIp, targetIp)) {
-        return DropReason.NOT_OWNED.verdict();
+        return FrameDropReason.NOT_OWNED.verdict();
       }
       reason = refusal(table, target, senderMac);
     }
@@ -253,49 +253,49 @@ public final class Responder {
     return ReplyFrames.arpReply(frame, at, table.macValue(), table.macOf(target), out);
   }
 
-  private @Nullable DropReason arpSenderFault(
+  private @Nullable FrameDropReason arpSenderFault(
       AnswerTable table, byte[] frame, long senderMac, int senderIp) {
     if (isForAnother(table, frame)) {
-      return DropReason.OTHER_HOST;
+      return FrameDropReason.OTHER_HOST;
     }
     // The Ethernet source may differ from the ARP sender, as with a virtual MAC address.
     long sourceMac = Octets.u48(frame, Ethernet.SOURCE);
     if (!MacAddress.isUnicast(senderMac) || !MacAddress.isUnicast(sourceMac)) {
-      return DropReason.BAD_SENDER_MAC;
+      return FrameDropReason.BAD_SENDER_MAC;
     }
-    return senderIp == 0 || isHost(senderIp) ? null : DropReason.BAD_SENDER_IP;
+    return senderIp == 0 || isHost(senderIp) ? null : FrameDropReason.BAD_SENDER_IP;
   }
 
   private int judgeSolicitation(AnswerTable table, byte[] frame, int length, byte[] out) {
     Malformed fault = NeighborSolicitation.faultOf(frame, length);
     if (fault != null) {
-      return DropReason.of(fault).verdict();
+      return FrameDropReason.of(fault).verdict();
     }
     int ip = Ethernet.payloadOffset(frame);
     long sourceMac = Octets.u48(frame, Ethernet.SOURCE);
     long named = Icmpv6.linkLayerOption(frame, ip, NdpOption.SOURCE_LINK_LAYER);
     if (named == table.macValue()) {
-      return DropReason.OWN_FRAME.verdict();
+      return FrameDropReason.OWN_FRAME.verdict();
     }
     long high = Octets.i64(frame, ip + Icmpv6.SOURCE);
     long low = Octets.i64(frame, ip + Icmpv6.SOURCE + 8);
     int sender = table.find(high, low);
     observe(table, sender, named == Icmpv6.ABSENT ? sourceMac : named, Statement.NONE);
     if (table.isOwned(sender)) {
-      return DropReason.FOREIGN_CLAIM.verdict();
+      return FrameDropReason.FOREIGN_CLAIM.verdict();
     }
     if (isForAnother(table, frame)) {
-      return DropReason.OTHER_HOST.verdict();
+      return FrameDropReason.OTHER_HOST.verdict();
     }
     boolean unicast = named == Icmpv6.ABSENT || MacAddress.isUnicast(named);
     if (!unicast || !MacAddress.isUnicast(sourceMac)) {
-      return DropReason.BAD_SENDER_MAC.verdict();
+      return FrameDropReason.BAD_SENDER_MAC.verdict();
     }
     if (high == 0 && low == 1) {
-      return DropReason.BAD_SENDER_IP.verdict();
+      return FrameDropReason.BAD_SENDER_IP.verdict();
     }
     if (!Solicited.isAsked(frame, ip)) {
-      return DropReason.WRONG_DESTINATION.verdict();
+      return FrameDropReason.WRONG_DESTINATION.verdict();
     }
     if ((high | low) != 0 && sender == AddressIndex.ABSENT) {
       askers.add(sourceMac, high, low);
@@ -304,9 +304,9 @@ public final class Responder {
     long targetLow = Octets.i64(frame, ip + Icmpv6.TARGET + 8);
     int target = table.find(targetHigh, targetLow);
     if (deferral.ignoresSolicitation(sourceMac, high, low, targetHigh, targetLow)) {
-      return DropReason.NOT_OWNED.verdict();
+      return FrameDropReason.NOT_OWNED.verdict();
     }
-    DropReason reason = refusal(table, target, sourceMac);
+    FrameDropReason reason = refusal(table, target, sourceMac);
     if (reason != null) {
       return refuse(reason, frame, out);
     }
@@ -322,12 +322,12 @@ public final class Responder {
   private int judgeAdvertisement(AnswerTable table, byte[] frame, int length) {
     Malformed fault = NeighborAdvertisement.faultOf(frame, length);
     if (fault != null) {
-      return DropReason.of(fault).verdict();
+      return FrameDropReason.of(fault).verdict();
     }
     int ip = Ethernet.payloadOffset(frame);
     long named = Icmpv6.linkLayerOption(frame, ip, NdpOption.TARGET_LINK_LAYER);
     if (named == table.macValue()) {
-      return DropReason.OWN_FRAME.verdict();
+      return FrameDropReason.OWN_FRAME.verdict();
     }
     int target = Solicited.target(table, frame, ip);
     long claimant = named == Icmpv6.ABSENT ? Octets.u48(frame, Ethernet.SOURCE) : named;
@@ -340,7 +340,7 @@ public final class Responder {
           claimant);
     }
     boolean claim = table.isService(target);
-    return (claim ? DropReason.FOREIGN_CLAIM : DropReason.NOT_A_QUESTION).verdict();
+    return (claim ? FrameDropReason.FOREIGN_CLAIM : FrameDropReason.NOT_A_QUESTION).verdict();
   }
 
   private Statement statement(AnswerTable table, byte[] frame, boolean answers) {
@@ -364,30 +364,30 @@ public final class Responder {
     }
   }
 
-  private @Nullable DropReason refusal(AnswerTable table, int target, long asker) {
+  private @Nullable FrameDropReason refusal(AnswerTable table, int target, long asker) {
     if (!table.isService(target)) {
-      return DropReason.NOT_OURS;
+      return FrameDropReason.NOT_OURS;
     }
     if (!table.answers(target, asker)) {
-      return DropReason.NOT_OWNED;
+      return FrameDropReason.NOT_OWNED;
     }
     long now = clock.getAsLong();
     if (!isLeased(frameLeaseNanos, now)) {
-      return DropReason.NO_PERMIT;
+      return FrameDropReason.NO_PERMIT;
     }
-    return limit.take(now) ? null : DropReason.RATE_LIMITED;
+    return limit.take(now) ? null : FrameDropReason.RATE_LIMITED;
   }
 
   private static boolean isLeased(long until, long nowNanos) {
     return until == Long.MAX_VALUE || until - nowNanos > 0;
   }
 
-  private int refuse(DropReason reason, byte[] frame, byte[] out) {
-    if (reason == DropReason.NO_PERMIT) {
+  private int refuse(FrameDropReason reason, byte[] frame, byte[] out) {
+    if (reason == FrameDropReason.NO_PERMIT) {
       var _ = unanswered.add(frame, /* unleased= */ true, clock.getAsLong());
       lapsed = true;
     }
-    return reason == DropReason.NOT_OWNED ? remember(frame, out) : reason.verdict();
+    return reason == FrameDropReason.NOT_OWNED ? remember(frame, out) : reason.verdict();
   }
 
   private int remember(byte[] frame, byte[] out) {
@@ -395,9 +395,9 @@ public final class Responder {
     // Proxying may have begun meanwhile, and answerRecent may have missed this request.
     int length = answerLate(position, captureScratch, out);
     if (length == 0) {
-      return DropReason.NOT_OWNED.verdict();
+      return FrameDropReason.NOT_OWNED.verdict();
     }
-    counters.countDrop(DropReason.NOT_OWNED);
+    counters.countDrop(FrameDropReason.NOT_OWNED);
     return length;
   }
 

@@ -8,7 +8,7 @@ import dev.starling.arpndp.link.LinkEnd;
 import dev.starling.arpndp.link.SendResult;
 import dev.starling.arpndp.netns.Requirements;
 import dev.starling.arpndp.responder.Announcements;
-import dev.starling.arpndp.responder.DropReason;
+import dev.starling.arpndp.responder.FrameDropReason;
 import dev.starling.arpndp.responder.Radar;
 import dev.starling.arpndp.responder.ReferenceTable;
 import dev.starling.arpndp.responder.ReferenceTable.Row;
@@ -116,7 +116,7 @@ class PcapLinkIT {
       assertThat(near.stats().sent()).isEqualTo(2);
       assertThat(near.stats().sendFailures()).isEqualTo(2);
       // What it sends itself, it does not hear.
-      assertThat(responder.counters().dropped(DropReason.OWN_FRAME)).isZero();
+      assertThat(responder.counters().dropped(FrameDropReason.OWN_FRAME)).isZero();
     }
   }
 

@@ -25,7 +25,7 @@ final class ExpectedAnswer {
   private static final String GROUP = "ff02" + "00".repeat(9) + "01ff";
 
   private final HexFrame frame;
-  private final Set<DropReason> silence = EnumSet.noneOf(DropReason.class);
+  private final Set<FrameDropReason> silence = EnumSet.noneOf(FrameDropReason.class);
   private String answer = "";
   private String claimed = "";
   private String claimant = "";
@@ -37,16 +37,16 @@ final class ExpectedAnswer {
     if (frame.ethernetFaults().contains(Malformed.TOO_SHORT)) {
       return;
     }
-    add(frame.source().equals(OWN), DropReason.OWN_FRAME);
+    add(frame.source().equals(OWN), FrameDropReason.OWN_FRAME);
     switch (frame.etherType()) {
       case "0806" -> arp();
       case "86dd" -> ipv6();
-      default -> silence.add(DropReason.OTHER_PROTOCOL);
+      default -> silence.add(FrameDropReason.OTHER_PROTOCOL);
     }
   }
 
   /** Each ground on which the frame is not answered; none if it must be. */
-  Set<DropReason> silence() {
+  Set<FrameDropReason> silence() {
     return silence;
   }
 
@@ -79,19 +79,19 @@ final class ExpectedAnswer {
     String sender = frame.at(8, 6);
     String senderIp = frame.at(14, 4);
     String targetIp = frame.at(24, 4);
-    add(sender.equals(OWN), DropReason.OWN_FRAME);
-    add(!asks, DropReason.NOT_A_QUESTION);
-    add(isForAnother(), DropReason.OTHER_HOST);
-    add(!isUnicast(sender) || !isUnicast(frame.source()), DropReason.BAD_SENDER_MAC);
-    add(!senderIp.equals("00000000") && !isHost(senderIp), DropReason.BAD_SENDER_IP);
-    add(!isHost(targetIp), DropReason.BAD_TARGET_IP);
+    add(sender.equals(OWN), FrameDropReason.OWN_FRAME);
+    add(!asks, FrameDropReason.NOT_A_QUESTION);
+    add(isForAnother(), FrameDropReason.OTHER_HOST);
+    add(!isUnicast(sender) || !isUnicast(frame.source()), FrameDropReason.BAD_SENDER_MAC);
+    add(!senderIp.equals("00000000") && !isHost(senderIp), FrameDropReason.BAD_SENDER_IP);
+    add(!isHost(targetIp), FrameDropReason.BAD_TARGET_IP);
     boolean announces = senderIp.equals(targetIp) || !asks;
     boolean service = senderIp.equals(OWNED_V4) || senderIp.equals(OTHER_V4);
     add(
         senderIp.equals(OWNED_V4) || (senderIp.equals(OTHER_V4) && announces),
-        DropReason.FOREIGN_CLAIM);
-    add(targetIp.equals(OTHER_V4), DropReason.NOT_OWNED);
-    add(!targetIp.equals(OTHER_V4) && !targetIp.equals(OWNED_V4), DropReason.NOT_OURS);
+        FrameDropReason.FOREIGN_CLAIM);
+    add(targetIp.equals(OTHER_V4), FrameDropReason.NOT_OWNED);
+    add(!targetIp.equals(OTHER_V4) && !targetIp.equals(OWNED_V4), FrameDropReason.NOT_OURS);
     hear(service ? senderIp : "", sender, announces);
     boolean answersUs = !asks && frame.destination().equals(OWN) && isUnicast(sender);
     witness = answersUs && isFromElsewhere() && senderIp.equals(WITNESS_V4) ? senderIp : "";
@@ -117,7 +117,7 @@ final class ExpectedAnswer {
       case "87" -> solicitation();
       case "88" -> advertisement();
       default -> {
-        silence.add(DropReason.OTHER_PROTOCOL);
+        silence.add(FrameDropReason.OTHER_PROTOCOL);
         addAll(frame.solicitationFaults());
       }
     }
@@ -132,18 +132,18 @@ final class ExpectedAnswer {
     String sourceIp = frame.at(8, 16);
     String target = frame.at(48, 16);
     boolean probe = sourceIp.equals(NOBODY_V6);
-    add(named.equals(OWN), DropReason.OWN_FRAME);
-    add(isForAnother(), DropReason.OTHER_HOST);
-    add(!isUnicast(frame.source()), DropReason.BAD_SENDER_MAC);
-    add(!named.isEmpty() && !isUnicast(named), DropReason.BAD_SENDER_MAC);
-    add(sourceIp.equals("00".repeat(15) + "01"), DropReason.BAD_SENDER_IP);
-    add(sourceIp.equals(OWNED_V6), DropReason.FOREIGN_CLAIM);
+    add(named.equals(OWN), FrameDropReason.OWN_FRAME);
+    add(isForAnother(), FrameDropReason.OTHER_HOST);
+    add(!isUnicast(frame.source()), FrameDropReason.BAD_SENDER_MAC);
+    add(!named.isEmpty() && !isUnicast(named), FrameDropReason.BAD_SENDER_MAC);
+    add(sourceIp.equals("00".repeat(15) + "01"), FrameDropReason.BAD_SENDER_IP);
+    add(sourceIp.equals(OWNED_V6), FrameDropReason.FOREIGN_CLAIM);
     String to = frame.at(24, 16);
     add(
         !to.equals(target) && !to.equals(GROUP + target.substring(26)),
-        DropReason.WRONG_DESTINATION);
-    add(target.equals(OTHER_V6), DropReason.NOT_OWNED);
-    add(!target.equals(OTHER_V6) && !target.equals(OWNED_V6), DropReason.NOT_OURS);
+        FrameDropReason.WRONG_DESTINATION);
+    add(target.equals(OTHER_V6), FrameDropReason.NOT_OWNED);
+    add(!target.equals(OTHER_V6) && !target.equals(OWNED_V6), FrameDropReason.NOT_OURS);
     boolean service = sourceIp.equals(OWNED_V6) || sourceIp.equals(OTHER_V6);
     hear(service && !named.equals(OWN) ? sourceIp : "", claimantOf(named), false);
     String head = probe ? "333300000001" : frame.source();
@@ -180,8 +180,8 @@ final class ExpectedAnswer {
     String named = frame.option("02");
     String target = frame.at(48, 16);
     boolean service = target.equals(OWNED_V6) || target.equals(OTHER_V6);
-    add(named.equals(OWN), DropReason.OWN_FRAME);
-    silence.add(service ? DropReason.FOREIGN_CLAIM : DropReason.NOT_A_QUESTION);
+    add(named.equals(OWN), FrameDropReason.OWN_FRAME);
+    silence.add(service ? FrameDropReason.FOREIGN_CLAIM : FrameDropReason.NOT_A_QUESTION);
     if (!named.equals(OWN)) {
       hear(service ? target : "", claimantOf(named), true);
       boolean answersUs = frame.destination().equals(OWN) && isUnicast(claimantOf(named));
@@ -221,10 +221,10 @@ final class ExpectedAnswer {
   }
 
   private void addAll(Set<Malformed> faults) {
-    faults.forEach(fault -> silence.add(DropReason.valueOf(fault.name())));
+    faults.forEach(fault -> silence.add(FrameDropReason.valueOf(fault.name())));
   }
 
-  private void add(boolean holds, DropReason reason) {
+  private void add(boolean holds, FrameDropReason reason) {
     if (holds) {
       silence.add(reason);
     }

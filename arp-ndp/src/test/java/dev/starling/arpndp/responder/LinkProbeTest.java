@@ -57,7 +57,7 @@ class LinkProbeTest {
     assertThat(replies).containsExactly(neighbour.getHostAddress() + " at " + PEER);
 
     IntStream.range(0, 1_000).forEach(_ -> respond(FramesToUs.answer(neighbour, PEER)));
-    assertThat(replies).as("a flood").hasSize(ProbeReplies.TARGETS_MAX);
+    assertThat(replies).as("a flood").hasSize(LinkProbeReplies.TARGETS_MAX);
   }
 
   @ParameterizedTest
@@ -90,7 +90,7 @@ class LinkProbeTest {
 
     for (byte[] frame : Announcements.frames(targetOf(ipv6), port)) {
       assertThat(responder.respond(frame, frame.length, new byte[Responder.LONGEST_ANSWER]))
-          .isEqualTo(DropReason.OWN_FRAME.verdict());
+          .isEqualTo(FrameDropReason.OWN_FRAME.verdict());
     }
     var refresh = WitnessProbe.unicastFrame(targetOf(ipv6), port, PEER, List.of(sourceOf(ipv6)));
     assertThat(respond(refresh.orElseThrow())).isTrue();

@@ -55,7 +55,7 @@ public final class ReferenceTable {
       String name,
       byte[] frame,
       @Nullable AnswerKind answer,
-      @Nullable DropReason silence,
+      @Nullable FrameDropReason silence,
       boolean filtered) {
     @Override
     public String toString() {
@@ -99,57 +99,63 @@ public final class ReferenceTable {
   }
 
   private static void arpSilence(List<Row> rows) {
-    rows.add(silent("to another host", request(to(STRANGER)), DropReason.OTHER_HOST));
-    rows.add(silent("VLAN 5", tagged(request(f -> {}), 5), DropReason.VLAN_TAGGED));
-    rows.add(silent("from a group", request(f -> f[6] |= 1), DropReason.BAD_SENDER_MAC));
+    rows.add(silent("to another host", request(to(STRANGER)), FrameDropReason.OTHER_HOST));
+    rows.add(silent("VLAN 5", tagged(request(f -> {}), 5), FrameDropReason.VLAN_TAGGED));
+    rows.add(silent("from a group", request(f -> f[6] |= 1), FrameDropReason.BAD_SENDER_MAC));
     rows.add(
         silent(
             "sha broadcast",
             request(f -> sha(f, MacAddress.BROADCAST)),
-            DropReason.BAD_SENDER_MAC));
-    rows.add(silent("sha zero", request(f -> sha(f, MacAddress.ZERO)), DropReason.BAD_SENDER_MAC));
+            FrameDropReason.BAD_SENDER_MAC));
+    rows.add(
+        silent("sha zero", request(f -> sha(f, MacAddress.ZERO)), FrameDropReason.BAD_SENDER_MAC));
     rows.add(
         silent(
             "sha multicast",
             request(f -> sha(f, new MacAddress(0x0100_5e00_0001L))),
-            DropReason.BAD_SENDER_MAC));
+            FrameDropReason.BAD_SENDER_MAC));
     for (String ip : List.of("224.0.0.1", "127.0.0.1", "0.0.0.9", "255.255.255.255")) {
       byte[] address = bytes(ip);
       rows.add(
-          silent("spa " + ip, request(f -> put(f, ARP + 14, address)), DropReason.BAD_SENDER_IP));
+          silent(
+              "spa " + ip, request(f -> put(f, ARP + 14, address)), FrameDropReason.BAD_SENDER_IP));
       rows.add(
-          silent("tpa " + ip, request(f -> put(f, ARP + 24, address)), DropReason.BAD_TARGET_IP));
+          silent(
+              "tpa " + ip, request(f -> put(f, ARP + 24, address)), FrameDropReason.BAD_TARGET_IP));
     }
-    rows.add(silent("own source", request(from(OWN)), DropReason.OWN_FRAME));
-    rows.add(silent("own sha", request(f -> sha(f, OWN)), DropReason.OWN_FRAME));
-    rows.add(silent("for another", request(f -> put(f, ARP + 24, V4_ASKER)), DropReason.NOT_OURS));
+    rows.add(silent("own source", request(from(OWN)), FrameDropReason.OWN_FRAME));
+    rows.add(silent("own sha", request(f -> sha(f, OWN)), FrameDropReason.OWN_FRAME));
+    rows.add(
+        silent("for another", request(f -> put(f, ARP + 24, V4_ASKER)), FrameDropReason.NOT_OURS));
     rows.add(
         silent(
             "for a service IP of another owner",
             request(f -> put(f, ARP + 24, V4_NOT_OWNED)),
-            DropReason.NOT_OWNED));
-    rows.add(silent("reply", request(operation(2)), DropReason.NOT_A_QUESTION));
+            FrameDropReason.NOT_OWNED));
+    rows.add(silent("reply", request(operation(2)), FrameDropReason.NOT_A_QUESTION));
   }
 
   private static void arpMalformed(List<Row> rows) {
-    rows.add(silent("41 bytes", Arrays.copyOf(request(f -> {}), 41), DropReason.TOO_SHORT));
-    rows.add(silent("hardware 6", request(f -> f[ARP + 1] = 6), DropReason.WRONG_HARDWARE_TYPE));
-    rows.add(silent("hlen 8", request(f -> f[ARP + 4] = 8), DropReason.WRONG_HARDWARE_TYPE));
+    rows.add(silent("41 bytes", Arrays.copyOf(request(f -> {}), 41), FrameDropReason.TOO_SHORT));
+    rows.add(
+        silent("hardware 6", request(f -> f[ARP + 1] = 6), FrameDropReason.WRONG_HARDWARE_TYPE));
+    rows.add(silent("hlen 8", request(f -> f[ARP + 4] = 8), FrameDropReason.WRONG_HARDWARE_TYPE));
     rows.add(
         silent(
             "protocol IPv6",
             request(f -> Octets.put16(f, ARP + 2, Ethernet.IPV6)),
-            DropReason.WRONG_PROTOCOL_TYPE));
-    rows.add(silent("plen 16", request(f -> f[ARP + 5] = 16), DropReason.WRONG_PROTOCOL_TYPE));
+            FrameDropReason.WRONG_PROTOCOL_TYPE));
+    rows.add(silent("plen 16", request(f -> f[ARP + 5] = 16), FrameDropReason.WRONG_PROTOCOL_TYPE));
     for (int code : List.of(0, 3, 8, 257)) {
-      rows.add(silent("operation " + code, request(operation(code)), DropReason.UNKNOWN_OPERATION));
+      rows.add(
+          silent("operation " + code, request(operation(code)), FrameDropReason.UNKNOWN_OPERATION));
     }
     rows.add(
         new Row(
             "IPv4",
             request(f -> Octets.put16(f, 12, 0x0800)),
             null,
-            DropReason.OTHER_PROTOCOL,
+            FrameDropReason.OTHER_PROTOCOL,
             true));
   }
 
@@ -158,17 +164,17 @@ public final class ReferenceTable {
         silent(
             "request with spa owned here",
             request(f -> put(f, ARP + 14, V4)),
-            DropReason.FOREIGN_CLAIM));
+            FrameDropReason.FOREIGN_CLAIM));
     rows.add(
         silent(
             "reply with spa owned here",
             request(operation(2).andThen(f -> put(f, ARP + 14, V4))),
-            DropReason.FOREIGN_CLAIM));
+            FrameDropReason.FOREIGN_CLAIM));
     rows.add(
         silent(
             "announcement by another owner",
             Announcements.frames(V4_NOT_OWNED, STRANGER).getFirst(),
-            DropReason.FOREIGN_CLAIM));
+            FrameDropReason.FOREIGN_CLAIM));
   }
 
   /** Neighbour discovery's part. */
@@ -207,76 +213,89 @@ public final class ReferenceTable {
 
     private static void probes(List<Row> rows) {
       byte[] withOption = patched(solicitation(V6_ASKER, group(V6), true), source(V6_UNSPECIFIED));
-      rows.add(silent("probe with option", withOption, DropReason.PROBE_WITH_LINK_LAYER_ADDRESS));
+      rows.add(
+          silent("probe with option", withOption, FrameDropReason.PROBE_WITH_LINK_LAYER_ADDRESS));
       byte[] unicast =
           patched(solicitation(V6_ASKER, V6, false), to(OWN).andThen(source(V6_UNSPECIFIED)));
-      rows.add(silent("probe to unicast", unicast, DropReason.PROBE_NOT_TO_GROUP));
+      rows.add(silent("probe to unicast", unicast, FrameDropReason.PROBE_NOT_TO_GROUP));
     }
 
     private static void malformed(List<Row> rows) {
       byte[] good = solicitation(V6_ASKER, group(V6), true);
       rows.add(
-          silent("hop limit 254", patched(good, byteAt(7, 254)), DropReason.HOP_LIMIT_NOT_255));
-      rows.add(silent("code 1", patched(good, byteAt(41, 1)), DropReason.CODE_NOT_ZERO));
+          silent(
+              "hop limit 254", patched(good, byteAt(7, 254)), FrameDropReason.HOP_LIMIT_NOT_255));
+      rows.add(silent("code 1", patched(good, byteAt(41, 1)), FrameDropReason.CODE_NOT_ZERO));
       byte[] checksum = good.clone();
       checksum[IP + 42] ^= 1;
-      rows.add(silent("bad checksum", checksum, DropReason.BAD_CHECKSUM));
-      rows.add(silent("option of length 0", patched(good, byteAt(65, 0)), DropReason.BAD_OPTION));
-      rows.add(silent("option too long", patched(good, byteAt(65, 2)), DropReason.BAD_OPTION));
-      rows.add(silent("truncated", Arrays.copyOf(good, good.length - 1), DropReason.TOO_SHORT));
+      rows.add(silent("bad checksum", checksum, FrameDropReason.BAD_CHECKSUM));
       rows.add(
-          silent("ICMP of 20 bytes", patched(good, byteAt(5, 20)), DropReason.ICMPV6_TOO_SHORT));
+          silent("option of length 0", patched(good, byteAt(65, 0)), FrameDropReason.BAD_OPTION));
+      rows.add(silent("option too long", patched(good, byteAt(65, 2)), FrameDropReason.BAD_OPTION));
       rows.add(
-          silent("target multicast", patched(good, byteAt(48, 0xff)), DropReason.MULTICAST_TARGET));
+          silent("truncated", Arrays.copyOf(good, good.length - 1), FrameDropReason.TOO_SHORT));
       rows.add(
-          silent("source multicast", patched(good, byteAt(8, 0xff)), DropReason.MULTICAST_SOURCE));
-      rows.add(filtered("fragment", patched(good, byteAt(6, 44)), DropReason.FRAGMENT));
-      rows.add(filtered("hop-by-hop", patched(good, byteAt(6, 0)), DropReason.OTHER_PROTOCOL));
-      rows.add(filtered("echo", patched(good, byteAt(40, 128)), DropReason.OTHER_PROTOCOL));
+          silent(
+              "ICMP of 20 bytes", patched(good, byteAt(5, 20)), FrameDropReason.ICMPV6_TOO_SHORT));
+      rows.add(
+          silent(
+              "target multicast",
+              patched(good, byteAt(48, 0xff)),
+              FrameDropReason.MULTICAST_TARGET));
+      rows.add(
+          silent(
+              "source multicast",
+              patched(good, byteAt(8, 0xff)),
+              FrameDropReason.MULTICAST_SOURCE));
+      rows.add(filtered("fragment", patched(good, byteAt(6, 44)), FrameDropReason.FRAGMENT));
+      rows.add(filtered("hop-by-hop", patched(good, byteAt(6, 0)), FrameDropReason.OTHER_PROTOCOL));
+      rows.add(filtered("echo", patched(good, byteAt(40, 128)), FrameDropReason.OTHER_PROTOCOL));
     }
 
     private static void rest(List<Row> rows) {
       byte[] good = solicitation(V6_ASKER, group(V6), true);
-      rows.add(silent("NS to another host", patched(good, to(STRANGER)), DropReason.OTHER_HOST));
+      rows.add(
+          silent("NS to another host", patched(good, to(STRANGER)), FrameDropReason.OTHER_HOST));
       byte[] wrongGroup = solicitation(V6_ASKER, group(V6_NOT_OWNED), true);
-      rows.add(silent("NS to a wrong group", wrongGroup, DropReason.WRONG_DESTINATION));
+      rows.add(silent("NS to a wrong group", wrongGroup, FrameDropReason.WRONG_DESTINATION));
       byte[] allNodes = solicitation(V6_ASKER, V6_ALL_NODES, true);
-      rows.add(silent("NS to all nodes", allNodes, DropReason.WRONG_DESTINATION));
-      rows.add(silent("NS from own MAC", patched(good, from(OWN)), DropReason.OWN_FRAME));
+      rows.add(silent("NS to all nodes", allNodes, FrameDropReason.WRONG_DESTINATION));
+      rows.add(silent("NS from own MAC", patched(good, from(OWN)), FrameDropReason.OWN_FRAME));
       rows.add(
           silent(
               "NS for another",
               patched(solicitation(V6_ASKER, group(V6_LINK_LOCAL), true), target(V6_LINK_LOCAL)),
-              DropReason.NOT_OURS));
+              FrameDropReason.NOT_OURS));
       rows.add(
           silent(
               "NS for another owner's",
               patched(solicitation(V6_ASKER, group(V6_NOT_OWNED), true), target(V6_NOT_OWNED)),
-              DropReason.NOT_OWNED));
-      rows.add(silent("NS from ::1", patched(good, source(v6(0, 1))), DropReason.BAD_SENDER_IP));
+              FrameDropReason.NOT_OWNED));
+      rows.add(
+          silent("NS from ::1", patched(good, source(v6(0, 1))), FrameDropReason.BAD_SENDER_IP));
       rows.add(
           silent(
               "NS naming a group MAC",
               patched(good, f -> Octets.put48(f, IP + 66, ALL_NODES_MAC.value())),
-              DropReason.BAD_SENDER_MAC));
-      rows.add(silent("NS from our IP", patched(good, source(V6)), DropReason.FOREIGN_CLAIM));
+              FrameDropReason.BAD_SENDER_MAC));
+      rows.add(silent("NS from our IP", patched(good, source(V6)), FrameDropReason.FOREIGN_CLAIM));
       rows.add(
           silent(
               "NA for our IP",
               Announcements.frames(V6, STRANGER).getFirst(),
-              DropReason.FOREIGN_CLAIM));
+              FrameDropReason.FOREIGN_CLAIM));
       rows.add(
           silent(
               "NA for another",
               Announcements.frames(V6_ASKER, STRANGER).getFirst(),
-              DropReason.NOT_A_QUESTION));
+              FrameDropReason.NOT_A_QUESTION));
       rows.add(
           silent(
               "solicited NA to a group",
               patched(
                   Announcements.frames(V6, STRANGER).getFirst(),
                   byteAt(44, NeighborAdvertisement.SOLICITED)),
-              DropReason.SOLICITED_TO_GROUP));
+              FrameDropReason.SOLICITED_TO_GROUP));
     }
   }
 
@@ -284,11 +303,11 @@ public final class ReferenceTable {
     return new Row(name, frame, kind, null, false);
   }
 
-  private static Row silent(String name, byte[] frame, DropReason reason) {
+  private static Row silent(String name, byte[] frame, FrameDropReason reason) {
     return new Row(name, frame, null, reason, false);
   }
 
-  private static Row filtered(String name, byte[] frame, DropReason reason) {
+  private static Row filtered(String name, byte[] frame, FrameDropReason reason) {
     return new Row(name, frame, null, reason, true);
   }
 

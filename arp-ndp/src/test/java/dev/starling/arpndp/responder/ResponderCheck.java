@@ -44,7 +44,7 @@ final class ResponderCheck {
       String answer = HexFormat.of().formatHex(out, 0, verdict);
       require(answer.equals(expected.answer()), frame, "answered by " + answer);
     } else {
-      DropReason reason = DropReason.ofVerdict(verdict);
+      FrameDropReason reason = FrameDropReason.ofVerdict(verdict);
       require(expected.silence().contains(reason), frame, reason + ", not " + expected.silence());
     }
     for (int i = Math.max(verdict, 0); i < out.length; i++) {

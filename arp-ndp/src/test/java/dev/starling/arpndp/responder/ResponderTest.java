@@ -50,8 +50,8 @@ class ResponderTest {
       assertThat(Octets.u48(out, Ethernet.SOURCE)).isEqualTo(ReferenceTable.OWN.value());
     } else {
       assertThat(verdict).isNegative();
-      assertThat(DropReason.ofVerdict(verdict)).isEqualTo(row.silence());
-      assertThat(responder.counters().dropped(DropReason.ofVerdict(verdict))).isOne();
+      assertThat(FrameDropReason.ofVerdict(verdict)).isEqualTo(row.silence());
+      assertThat(responder.counters().dropped(FrameDropReason.ofVerdict(verdict))).isOne();
     }
   }
 
@@ -111,7 +111,7 @@ class ResponderTest {
     assertThat(Octets.u48(out, Ethernet.SOURCE)).isEqualTo(ReferenceTable.OWN.value());
 
     leaseUntil = now;
-    assertThat(reason(request)).isEqualTo(DropReason.NO_PERMIT);
+    assertThat(reason(request)).isEqualTo(FrameDropReason.NO_PERMIT);
   }
 
   @Test
@@ -140,7 +140,7 @@ class ResponderTest {
   @Test
   void aProxyDoesNotTellAHostItsOwnMacAddress() {
     proxyFor(ReferenceTable.ASKER);
-    assertThat(reason(ReferenceTable.request(f -> {}))).isEqualTo(DropReason.NOT_OWNED);
+    assertThat(reason(ReferenceTable.request(f -> {}))).isEqualTo(FrameDropReason.NOT_OWNED);
   }
 
   @Test
@@ -222,7 +222,7 @@ class ResponderTest {
     assertThat(responder.respond(request, request.length, out)).isPositive();
 
     now++;
-    assertThat(reason(request)).isEqualTo(DropReason.NO_PERMIT);
+    assertThat(reason(request)).isEqualTo(FrameDropReason.NO_PERMIT);
 
     leaseUntil = now + 2 * SECOND; // Beyond the wrap of the clock.
     assertThat(leaseUntil).isNegative();
@@ -237,11 +237,11 @@ class ResponderTest {
       answered += responder.respond(request, request.length, out) > 0 ? 1 : 0;
     }
     assertThat(answered).isEqualTo(2_000);
-    assertThat(responder.counters().dropped(DropReason.RATE_LIMITED)).isEqualTo(1_000);
+    assertThat(responder.counters().dropped(FrameDropReason.RATE_LIMITED)).isEqualTo(1_000);
 
     now += SECOND / 20_000;
     assertThat(responder.respond(request, request.length, out)).isPositive();
-    assertThat(reason(request)).isEqualTo(DropReason.RATE_LIMITED);
+    assertThat(reason(request)).isEqualTo(FrameDropReason.RATE_LIMITED);
   }
 
   @Test
@@ -249,16 +249,17 @@ class ResponderTest {
     byte[] request = ReferenceTable.request(f -> {});
     responder.publish(responder.published().withOwned(List.of()));
 
-    assertThat(reason(request)).isEqualTo(DropReason.NOT_OWNED);
+    assertThat(reason(request)).isEqualTo(FrameDropReason.NOT_OWNED);
   }
 
   @Test
   void readsNoFurtherThanTheLength() {
     byte[] request = Arrays.copyOf(ReferenceTable.request(f -> {}), 256);
 
-    assertThat(responder.respond(request, 41, out)).isEqualTo(DropReason.TOO_SHORT.verdict());
-    assertThat(responder.respond(request, -1, out)).isEqualTo(DropReason.TOO_SHORT.verdict());
-    assertThat(responder.respond(new byte[0], 60, out)).isEqualTo(DropReason.TOO_SHORT.verdict());
+    assertThat(responder.respond(request, 41, out)).isEqualTo(FrameDropReason.TOO_SHORT.verdict());
+    assertThat(responder.respond(request, -1, out)).isEqualTo(FrameDropReason.TOO_SHORT.verdict());
+    assertThat(responder.respond(new byte[0], 60, out))
+        .isEqualTo(FrameDropReason.TOO_SHORT.verdict());
   }
 
   @Test
@@ -285,8 +286,8 @@ class ResponderTest {
     }
   }
 
-  private DropReason reason(byte[] frame) {
-    return DropReason.ofVerdict(responder.respond(frame, frame.length, out));
+  private FrameDropReason reason(byte[] frame) {
+    return FrameDropReason.ofVerdict(responder.respond(frame, frame.length, out));
   }
 
   private static <T> T ok(Parsed<T> parsed) {

@@ -8,7 +8,7 @@ import dev.starling.chaos.Steps;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
-import dev.starling.core.absence.primary.edge.Notice;
+import dev.starling.core.absence.primary.edge.DemotionNotice;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -143,7 +143,7 @@ class LastStepIT {
 
   private void assertFailover(String fault) {
     storeKnownToken();
-    long notice = Notice.of(TOKEN, ServiceIp.of(plan.ipv4()));
+    long notice = DemotionNotice.of(TOKEN, ServiceIp.of(plan.ipv4()));
     List<Long> heard = new ArrayList<>();
     try (var echoes = network.node(hosts.get(1).node).call(() -> new MarkedEchoSocket(false, 1))) {
       primary().run(fault);

@@ -12,7 +12,7 @@ import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.Hop;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.step.bgpplan.BgpPlan;
@@ -85,7 +85,7 @@ final class KernelHost {
             ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule)),
             HashOrders.NONE,
             List.of(),
-            ProbePlan.NONE);
+            ServiceProbePlan.NONE);
     namespace.call(Executors.callable(() -> worker.plan(plan), true));
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.FlightRecord;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.step.problems.ProblemCode;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.membership.DropReason;
 import dev.starling.speaker.serve.metrics.Metric;
@@ -160,7 +160,9 @@ final class AlertRulesTest {
     causes.addAll(List.of("service_pending", "pool_faulty", "ip_kept", "address_conflict"));
     causes.addAll(
         words(new ProblemCode[] {ProblemCode.PROMOTION_BLOCKED, ProblemCode.PROMOTION_FAILED}));
-    Stream.of(Finding.Cause.values()).map(Finding.Cause::word).forEach(causes::add);
+    Stream.of(AssignmentFinding.Cause.values())
+        .map(AssignmentFinding.Cause::word)
+        .forEach(causes::add);
     return causes;
   }
 

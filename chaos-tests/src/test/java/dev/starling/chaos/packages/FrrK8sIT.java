@@ -20,7 +20,7 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
 import dev.starling.kube.KubeAccess;
-import dev.starling.kube.frrk8s.rules.Target;
+import dev.starling.kube.frrk8s.rules.FrrConfigurationName;
 import dev.starling.speaker.announce.bgp.FrrK8sWorker;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.status.node.RoutingStatus;
@@ -147,7 +147,11 @@ final class FrrK8sIT {
     var access = new KubeAccess.Kubeconfig(plane.kubeconfig("default", "starling-speaker"));
     var started =
         new FrrK8sWorker(
-            access, new Target("frr", "n1"), () -> BgpSettings.NONE, _ -> {}, errors::add);
+            access,
+            new FrrConfigurationName("frr", "n1"),
+            () -> BgpSettings.NONE,
+            _ -> {},
+            errors::add);
     Neighbor tor = Neighbor.plain("tor", ServiceIp.of("192.0.2.254"), 65_000, 65_001);
     var router = new Router(65_001, ServiceIp.of("192.0.2.1"), 0, List.of(tor), List.of());
     var peer = new PeerCandidate(tor, 65_001, null, "settings", new TreeMap<>());

@@ -3,9 +3,9 @@ package dev.starling.chaos.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.ipam.syntax.FaultReason;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.writes.ServiceEvent;
 import dev.starling.kube.writes.WriteKind;
@@ -60,7 +60,7 @@ final class KubernetesPageTest {
     Stream.of(NodeExclusion.values()).map(Enum::name).forEach(words::add);
     Stream.of(FaultReason.values()).map(Enum::name).forEach(words::add);
     Stream.of(ServiceEvent.Reason.values()).map(ServiceEvent.Reason::text).forEach(words::add);
-    words.addAll(Rules.DEFAULTS.annotations());
+    words.addAll(ModelRules.DEFAULTS.annotations());
 
     assertThat(rowsOfWords()).containsAll(words);
   }

@@ -38,13 +38,13 @@ public record Bundle(String text, List<String> gaps) {
       """;
 
   /** Collects the parts side by side. One that fails or outlasts {@code limit} becomes a gap. */
-  public static Bundle collect(List<Part> parts, Redactor redactor, Duration limit) {
+  public static Bundle collect(List<BundleSection> parts, Redactor redactor, Duration limit) {
     List<Future<String>> results = run(parts, limit);
     List<String> gaps = new ArrayList<>();
     StringBuilder body = new StringBuilder();
     // Only now does the redactor know all values, because a part reads the settings.
     for (int i = 0; i < parts.size(); i++) {
-      Part part = parts.get(i);
+      BundleSection part = parts.get(i);
       Future<String> result = results.get(i);
       if (result.isCancelled()) {
         gaps.add(part.title() + ": no result within " + limit.toSeconds() + " s");
@@ -67,12 +67,12 @@ public record Bundle(String text, List<String> gaps) {
     return new Bundle(HEAD + missing + "\n" + body, List.copyOf(gaps));
   }
 
-  private static List<Future<String>> run(List<Part> parts, Duration limit) {
+  private static List<Future<String>> run(List<BundleSection> parts, Duration limit) {
     // Daemon threads, because a read from a socket or a disk ignores the interrupt.
     ExecutorService threads =
         Executors.newFixedThreadPool(THREADS, Thread.ofPlatform().daemon().factory());
     try {
-      var sources = parts.stream().map(Part::source).toList();
+      var sources = parts.stream().map(BundleSection::source).toList();
       return threads.invokeAll(sources, limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       throw Child.interrupted();
@@ -81,7 +81,8 @@ public record Bundle(String text, List<String> gaps) {
     }
   }
 
-  private static String redacted(Part part, String text, Redactor redactor) throws IOException {
+  private static String redacted(BundleSection part, String text, Redactor redactor)
+      throws IOException {
     return switch (part.form()) {
       case TEXT, LOG -> redactor.text(text);
       case JSON -> Json.indented(redactor.json(Json.parse(text.getBytes(StandardCharsets.UTF_8))));
@@ -89,13 +90,13 @@ public record Bundle(String text, List<String> gaps) {
     };
   }
 
-  private static String shortened(Part part, String text, List<String> gaps) {
-    int max = part.form() == Part.Form.BUNDLE ? SOURCE_MAX : PART_MAX;
+  private static String shortened(BundleSection part, String text, List<String> gaps) {
+    int max = part.form() == BundleSection.Form.BUNDLE ? SOURCE_MAX : PART_MAX;
     int excess = text.length() - max;
     if (excess <= 0) {
       return text;
     }
-    boolean log = part.form() == Part.Form.LOG;
+    boolean log = part.form() == BundleSection.Form.LOG;
     gaps.add(part.title() + ": all but the " + (log ? "last " : "first ") + max / 1024 + " KiB");
     return log ? text.substring(text.indexOf('\n', excess) + 1) : text.substring(0, max);
   }

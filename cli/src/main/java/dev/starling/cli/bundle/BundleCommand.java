@@ -76,20 +76,23 @@ public final class BundleCommand implements Command {
       address = readable ? StatusAddresses.of(file, _ -> {}).getFirst() : StatusAddresses.DEFAULT;
     }
     Redactor redactor = new Redactor();
-    List<Part> parts = parts(file, address, arguments, redactor);
+    List<BundleSection> parts = parts(file, address, arguments, redactor);
     String node = SettingsFiles.surroundings().node();
     return BundleOutput.write(
         node, () -> Bundle.collect(parts, redactor, LIMIT), arguments, console);
   }
 
-  private List<Part> parts(Path file, String address, ParseResult arguments, Redactor redactor) {
+  private List<BundleSection> parts(
+      Path file, String address, ParseResult arguments, Redactor redactor) {
     String at = "--address=" + address;
-    List<Part> parts = new ArrayList<>();
-    parts.add(Part.text("versions", () -> output("version") + HostParts.system()));
-    parts.add(new Part("settings", Part.Form.SETTINGS, () -> SettingsPart.ofFile(file, redactor)));
-    parts.add(Part.text("status", () -> status(address)));
+    List<BundleSection> parts = new ArrayList<>();
+    parts.add(BundleSection.text("versions", () -> output("version") + HostParts.system()));
     parts.add(
-        Part.text(
+        new BundleSection(
+            "settings", BundleSection.Form.SETTINGS, () -> SettingsPart.ofFile(file, redactor)));
+    parts.add(BundleSection.text("status", () -> status(address)));
+    parts.add(
+        BundleSection.text(
             "doctor",
             () ->
                 arguments.hasMatchedOption("--config")
@@ -99,18 +102,21 @@ public final class BundleCommand implements Command {
     // The plugin reads a Pod's log itself.
     if (!log.isEmpty() || System.getenv("KUBERNETES_SERVICE_HOST") == null) {
       parts.add(
-          new Part(
+          new BundleSection(
               "log",
-              Part.Form.LOG,
+              BundleSection.Form.LOG,
               () -> log.isEmpty() ? HostParts.journal() : HostParts.tail(Path.of(log))));
     }
-    parts.add(Part.text("links", HostParts::links));
-    parts.add(Part.text("changes to the host", HostParts::changes));
-    parts.add(Part.text("routes", HostParts::routes));
-    parts.add(Part.text("nftables", HostParts::tables));
-    parts.add(new Part("cluster", Part.Form.JSON, () -> get(address, "/api/cluster")));
-    parts.add(new Part("first IPs", Part.Form.JSON, () -> get(address, "/api/ips?limit=100")));
-    parts.add(Part.text("metrics", () -> metrics(address)));
+    parts.add(BundleSection.text("links", HostParts::links));
+    parts.add(BundleSection.text("changes to the host", HostParts::changes));
+    parts.add(BundleSection.text("routes", HostParts::routes));
+    parts.add(BundleSection.text("nftables", HostParts::tables));
+    parts.add(
+        new BundleSection("cluster", BundleSection.Form.JSON, () -> get(address, "/api/cluster")));
+    parts.add(
+        new BundleSection(
+            "first IPs", BundleSection.Form.JSON, () -> get(address, "/api/ips?limit=100")));
+    parts.add(BundleSection.text("metrics", () -> metrics(address)));
     return parts;
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.cli.bundle;
 
 import dev.starling.cli.Console;
-import dev.starling.cli.PrivateFile;
+import dev.starling.cli.OutputFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -44,7 +44,7 @@ public final class BundleOutput {
     }
 
     Bundle bundle = collector.get();
-    PrivateFile.create(output, bundle.text());
+    OutputFile.create(output, bundle.text());
     bundle.gaps().forEach(gap -> console.err().println("not collected: " + gap));
     console.out().println(output);
     return ExitCode.OK;

@@ -4,7 +4,7 @@ import dev.starling.core.announce.address.AddressMode;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Check;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class CheckWarnings {
       for (int k = 0; k < service.checks().size(); k++) {
         String path = "services[" + i + "].checks[" + k + "]: ";
         Check.Test test = service.checks().get(k).test();
-        Probe probe = test.probe();
+        CheckProbe probe = test.probe();
         if (test.owner() == null
             && service.address() != AddressMode.NONE
             && aimsAt(probe, service)) {
@@ -37,7 +37,7 @@ final class CheckWarnings {
                   + "a node without the service IP on its own host checks the owner instead of"
                   + " itself; check localhost or bind, or set when: owner");
         }
-        Probe.Tls tls = probe instanceof Probe.Http http ? http.tls() : null;
+        CheckProbe.Tls tls = probe instanceof CheckProbe.Http http ? http.tls() : null;
         if (tls != null) {
           Stream.of(tls.caFile(), tls.certFile(), tls.keyFile())
               .filter(Objects::nonNull)
@@ -74,13 +74,13 @@ final class CheckWarnings {
         .toList();
   }
 
-  private static boolean aimsAt(Probe probe, ServiceSettings service) {
+  private static boolean aimsAt(CheckProbe probe, ServiceSettings service) {
     String host =
         switch (probe) {
-          case Probe.Tcp tcp -> tcp.endpoint().host();
-          case Probe.Http http -> http.endpoint().host();
-          case Probe.Dns dns -> dns.server().host();
-          case Probe.Exec _ -> "";
+          case CheckProbe.Tcp tcp -> tcp.endpoint().host();
+          case CheckProbe.Http http -> http.endpoint().host();
+          case CheckProbe.Dns dns -> dns.server().host();
+          case CheckProbe.Exec _ -> "";
         };
     return service.ips().stream().anyMatch(ip -> ip.text().equals(host));
   }

@@ -2,7 +2,7 @@ package dev.starling.cli.client;
 
 import dev.starling.cli.Failure;
 import dev.starling.status.cluster.DrainCheck;
-import dev.starling.status.cluster.ProbeCheck;
+import dev.starling.status.cluster.ServiceProbeCheck;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,13 @@ public final class DrainChecks {
 
   /** Has all nodes repeat their service probes, so that the next forecast follows new results. */
   public static void probeServices(SpeakerClient client) {
-    var _ = fresh(client, "/api/probe-check", ProbeCheck.class, ProbeCheck::ageMillis, PATIENCE);
+    var _ =
+        fresh(
+            client,
+            "/api/probe-check",
+            ServiceProbeCheck.class,
+            ServiceProbeCheck::ageMillis,
+            PATIENCE);
   }
 
   private static <T extends Record> @Nullable T fresh(

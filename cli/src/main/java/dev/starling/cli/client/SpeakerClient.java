@@ -94,8 +94,8 @@ public final class SpeakerClient {
    * Returns the speaker's status. It asks a late speaker again, so the status is stale only if that
    * does not help. Another server's JSON is a failure.
    */
-  public Parsed<NodeStatus> status() {
-    Parsed<NodeStatus> status = parse(get("/status"), NodeStatus.class);
+  public RecordWithJson<NodeStatus> status() {
+    RecordWithJson<NodeStatus> status = parse(get("/status"), NodeStatus.class);
     for (int i = 0; i < STALE_RETRIES && status.value().staleMillis() != null; i++) {
       status = parse(get("/status"), NodeStatus.class);
     }
@@ -132,9 +132,9 @@ public final class SpeakerClient {
   }
 
   /** Like {@link #read}, and keeps the JSON. */
-  public <T extends Record> Parsed<T> parse(byte[] body, Class<T> type) {
+  public <T extends Record> RecordWithJson<T> parse(byte[] body, Class<T> type) {
     try {
-      return Parsed.of(Json.parse(body), type);
+      return RecordWithJson.of(Json.parse(body), type);
     } catch (IOException _) {
       throw noSpeaker();
     }

@@ -4,14 +4,14 @@ import dev.starling.cli.Failure;
 import dev.starling.cli.check.HostWarnings;
 import dev.starling.cli.client.DrainChecks;
 import dev.starling.cli.client.SpeakerClient;
-import dev.starling.cli.doctor.probe.Examination;
 import dev.starling.cli.doctor.rules.BgpSessionCheck;
 import dev.starling.cli.doctor.rules.ConnectionCheck;
+import dev.starling.cli.doctor.rules.DoctorReport;
 import dev.starling.cli.doctor.rules.Finding;
 import dev.starling.cli.doctor.rules.MemberCheck;
-import dev.starling.cli.doctor.rules.Report;
 import dev.starling.cli.doctor.rules.SpeakerView;
 import dev.starling.cli.doctor.rules.Topic;
+import dev.starling.cli.doctor.survey.Examination;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.settings.config.ConfigFile;
@@ -57,7 +57,7 @@ final class Consultation {
    *
    * @param named whether the user named the file, so that it must be readable
    */
-  Report report(boolean named) {
+  DoctorReport report(boolean named) {
     SpeakerSettings config = null;
     String unreadable = null;
     try {
@@ -84,7 +84,7 @@ final class Consultation {
         new Examination.Inputs(
             file, config, keys(config), HostWarnings.ofThisHost(config), speakerRuns, view);
     found.addAll(Examination.run(inputs));
-    return Report.of(config.node(), found, "This host's network cannot be read.");
+    return DoctorReport.of(config.node(), found, "This host's network cannot be read.");
   }
 
   /** Returns how to run the checks that {@link #report} skipped for lack of a file, or "". */
@@ -92,7 +92,7 @@ final class Consultation {
     return advice;
   }
 
-  private Report withoutSettings(@Nullable SpeakerView view, @Nullable String unreadable) {
+  private DoctorReport withoutSettings(@Nullable SpeakerView view, @Nullable String unreadable) {
     if (view != null && !view.node().equals(defaultNode)) {
       found.add(
           Topic.SETTINGS.skipped(
@@ -109,7 +109,7 @@ final class Consultation {
               + remedy
               + (used.isEmpty() ? "." : ". The speaker reads " + used + ".");
     }
-    return Report.of(
+    return DoctorReport.of(
         view == null ? defaultNode : view.node(),
         found,
         "The check needs the settings: " + reason + ".");

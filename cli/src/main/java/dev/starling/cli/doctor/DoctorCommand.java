@@ -6,8 +6,8 @@ import dev.starling.cli.DefaultFile;
 import dev.starling.cli.StatusAddresses;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
+import dev.starling.cli.doctor.rules.DoctorReport;
 import dev.starling.cli.doctor.rules.Finding;
-import dev.starling.cli.doctor.rules.Report;
 import dev.starling.cli.status.Table;
 import dev.starling.settings.host.SettingsFiles;
 import java.io.PrintWriter;
@@ -67,7 +67,7 @@ public final class DoctorCommand implements Command {
             ? speaker.client(arguments, console)
             : new SpeakerClient(StatusAddresses.of(file, _ -> {}).subList(0, 1), _ -> {});
     Consultation consultation = new Consultation(file, client, SettingsFiles.surroundings().node());
-    Report report = consultation.report(named);
+    DoctorReport report = consultation.report(named);
     if (SpeakerOption.wantsJson(arguments)) {
       console.out().println(report.json());
     } else {
@@ -80,7 +80,7 @@ public final class DoctorCommand implements Command {
     return strict && report.count(Finding.Level.WARNING) > 0 ? ONLY_WARNINGS : ExitCode.OK;
   }
 
-  static void print(Report report, String advice, PrintWriter out) {
+  static void print(DoctorReport report, String advice, PrintWriter out) {
     for (Finding finding : report.findings()) {
       String level = finding.level().word();
       boolean bad = finding.isBad();

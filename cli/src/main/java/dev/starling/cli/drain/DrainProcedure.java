@@ -225,8 +225,8 @@ public final class DrainProcedure {
     ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
     return new Observation(
         NodeState.in(cluster, client, node),
-        Set.copyOf(Placement.on(client, node).keySet()),
-        Placement.all(client, node),
+        Set.copyOf(Announcers.on(client, node).keySet()),
+        Announcers.all(client, node),
         new Promotions(cluster));
   }
 

@@ -22,8 +22,8 @@ final class DrainProgress {
    * @param held the IPs that the node owns or routes
    */
   record Observation(
-      NodeState node, Set<String> held, Map<String, Placement> ips, Promotions promotions) {
-    long countOf(Predicate<Placement> test) {
+      NodeState node, Set<String> held, Map<String, Announcers> ips, Promotions promotions) {
+    long countOf(Predicate<Announcers> test) {
       return ips.values().stream().filter(test).count();
     }
   }
@@ -93,7 +93,7 @@ final class DrainProgress {
               + count(now.node.sessionsDown(), "BGP session")
               + " down. With graceful restart, such a router keeps the routes for up to 2 minutes.");
     }
-    long others = now.ips.values().stream().filter(Placement::problem).count() - lost.size();
+    long others = now.ips.values().stream().filter(Announcers::problem).count() - lost.size();
     if (others > 0 && cutOff) {
       notes.add("Nodes outside this group may announce " + count(others, "IP") + "; ask there.");
     } else if (others > 0) {
@@ -114,13 +114,13 @@ final class DrainProgress {
     return lost.isEmpty() ? "" : ", " + lost.size() + " lost";
   }
 
-  private boolean wasShared(Placement ip) {
-    Placement was = before.ips.get(ip.ip());
+  private boolean wasShared(Announcers ip) {
+    Announcers was = before.ips.get(ip.ip());
     return was != null && was.shared();
   }
 
-  private boolean wasAnnounced(Placement ip) {
-    Placement was = before.ips.get(ip.ip());
+  private boolean wasAnnounced(Announcers ip) {
+    Announcers was = before.ips.get(ip.ip());
     return was != null && !was.problem();
   }
 
@@ -141,7 +141,7 @@ final class DrainProgress {
     if (node.routes() > 0) {
       return name + " still announces " + count(node.routes(), "route");
     }
-    long shares = now.countOf(Placement::shared);
+    long shares = now.countOf(Announcers::shared);
     if (shares > 0) {
       return name + " still has a share of " + count(shares, "balanced IP");
     }
@@ -159,7 +159,7 @@ final class DrainProgress {
    * Returns the IPs with a primary that this drain moves. A command that is repeated after a
    * timeout no longer sees which IPs the node had, and so takes all.
    */
-  private Stream<Placement> handedOver(Observation now) {
+  private Stream<Announcers> handedOver(Observation now) {
     return now.ips.values().stream()
         .filter(ip -> before.held.contains(ip.ip()) || before.node.isDraining())
         .filter(ip -> now.promotions.hasRoles(ip.service()));
@@ -167,7 +167,7 @@ final class DrainProgress {
 
   private List<String> failedPromotions(Observation now) {
     return handedOver(now)
-        .map(Placement::service)
+        .map(Announcers::service)
         .distinct()
         .filter(service -> now.promotions.primary(service).isEmpty())
         .flatMap(service -> now.promotions.troubles(service, ProblemCode.PROMOTION_FAILED).stream())
@@ -191,7 +191,7 @@ final class DrainProgress {
       return pending(obstacle, moves, List.of());
     }
     List<String> notes = new ArrayList<>();
-    long waiting = now.ips.values().stream().filter(Placement::awaitsFailback).count();
+    long waiting = now.ips.values().stream().filter(Announcers::awaitsFailback).count();
     if (waiting > 0) {
       notes.add(
           "The setting failback keeps "
@@ -211,7 +211,7 @@ final class DrainProgress {
         before.node.isDraining() || !moves.isEmpty()
             ? name + " is back in service: " + count(moves.size(), "IP") + " returned."
             : name + " was not drained.";
-    long shares = now.countOf(Placement::shared);
+    long shares = now.countOf(Announcers::shared);
     if (shares > 0) {
       summary += " It has a share of " + count(shares, "balanced IP") + ".";
     }
@@ -241,10 +241,10 @@ final class DrainProgress {
     if (silent > 0) {
       return name + " does not yet announce " + count(silent, "IP");
     }
-    if (now.countOf(Placement::awaitsProbes) > 0) {
+    if (now.countOf(Announcers::awaitsProbes) > 0) {
       return name + " has yet to pass its service probes";
     }
-    long joining = now.countOf(Placement::awaitsShare);
+    long joining = now.countOf(Announcers::awaitsShare);
     if (joining > 0) {
       return name + " does not yet offer to serve " + count(joining, "balanced IP");
     }
@@ -266,8 +266,8 @@ final class DrainProgress {
   /** Returns the moves of the announced IPs that are in the first set only. */
   private List<Move> moves(Set<String> in, Set<String> notIn, Observation now) {
     List<Move> moves = new ArrayList<>();
-    for (Placement ip : now.ips.values()) {
-      Placement was = before.ips.get(ip.ip());
+    for (Announcers ip : now.ips.values()) {
+      Announcers was = before.ips.get(ip.ip());
       if (was != null && !ip.problem() && in.contains(ip.ip()) && !notIn.contains(ip.ip())) {
         // Beside an owner that stays, only a route has come or gone.
         moves.add(

@@ -64,9 +64,9 @@ public final class PromoteCommand implements Command {
     var _ = ControlOption.send(arguments, ControlRequest.PROMOTE, "");
     String done = speaker.node() + " no longer waits for " + String.join(", ", missing) + ".";
     console.out().println(Table.shown(done));
-    List<Placement> ips = awaitOwners(client, speaker.node());
+    List<Announcers> ips = awaitOwners(client, speaker.node());
     long owned = ips.stream().filter(ip -> ip.owner().equals(speaker.node())).count();
-    long silent = ips.stream().filter(Placement::problem).count();
+    long silent = ips.stream().filter(Announcers::problem).count();
     console.out().println("It owns " + DrainResult.count(owned, "IP") + ".");
     if (silent > 0) {
       String some = DrainResult.count(silent, "IP");
@@ -80,10 +80,10 @@ public final class PromoteCommand implements Command {
   }
 
   /** Judges whether the owner of each IP has finished its {@code onClaim}. */
-  static Progress roles(Promotions now, List<Placement> ips) {
+  static Progress roles(Promotions now, List<Announcers> ips) {
     Set<String> failures = new LinkedHashSet<>();
     Set<String> waits = new LinkedHashSet<>();
-    for (Placement ip : ips) {
+    for (Announcers ip : ips) {
       if (!now.hasRoles(ip.service()) || now.primary(ip.service()).isPresent()) {
         continue;
       }
@@ -101,11 +101,11 @@ public final class PromoteCommand implements Command {
     return waits.isEmpty() ? Progress.DONE : new Progress(State.PENDING, List.copyOf(waits));
   }
 
-  private static List<Placement> awaitOwners(SpeakerClient client, String node) {
+  private static List<Announcers> awaitOwners(SpeakerClient client, String node) {
     for (int left = POLLS; ; left--) {
       LockSupport.parkNanos(POLL_NANOS);
-      List<Placement> ips = List.copyOf(Placement.all(client, node).values());
-      if (left == 1 || ips.stream().noneMatch(Placement::problem)) {
+      List<Announcers> ips = List.copyOf(Announcers.all(client, node).values());
+      if (left == 1 || ips.stream().noneMatch(Announcers::problem)) {
         return ips;
       }
     }

@@ -4,7 +4,7 @@ import dev.starling.cli.Console;
 import dev.starling.cli.Failure;
 import dev.starling.cli.bundle.Bundle;
 import dev.starling.cli.bundle.BundleOutput;
-import dev.starling.cli.bundle.Part;
+import dev.starling.cli.bundle.BundleSection;
 import dev.starling.cli.bundle.Redactor;
 import dev.starling.cli.bundle.SettingsPart;
 import dev.starling.cli.child.Child;
@@ -53,10 +53,10 @@ record BundleAction() implements ClusterCommand.Action {
   private static Bundle collect(SpeakerSearch search, String version) {
     Kubectl kubectl = search.kubectl();
     Redactor redactor = new Redactor();
-    List<Part> parts = new ArrayList<>();
-    parts.add(Part.text("plugin", () -> version));
-    parts.add(Part.text("Kubernetes", () -> call(kubectl, "version")));
-    parts.add(Part.text("nodes", () -> call(kubectl, "get", "nodes", "-o=wide")));
+    List<BundleSection> parts = new ArrayList<>();
+    parts.add(BundleSection.text("plugin", () -> version));
+    parts.add(BundleSection.text("Kubernetes", () -> call(kubectl, "version")));
+    parts.add(BundleSection.text("nodes", () -> call(kubectl, "get", "nodes", "-o=wide")));
     List<PodList.Pod> pods;
     try {
       pods = search.pods();
@@ -69,18 +69,20 @@ record BundleAction() implements ClusterCommand.Action {
     }
 
     List<PodList.Pod> chosen = chosen(pods);
-    parts.add(new Part("Pods", Part.Form.JSON, () -> Json.text(chosen)));
+    parts.add(new BundleSection("Pods", BundleSection.Form.JSON, () -> Json.text(chosen)));
     parts.add(
-        new Part(
+        new BundleSection(
             "ConfigMap",
-            Part.Form.SETTINGS,
+            BundleSection.Form.SETTINGS,
             () -> SettingsPart.ofConfigMap(settings(kubectl, chosen.getFirst()), redactor)));
     parts.add(events(kubectl, chosen.getFirst().metadata().namespace()));
     chosen.forEach(pod -> parts.addAll(logs(kubectl, pod)));
     // Last, because on a dead node each holds a thread for longest.
     for (PodList.Pod each : chosen) {
-      SpeakerPod pod = SpeakerPod.of(each);
-      parts.add(new Part("speaker on " + pod.node(), Part.Form.BUNDLE, () -> own(kubectl, pod)));
+      DaemonSetPod pod = DaemonSetPod.of(each);
+      parts.add(
+          new BundleSection(
+              "speaker on " + pod.node(), BundleSection.Form.BUNDLE, () -> own(kubectl, pod)));
     }
     if (pods.size() > chosen.size()) {
       parts.add(missing((pods.size() - chosen.size()) + " more speakers", "name one with --via"));
@@ -98,16 +100,16 @@ record BundleAction() implements ClusterCommand.Action {
             .toList();
     List<PodList.Pod> chosen = new ArrayList<>();
     sorted.stream()
-        .filter(it -> !SpeakerPod.of(it).ready())
+        .filter(it -> !DaemonSetPod.of(it).ready())
         .limit(UNREADY_MAX)
         .forEach(chosen::add);
-    sorted.stream().filter(it -> SpeakerPod.of(it).ready()).limit(READY_MAX).forEach(chosen::add);
+    sorted.stream().filter(it -> DaemonSetPod.of(it).ready()).limit(READY_MAX).forEach(chosen::add);
     return chosen;
   }
 
-  private static Part events(Kubectl kubectl, String namespace) {
+  private static BundleSection events(Kubectl kubectl, String namespace) {
     String[] words = {"get", "events", "--namespace=" + namespace, "--sort-by=.lastTimestamp"};
-    return new Part("Events", Part.Form.LOG, () -> call(kubectl, words));
+    return new BundleSection("Events", BundleSection.Form.LOG, () -> call(kubectl, words));
   }
 
   private static String settings(Kubectl kubectl, PodList.Pod pod) {
@@ -123,11 +125,11 @@ record BundleAction() implements ClusterCommand.Action {
     return call(kubectl, "get", "configmap", namespace, name, output);
   }
 
-  private static List<Part> logs(Kubectl kubectl, PodList.Pod pod) {
-    List<Part> logs = new ArrayList<>();
+  private static List<BundleSection> logs(Kubectl kubectl, PodList.Pod pod) {
+    List<BundleSection> logs = new ArrayList<>();
     for (PodList.Container container : pod.spec().containers()) {
       // The redactor does not know what a foreign container logs.
-      if (List.of(SpeakerPod.CONTAINER, "frr").contains(container.name())) {
+      if (List.of(DaemonSetPod.CONTAINER, "frr").contains(container.name())) {
         logs.add(log(kubectl, pod, container.name(), /* previous= */ false));
         if (pod.status().containerStatuses().stream()
             .anyMatch(it -> it.name().equals(container.name()) && it.restartCount() > 0)) {
@@ -138,7 +140,8 @@ record BundleAction() implements ClusterCommand.Action {
     return logs;
   }
 
-  private static Part log(Kubectl kubectl, PodList.Pod pod, String container, boolean previous) {
+  private static BundleSection log(
+      Kubectl kubectl, PodList.Pod pod, String container, boolean previous) {
     String[] words = {
       "logs",
       "--namespace=" + pod.metadata().namespace(),
@@ -148,11 +151,11 @@ record BundleAction() implements ClusterCommand.Action {
       pod.metadata().name()
     };
     String title = (previous ? "previous log of " : "log of ") + container;
-    return new Part(
-        title + " on " + pod.spec().nodeName(), Part.Form.LOG, () -> call(kubectl, words));
+    return new BundleSection(
+        title + " on " + pod.spec().nodeName(), BundleSection.Form.LOG, () -> call(kubectl, words));
   }
 
-  private static String own(Kubectl kubectl, SpeakerPod pod) {
+  private static String own(Kubectl kubectl, DaemonSetPod pod) {
     try (Child child = ExecAction.exec(kubectl, pod, "bundle", List.of("--output=-"))) {
       if (child.awaitEnd(EXEC_LIMIT) && child.error().contains("unknown command 'bundle'")) {
         throw new Failure("it is too old; add the output of 'status' and 'doctor' yourself");
@@ -177,8 +180,8 @@ record BundleAction() implements ClusterCommand.Action {
     return child.output();
   }
 
-  private static Part missing(String title, String cause) {
-    return Part.text(
+  private static BundleSection missing(String title, String cause) {
+    return BundleSection.text(
         title,
         () -> {
           throw new Failure(cause);

@@ -32,7 +32,7 @@ record ExecAction(Command command) implements ClusterCommand.Action {
   public int run(SpeakerSearch search, ParseResult arguments, Console console) {
     Kubectl kubectl = search.kubectl();
     Consumer<String> warning = ClusterOptions.warning(arguments, console);
-    SpeakerPod pod;
+    DaemonSetPod pod;
     try (Probe probe =
         SpeakerRace.first(
             search.candidates(),
@@ -51,7 +51,7 @@ record ExecAction(Command command) implements ClusterCommand.Action {
     }
   }
 
-  private int relay(Child child, SpeakerPod pod, Console console) {
+  private int relay(Child child, DaemonSetPod pod, Console console) {
     String error = child.error();
     if (child.exitCode() != 0 && !error.contains(REMOTE_EXIT)) {
       throw Kubectl.failure(child, right(pod));
@@ -64,20 +64,20 @@ record ExecAction(Command command) implements ClusterCommand.Action {
     return child.exitCode();
   }
 
-  static Child exec(Kubectl kubectl, SpeakerPod pod, String name, List<String> arguments) {
+  static Child exec(Kubectl kubectl, DaemonSetPod pod, String name, List<String> arguments) {
     List<String> words = new ArrayList<>(List.of("exec", "--namespace=" + pod.namespace()));
     words.addAll(
-        List.of("--container=" + SpeakerPod.CONTAINER, pod.name(), "--", "starling", name));
+        List.of("--container=" + DaemonSetPod.CONTAINER, pod.name(), "--", "starling", name));
     words.addAll(arguments);
     return kubectl.start(words);
   }
 
-  private static String right(SpeakerPod pod) {
+  private static String right(DaemonSetPod pod) {
     return "get pods and " + pod.right("exec");
   }
 
   /** A quick command shows whether the node is alive; the real one is too slow to tell. */
-  private record Probe(SpeakerPod pod, Child child) implements SpeakerRace.Attempt {
+  private record Probe(DaemonSetPod pod, Child child) implements SpeakerRace.Attempt {
     @Override
     public void awaitAnswer() {
       if (!child.awaitEnd(SpeakerRace.ATTEMPT_LIMIT)) {

@@ -3,7 +3,7 @@ package dev.starling.cli.kubectl;
 import dev.starling.cli.status.Table;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.migrate.Migration;
-import dev.starling.kube.migrate.Outcome;
+import dev.starling.kube.migrate.ServiceOutcome;
 import dev.starling.membership.ShellWords;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ record MigrationReport(Migration migration, List<String> cluster) {
     passwords(out);
     if (!migration.outcomes().isEmpty()) {
       var table = new Table("SERVICE", "IPS", "OUTCOME", "DETAIL");
-      for (Outcome it : migration.outcomes()) {
+      for (ServiceOutcome it : migration.outcomes()) {
         String ips =
             it.before().equals(it.after())
                 ? ips(it.before())
@@ -59,7 +59,7 @@ record MigrationReport(Migration migration, List<String> cluster) {
       section(out, "Leftovers (save the commands with -o cleanup)", cleanup().lines().toList());
     }
     section(out, "Risks", migration.risks());
-    long losses = migration.outcomes().stream().filter(Outcome::isLoss).count();
+    long losses = migration.outcomes().stream().filter(ServiceOutcome::isLoss).count();
     out.println(
         migration.isSafe()
             ? "No Service's IP would change or go silent."

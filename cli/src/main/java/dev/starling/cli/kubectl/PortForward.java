@@ -21,12 +21,12 @@ final class PortForward implements SpeakerRace.Attempt {
   private static final int PROBE_MILLIS = 3_000;
   private static final int PROBE_BYTES = 65_536;
 
-  private final SpeakerPod pod;
+  private final DaemonSetPod pod;
   private final Child child;
   private volatile int port;
 
   /** With {@code localPort} 0, kubectl chooses a free port. */
-  PortForward(Kubectl kubectl, SpeakerPod pod, int localPort) {
+  PortForward(Kubectl kubectl, DaemonSetPod pod, int localPort) {
     this.pod = pod;
     child =
         kubectl.start(
@@ -39,7 +39,7 @@ final class PortForward implements SpeakerRace.Attempt {
   }
 
   @Override
-  public SpeakerPod pod() {
+  public DaemonSetPod pod() {
     return pod;
   }
 

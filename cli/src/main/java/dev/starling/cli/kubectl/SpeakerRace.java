@@ -28,7 +28,7 @@ final class SpeakerRace {
 
   /** A running kubectl that tries to reach one speaker. */
   interface Attempt extends AutoCloseable {
-    SpeakerPod pod();
+    DaemonSetPod pod();
 
     /** Returns once the speaker has answered; throws within about the limit if it does not. */
     void awaitAnswer();
@@ -43,11 +43,11 @@ final class SpeakerRace {
 
   /** Returns the successful attempt, and closes the others. */
   static <T extends Attempt> T first(
-      List<SpeakerPod> pods, Function<SpeakerPod, T> start, Consumer<String> warning) {
-    List<SpeakerPod> order = order(pods);
+      List<DaemonSetPod> pods, Function<DaemonSetPod, T> start, Consumer<String> warning) {
+    List<DaemonSetPod> order = order(pods);
     List<T> started = new ArrayList<>();
     BlockingQueue<Result<T>> results = new LinkedBlockingQueue<>();
-    Map<SpeakerPod, String> failures = new LinkedHashMap<>();
+    Map<DaemonSetPod, String> failures = new LinkedHashMap<>();
     try {
       while (failures.size() < order.size()) {
         if (started.size() < order.size()) {
@@ -59,7 +59,7 @@ final class SpeakerRace {
         if (result == null) {
           continue;
         }
-        SpeakerPod pod = result.attempt().pod();
+        DaemonSetPod pod = result.attempt().pod();
         switch (result.failure()) {
           case null -> {
             if (!pod.equals(order.getFirst())) {
@@ -83,9 +83,9 @@ final class SpeakerRace {
   }
 
   /** Of many Pods, takes a sample of the Ready ones: neighbours by name often share a rack. */
-  static List<SpeakerPod> order(List<SpeakerPod> pods) {
-    int step = Math.max(1, (int) pods.stream().filter(SpeakerPod::ready).count() / MAX_ATTEMPTS);
-    List<SpeakerPod> order = new ArrayList<>();
+  static List<DaemonSetPod> order(List<DaemonSetPod> pods) {
+    int step = Math.max(1, (int) pods.stream().filter(DaemonSetPod::ready).count() / MAX_ATTEMPTS);
+    List<DaemonSetPod> order = new ArrayList<>();
     for (int i = 0; i < pods.size() && order.size() < MAX_ATTEMPTS; i += step) {
       order.add(pods.get(i));
     }

@@ -32,31 +32,35 @@ record SpeakerSearch(Kubectl kubectl, String namespace, String node) {
         all.stream().filter(pod -> node.isEmpty() || pod.spec().nodeName().equals(node)).toList();
     if (wanted.isEmpty()) {
       throw new Failure(
-          "no speaker on the node " + node + "; there are some on " + names(all, SpeakerPod::node));
+          "no speaker on the node "
+              + node
+              + "; there are some on "
+              + names(all, DaemonSetPod::node));
     }
     if (wanted.stream().map(pod -> pod.metadata().namespace()).distinct().count() > 1) {
       throw new Failure(
           "there are speakers in the namespaces "
-              + names(wanted, SpeakerPod::namespace)
+              + names(wanted, DaemonSetPod::namespace)
               + "; choose one with --namespace");
     }
     return wanted;
   }
 
   /** Returns the Pods to try, Ready ones first. A speaker that is not Ready can still say why. */
-  List<SpeakerPod> candidates() {
-    List<SpeakerPod> wanted = pods().stream().map(SpeakerPod::of).toList();
-    if (wanted.stream().noneMatch(SpeakerPod::running)) {
-      SpeakerPod pod = wanted.getFirst();
+  List<DaemonSetPod> candidates() {
+    List<DaemonSetPod> wanted = pods().stream().map(DaemonSetPod::of).toList();
+    if (wanted.stream().noneMatch(DaemonSetPod::running)) {
+      DaemonSetPod pod = wanted.getFirst();
       throw new Failure(
           "no speaker is running"
               + (node.isEmpty() ? "" : " on " + node)
               + "; see 'kubectl describe pod -n %s %s'".formatted(pod.namespace(), pod.name()));
     }
     return wanted.stream()
-        .filter(SpeakerPod::running)
+        .filter(DaemonSetPod::running)
         .sorted(
-            Comparator.comparing((SpeakerPod pod) -> !pod.ready()).thenComparing(SpeakerPod::node))
+            Comparator.comparing((DaemonSetPod pod) -> !pod.ready())
+                .thenComparing(DaemonSetPod::node))
         .toList();
   }
 
@@ -107,10 +111,10 @@ record SpeakerSearch(Kubectl kubectl, String namespace, String node) {
     }
   }
 
-  private static String names(List<PodList.Pod> pods, Function<SpeakerPod, String> name) {
+  private static String names(List<PodList.Pod> pods, Function<DaemonSetPod, String> name) {
     List<String> names =
         pods.stream()
-            .map(SpeakerPod::of)
+            .map(DaemonSetPod::of)
             .map(name)
             .filter(each -> !each.isEmpty())
             .distinct()

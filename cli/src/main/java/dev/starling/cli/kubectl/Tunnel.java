@@ -72,7 +72,7 @@ final class Tunnel implements AutoCloseable {
   }
 
   private static PortForward connect(
-      Kubectl kubectl, List<SpeakerPod> pods, int port, Consumer<String> warning) {
+      Kubectl kubectl, List<DaemonSetPod> pods, int port, Consumer<String> warning) {
     PortForward found = SpeakerRace.first(pods, pod -> new PortForward(kubectl, pod, 0), warning);
     if (port == 0) {
       return found;
@@ -118,7 +118,7 @@ final class Tunnel implements AutoCloseable {
   private void reconnect() {
     String lost = node();
     forward.close();
-    List<SpeakerPod> lostLast =
+    List<DaemonSetPod> lostLast =
         search.candidates().stream()
             .sorted(Comparator.comparing(pod -> pod.node().equals(lost)))
             .toList();

@@ -1,6 +1,6 @@
 package dev.starling.cli.status;
 
-import dev.starling.cli.client.Parsed;
+import dev.starling.cli.client.RecordWithJson;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.status.control.ControlClient;
 import dev.starling.status.control.ControlReply;
@@ -18,7 +18,7 @@ public final class PrivateDetails {
   private PrivateDetails() {}
 
   /** Returns the status of the speaker on this host. */
-  public static Parsed<NodeStatus> read(SpeakerClient client) {
+  public static RecordWithJson<NodeStatus> read(SpeakerClient client) {
     var status = client.status();
     return addTo(status, client.address(), Path.of(ControlRequest.folder(System.getenv())));
   }
@@ -28,7 +28,8 @@ public final class PrivateDetails {
    *
    * @param address the HOST:PORT that has served the status
    */
-  public static Parsed<NodeStatus> addTo(Parsed<NodeStatus> status, String address, Path folder) {
+  public static RecordWithJson<NodeStatus> addTo(
+      RecordWithJson<NodeStatus> status, String address, Path folder) {
     ControlReply reply;
     try {
       reply =
@@ -44,6 +45,6 @@ public final class PrivateDetails {
     }
     Map<Object, Object> json = new LinkedHashMap<>(status.json());
     json.replaceAll((name, value) -> reply.details().getOrDefault(name, value));
-    return Parsed.of(json, NodeStatus.class);
+    return RecordWithJson.of(json, NodeStatus.class);
   }
 }

@@ -1,6 +1,6 @@
 package dev.starling.cli.status;
 
-import dev.starling.cli.client.Parsed;
+import dev.starling.cli.client.RecordWithJson;
 import dev.starling.status.cluster.ServicePrimary;
 import dev.starling.status.node.BalancedIp;
 import dev.starling.status.node.ConnectionsStatus.Drain;
@@ -30,7 +30,7 @@ public record StatusFilter(String service, String node, boolean problems) {
   }
 
   /** Returns the status without the other rows. */
-  Parsed<NodeStatus> apply(Parsed<NodeStatus> status) {
+  RecordWithJson<NodeStatus> apply(RecordWithJson<NodeStatus> status) {
     if (isEmpty()) {
       return status;
     }
@@ -73,7 +73,7 @@ public record StatusFilter(String service, String node, boolean problems) {
       keep(connections, "drains", all.connections().drains(), drains(all));
       kept.put("connections", connections);
     }
-    return Parsed.of(kept, NodeStatus.class);
+    return RecordWithJson.of(kept, NodeStatus.class);
   }
 
   boolean keeps(ServicePrimary row) {

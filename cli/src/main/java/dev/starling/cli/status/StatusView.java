@@ -1,6 +1,6 @@
 package dev.starling.cli.status;
 
-import dev.starling.cli.client.Parsed;
+import dev.starling.cli.client.RecordWithJson;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
 import dev.starling.core.step.problems.Problem;
@@ -23,7 +23,9 @@ import java.util.stream.Stream;
  * primaries.
  */
 public record StatusView(
-    Parsed<NodeStatus> status, Parsed<Verdict> verdict, List<ServicePrimary> primaries) {
+    RecordWithJson<NodeStatus> status,
+    RecordWithJson<Verdict> verdict,
+    List<ServicePrimary> primaries) {
 
   private static final int WARNING = 4;
   private static final int SHOWN_MAX = 5;
@@ -33,23 +35,24 @@ public record StatusView(
 
   private record Cluster(Object verdict, List<ServicePrimary> primaries) {}
 
-  StatusView(Parsed<NodeStatus> status, Parsed<Verdict> verdict) {
+  StatusView(RecordWithJson<NodeStatus> status, RecordWithJson<Verdict> verdict) {
     this(status, verdict, List.of());
   }
 
   /** Asks for the cluster's verdict, and judges {@code status} if the speaker is too old. */
   public static StatusView ask(
-      SpeakerClient client, Parsed<NodeStatus> status, StatusFilter filter) {
+      SpeakerClient client, RecordWithJson<NodeStatus> status, StatusFilter filter) {
     byte[] body = client.getIfServed("/api/cluster");
     Cluster cluster = body == null ? null : client.read(body, Cluster.class);
-    Parsed<Verdict> verdict = Parsed.of(cluster == null ? null : cluster.verdict(), Verdict.class);
+    RecordWithJson<Verdict> verdict =
+        RecordWithJson.of(cluster == null ? null : cluster.verdict(), Verdict.class);
     return new StatusView(
         filter.apply(status),
         verdict.value().level().isEmpty() ? ofOneSpeaker(status.value()) : verdict,
         cluster == null ? List.of() : cluster.primaries().stream().filter(filter::keeps).toList());
   }
 
-  static Parsed<Verdict> ofOneSpeaker(NodeStatus status) {
+  static RecordWithJson<Verdict> ofOneSpeaker(NodeStatus status) {
     String scope = " (as far as " + status.node() + " knows)";
     long silent = status.ips().stream().filter(NodeStatus.Ip::isSilent).count();
     if (silent > 0) {
@@ -78,9 +81,9 @@ public record StatusView(
         : verdictOf("warning", fault + scope);
   }
 
-  private static Parsed<Verdict> verdictOf(String level, String summary) {
+  private static RecordWithJson<Verdict> verdictOf(String level, String summary) {
     var verdict = new Verdict(level, summary, 0, List.of());
-    return new Parsed<>(verdict, Json.fields(verdict));
+    return new RecordWithJson<>(verdict, Json.fields(verdict));
   }
 
   /** Returns the exit code of {@code --check}. */

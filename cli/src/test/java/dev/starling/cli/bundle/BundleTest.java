@@ -136,13 +136,14 @@ class BundleTest {
 
   @Test
   void aPartThatFailsHangsOrOverflowsIsNamed() {
-    List<Part> parts =
+    List<BundleSection> parts =
         List.of(
-            Part.text("good", () -> "content"),
-            Part.text("failing", () -> Files.readString(folder.resolve("absent"))),
-            Part.text("hanging", BundleTest::hang),
-            new Part("page", Part.Form.JSON, () -> "<html>s3cr"),
-            new Part("log", Part.Form.LOG, () -> "old line\n".repeat(100_000) + "newest"));
+            BundleSection.text("good", () -> "content"),
+            BundleSection.text("failing", () -> Files.readString(folder.resolve("absent"))),
+            BundleSection.text("hanging", BundleTest::hang),
+            new BundleSection("page", BundleSection.Form.JSON, () -> "<html>s3cr"),
+            new BundleSection(
+                "log", BundleSection.Form.LOG, () -> "old line\n".repeat(100_000) + "newest"));
 
     Bundle bundle = Bundle.collect(parts, new Redactor(), Duration.ofSeconds(2));
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.cli.client.SpeakerClient;
+import dev.starling.cli.doctor.rules.DoctorReport;
 import dev.starling.cli.doctor.rules.Finding;
-import dev.starling.cli.doctor.rules.Report;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -68,7 +68,7 @@ class ConsultationTest {
 
   private String output(String defaultNode) {
     Consultation doctor = doctor(defaultNode);
-    Report report = doctor.report(false);
+    DoctorReport report = doctor.report(false);
     StringWriter text = new StringWriter();
     DoctorCommand.print(report, doctor.advice(), new PrintWriter(text));
     return text.toString();
@@ -118,7 +118,7 @@ class ConsultationTest {
   @Test
   void aBrokenFileKeepsTheNodesNameAndShowsEachFaultOnce() throws IOException {
     Files.writeString(file, "node: n1\nprot: 7946\n");
-    Report alone = doctor("n1").report(true);
+    DoctorReport alone = doctor("n1").report(true);
     assertThat(alone.node()).isEqualTo("n1");
     assertThat(alone.findings())
         .extracting(Finding::message)

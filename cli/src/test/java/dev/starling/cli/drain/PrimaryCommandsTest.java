@@ -268,7 +268,7 @@ class PrimaryCommandsTest {
 
   private Poller.Progress rolesAfterPromote() {
     var now = new Promotions(client().get("/api/cluster", ClusterStatus.class));
-    return PromoteCommand.roles(now, List.copyOf(Placement.all(client(), "n2").values()));
+    return PromoteCommand.roles(now, List.copyOf(Announcers.all(client(), "n2").values()));
   }
 
   private void handOver() {

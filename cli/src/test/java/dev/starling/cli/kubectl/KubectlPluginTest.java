@@ -143,13 +143,13 @@ final class KubectlPluginTest {
 
   @Test
   void spreadsItsAttemptsOverALargeCluster() {
-    List<SpeakerPod> pods =
+    List<DaemonSetPod> pods =
         IntStream.range(0, 80)
-            .mapToObj(i -> new SpeakerPod("", "", "n" + i, 1, true, true))
+            .mapToObj(i -> new DaemonSetPod("", "", "n" + i, 1, true, true))
             .toList();
 
     assertThat(SpeakerRace.order(pods))
-        .extracting(SpeakerPod::node)
+        .extracting(DaemonSetPod::node)
         .containsExactly("n0", "n10", "n20", "n30", "n40", "n50", "n60", "n70");
   }
 

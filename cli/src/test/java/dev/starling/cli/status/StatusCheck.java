@@ -3,7 +3,7 @@ package dev.starling.cli.status;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.cli.client.Parsed;
+import dev.starling.cli.client.RecordWithJson;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
 import java.io.IOException;
@@ -57,8 +57,9 @@ final class StatusCheck {
   }
 
   /** Reads JSON that has single quotes. */
-  static <T extends Record> Parsed<T> parsed(String json, Class<T> type) throws IOException {
-    return Parsed.of(Json.parse(json.replace('\'', '"').getBytes(UTF_8)), type);
+  static <T extends Record> RecordWithJson<T> parsed(String json, Class<T> type)
+      throws IOException {
+    return RecordWithJson.of(Json.parse(json.replace('\'', '"').getBytes(UTF_8)), type);
   }
 
   /** As {@link #check(byte[])}, of text. */

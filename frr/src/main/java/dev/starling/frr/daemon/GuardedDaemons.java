@@ -104,7 +104,7 @@ public final class GuardedDaemons implements Daemons {
     String general = guardObstacle;
     return general != null
         ? general
-        : Obstacles.of(daemon, folderPath.resolve(leaseId), options.external());
+        : GuardObstacles.of(daemon, folderPath.resolve(leaseId), options.external());
   }
 
   private void run() {
@@ -149,7 +149,7 @@ public final class GuardedDaemons implements Daemons {
     } else if (++unread >= UNREAD_UNTIL_REPORT) {
       guardObstacle =
           options.external()
-              ? Obstacles.noGuard(folderPath)
+              ? GuardObstacles.noGuard(folderPath)
               : "FRR's guard does not read the lease; the speaker will start another one";
       if (guard != null && unread >= UNREAD_UNTIL_KILL) {
         guard.kill();

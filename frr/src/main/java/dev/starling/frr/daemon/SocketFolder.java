@@ -74,7 +74,7 @@ final class SocketFolder implements AutoCloseable {
     }
     if (external) {
       if (!Files.isDirectory(path)) {
-        throw new IOException(Obstacles.noGuard(path));
+        throw new IOException(GuardObstacles.noGuard(path));
       }
       return;
     }

@@ -1,7 +1,7 @@
 package dev.starling.frr.driver;
 
 import dev.starling.frr.commands.Differ;
-import dev.starling.frr.commands.Refusals;
+import dev.starling.frr.commands.RefusedSteps;
 import dev.starling.frr.commands.Step;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
@@ -22,7 +22,7 @@ final class Connection {
   private final Vty vty;
   private final Differ differ;
   private final Runnable refused;
-  private final Refusals refusals = new Refusals();
+  private final RefusedSteps refusals = new RefusedSteps();
   private final Deque<Step> queue = new ArrayDeque<>();
 
   /** What the queue was computed for. */

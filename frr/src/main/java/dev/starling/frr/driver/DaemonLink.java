@@ -4,8 +4,8 @@ import dev.starling.frr.commands.Differ;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState.DaemonState;
-import dev.starling.frr.vty.Replies;
 import dev.starling.frr.vty.Vty;
+import dev.starling.frr.vty.VtyReplies;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.Selector;
@@ -144,8 +144,8 @@ final class DaemonLink {
 
   private void adopt(Vty vty, Selector selector) throws IOException {
     Connection.require(vty, "enable");
-    version = Replies.version(Connection.require(vty, "show version"));
-    if (!Replies.isEmptyConfiguration(Connection.require(vty, "show running-config"))) {
+    version = VtyReplies.version(Connection.require(vty, "show version"));
+    if (!VtyReplies.isEmptyConfiguration(Connection.require(vty, "show running-config"))) {
       throw new IOException("it has a configuration from an earlier connection");
     }
     vty.watch(selector);

@@ -15,7 +15,7 @@ import dev.starling.frr.state.FrrState;
 import dev.starling.frr.state.FrrState.BfdState;
 import dev.starling.frr.state.FrrState.SessionState;
 import dev.starling.frr.state.Liveness;
-import dev.starling.frr.vty.Replies;
+import dev.starling.frr.vty.VtyReplies;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.time.Duration;
@@ -218,7 +218,7 @@ public final class FrrDriver {
     Connection toBgpd = bgpd.connection();
     try {
       if (toBgpd != null) {
-        sessions = Replies.sessions(toBgpd.require("show bgp neighbors json"));
+        sessions = VtyReplies.sessions(toBgpd.require("show bgp neighbors json"));
       }
     } catch (IOException e) {
       bgpd.fail(e);
@@ -227,7 +227,7 @@ public final class FrrDriver {
     try {
       if (toBfdd != null) {
         String peers = toBfdd.require("show bfd peers json");
-        bfd = Replies.bfd(peers, toBfdd.require("show bfd peers counters json"));
+        bfd = VtyReplies.bfd(peers, toBfdd.require("show bfd peers counters json"));
       }
     } catch (IOException e) {
       bfdd.fail(e);

@@ -22,12 +22,12 @@ public record BfdProfile(
   private static final int MILLIS_MAX = 60_000;
 
   public BfdProfile {
-    Ranges.check("the receive interval in ms", receiveMillis, MILLIS_MIN, MILLIS_MAX);
-    Ranges.check("the transmit interval in ms", transmitMillis, MILLIS_MIN, MILLIS_MAX);
-    Ranges.check("the echo interval in ms", echoMillis, MILLIS_MIN, MILLIS_MAX);
-    Ranges.check("the detection multiplier", multiplier, 2, 255);
+    NumberRanges.check("the receive interval in ms", receiveMillis, MILLIS_MIN, MILLIS_MAX);
+    NumberRanges.check("the transmit interval in ms", transmitMillis, MILLIS_MIN, MILLIS_MAX);
+    NumberRanges.check("the echo interval in ms", echoMillis, MILLIS_MIN, MILLIS_MAX);
+    NumberRanges.check("the detection multiplier", multiplier, 2, 255);
     if (minimumTtl != null) {
-      Ranges.check("the minimum TTL", minimumTtl, 1, 254);
+      NumberRanges.check("the minimum TTL", minimumTtl, 1, 254);
     }
   }
 

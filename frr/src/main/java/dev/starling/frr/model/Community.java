@@ -29,9 +29,10 @@ public record Community(List<Long> parts) implements Comparable<Community> {
 
   public Community {
     parts = List.copyOf(parts);
-    Ranges.check("the number of parts of a community", parts.size(), 2, LARGE_PARTS);
-    long max = parts.size() == LARGE_PARTS ? Ranges.UNSIGNED_32_MAX : Ranges.UNSIGNED_16_MAX;
-    parts.forEach(part -> Ranges.check("a part of the community", part, 0, max));
+    NumberRanges.check("the number of parts of a community", parts.size(), 2, LARGE_PARTS);
+    long max =
+        parts.size() == LARGE_PARTS ? NumberRanges.UNSIGNED_32_MAX : NumberRanges.UNSIGNED_16_MAX;
+    parts.forEach(part -> NumberRanges.check("a part of the community", part, 0, max));
   }
 
   /** Reads {@code 65000:1} or {@code large:65000:1:2}. */

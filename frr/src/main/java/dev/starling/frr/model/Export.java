@@ -23,9 +23,9 @@ public record Export(
   public Export {
     peers = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
     communities = Collections.unmodifiableSortedSet(new TreeSet<>(communities));
-    Ranges.check("the number of communities", communities.size(), 0, COMMUNITIES_MAX);
+    NumberRanges.check("the number of communities", communities.size(), 0, COMMUNITIES_MAX);
     if (localPref != null) {
-      Ranges.check("the local preference", localPref, 0, Ranges.UNSIGNED_32_MAX);
+      NumberRanges.check("the local preference", localPref, 0, NumberRanges.UNSIGNED_32_MAX);
     }
   }
 

@@ -28,8 +28,8 @@ public record Neighbor(
   public static final int PORT = 179;
 
   public Neighbor {
-    Ranges.check("the peer's port", port, 1, Ranges.UNSIGNED_16_MAX);
-    Ranges.checkAs("the local AS", localAs);
+    NumberRanges.check("the peer's port", port, 1, NumberRanges.UNSIGNED_16_MAX);
+    NumberRanges.checkAs("the local AS", localAs);
 
     if (source != null
         && address instanceof PeerAddress.Ip(ServiceIp ip)

@@ -10,7 +10,7 @@ public final class Password {
 
   /** Takes 1 to 80 printable ASCII characters without a blank. */
   public Password(String text) {
-    Ranges.check("the length of the password", text.length(), 1, LENGTH_MAX);
+    NumberRanges.check("the length of the password", text.length(), 1, LENGTH_MAX);
     if (!text.chars().allMatch(each -> each > ' ' && each <= '~')) {
       throw new IllegalArgumentException(
           "the password has a blank, a control character or a character outside ASCII");

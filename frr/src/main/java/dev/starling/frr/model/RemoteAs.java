@@ -11,7 +11,7 @@ public sealed interface RemoteAs {
   /** Exactly this AS. */
   record Fixed(long as) implements RemoteAs {
     public Fixed {
-      Ranges.checkAs("the peer's AS", as);
+      NumberRanges.checkAs("the peer's AS", as);
     }
 
     @Override

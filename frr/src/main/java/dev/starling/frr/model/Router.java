@@ -22,11 +22,11 @@ public record Router(
   public static final Router NONE = new Router(1, ServiceIp.of("0.0.0.1"), 0, List.of(), List.of());
 
   public Router {
-    Ranges.checkAs("the local AS", as);
+    NumberRanges.checkAs("the local AS", as);
     checkId(id);
-    Ranges.check("the port to listen on", listenPort, 0, Ranges.UNSIGNED_16_MAX);
-    Ranges.check("the number of BGP peers", neighbors.size(), 0, PEERS_MAX);
-    Ranges.check("the number of static BFD peers", staticBfd.size(), 0, PEERS_MAX);
+    NumberRanges.check("the port to listen on", listenPort, 0, NumberRanges.UNSIGNED_16_MAX);
+    NumberRanges.check("the number of BGP peers", neighbors.size(), 0, PEERS_MAX);
+    NumberRanges.check("the number of static BFD peers", staticBfd.size(), 0, PEERS_MAX);
     neighbors = List.copyOf(neighbors);
     staticBfd = List.copyOf(staticBfd);
     if (neighbors.stream().map(Neighbor::address).distinct().count() < neighbors.size()

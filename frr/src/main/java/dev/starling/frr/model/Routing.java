@@ -26,7 +26,7 @@ public record Routing(
       new Routing(Router.NONE, Collections.emptySortedMap(), 0, false);
 
   public Routing {
-    Ranges.check("the MED", med, 0, Ranges.UNSIGNED_32_MAX);
+    NumberRanges.check("the MED", med, 0, NumberRanges.UNSIGNED_32_MAX);
   }
 
   /** Leaves all next hops to FRR. */

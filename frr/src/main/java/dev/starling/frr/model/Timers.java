@@ -17,10 +17,10 @@ public record Timers(int hold, int keepalive, int connect) {
 
   public Timers {
     if (hold != 0) {
-      Ranges.check("the hold time in seconds", hold, HOLD_MIN, Ranges.UNSIGNED_16_MAX);
+      NumberRanges.check("the hold time in seconds", hold, HOLD_MIN, NumberRanges.UNSIGNED_16_MAX);
     }
-    Ranges.check("the keepalive time in seconds", keepalive, 0, hold);
-    Ranges.check("the connect time in seconds", connect, 1, Ranges.UNSIGNED_16_MAX);
+    NumberRanges.check("the keepalive time in seconds", keepalive, 0, hold);
+    NumberRanges.check("the connect time in seconds", connect, 1, NumberRanges.UNSIGNED_16_MAX);
   }
 
   /** Returns these timers with the given values. A hold or keepalive time implies the other. */
@@ -32,11 +32,11 @@ public record Timers(int hold, int keepalive, int connect) {
           newHold, newKeepalive == null ? newHold / KEEPALIVES_PER_HOLD : newKeepalive, retry);
     }
     if (newKeepalive != null) {
-      Ranges.check(
+      NumberRanges.check(
           "the keepalive time in seconds",
           newKeepalive,
           0,
-          Ranges.UNSIGNED_16_MAX / KEEPALIVES_PER_HOLD);
+          NumberRanges.UNSIGNED_16_MAX / KEEPALIVES_PER_HOLD);
       return new Timers(newKeepalive * KEEPALIVES_PER_HOLD, newKeepalive, retry);
     }
     return new Timers(hold, keepalive, retry);

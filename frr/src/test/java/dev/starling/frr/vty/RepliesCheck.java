@@ -13,17 +13,18 @@ final class RepliesCheck {
   private RepliesCheck() {}
 
   static void check(String reply) {
-    check(List.of(Replies.version(reply)), List.of());
+    check(List.of(VtyReplies.version(reply)), List.of());
     Map<String, SessionState> sessions;
     Map<String, BfdState> bfd;
     try {
-      sessions = Replies.sessions(reply);
-      bfd = Replies.bfd(reply, reply);
+      sessions = VtyReplies.sessions(reply);
+      bfd = VtyReplies.bfd(reply, reply);
     } catch (IOException e) {
       assertThat(e.getMessage()).startsWith("it");
       return;
     }
-    assertThat(List.of(sessions.size(), bfd.size())).allMatch(size -> size <= Replies.ENTRIES_MAX);
+    assertThat(List.of(sessions.size(), bfd.size()))
+        .allMatch(size -> size <= VtyReplies.ENTRIES_MAX);
     sessions.forEach(
         (name, each) ->
             check(

@@ -43,7 +43,8 @@ public final class Claims {
    * @param cached the Services that have the IP according to the cache. An IP that an earlier
    *     allocator assigned has no claim, so its holders are checked and entered too
    */
-  public void acquire(ServiceIp ip, Service service, List<Service> cached, Consumer<Outcome> then) {
+  public void acquire(
+      ServiceIp ip, Service service, List<Service> cached, Consumer<ClaimOutcome> then) {
     if (!cached.isEmpty()) {
       join(ip, service, cached, then);
       return;
@@ -54,19 +55,20 @@ public final class Claims {
           if (reply instanceof Reply.Conflict) {
             join(ip, service, cached, then);
           } else {
-            then.accept(Outcome.of(reply));
+            then.accept(ClaimOutcome.of(reply));
           }
         });
   }
 
-  private void join(ServiceIp ip, Service service, List<Service> cached, Consumer<Outcome> then) {
+  private void join(
+      ServiceIp ip, Service service, List<Service> cached, Consumer<ClaimOutcome> then) {
     read(
         ip,
         then,
         claim -> {
           List<Holder> entries = new ArrayList<>(claim == null ? List.of() : claim.holders());
           if (entries.contains(Holder.of(service))) {
-            then.accept(new Outcome.Succeeded());
+            then.accept(new ClaimOutcome.Succeeded());
             return;
           }
           cached.stream()
@@ -83,13 +85,13 @@ public final class Claims {
    *
    * @param explained the entries that the cache accounts for, which need no request
    */
-  public void release(ServiceIp ip, Predicate<Holder> explained, Consumer<Outcome> then) {
+  public void release(ServiceIp ip, Predicate<Holder> explained, Consumer<ClaimOutcome> then) {
     read(
         ip,
         then,
         claim -> {
           if (claim == null) {
-            then.accept(new Outcome.Succeeded());
+            then.accept(new ClaimOutcome.Succeeded());
             return;
           }
           List<Holder> kept = claim.holders().stream().filter(explained).toList();
@@ -98,14 +100,14 @@ public final class Claims {
         });
   }
 
-  private void read(ServiceIp ip, Consumer<Outcome> failed, Consumer<@Nullable Claim> then) {
+  private void read(ServiceIp ip, Consumer<ClaimOutcome> failed, Consumer<@Nullable Claim> then) {
     api.call(
         new Request.ReadClaim(ip),
         reply -> {
           switch (reply) {
             case Reply.Claims(List<Claim> claims) -> then.accept(claims.getFirst());
             case Reply.NotFound _ -> then.accept(null);
-            default -> failed.accept(Outcome.of(reply));
+            default -> failed.accept(ClaimOutcome.of(reply));
           }
         });
   }
@@ -118,7 +120,7 @@ public final class Claims {
     private final Deque<Holder> open;
     private final List<Holder> kept;
     private final Predicate<Holder> explained;
-    private final Consumer<Outcome> then;
+    private final Consumer<ClaimOutcome> then;
 
     Review(
         ServiceIp ip,
@@ -127,7 +129,7 @@ public final class Claims {
         List<Holder> open,
         List<Holder> kept,
         Predicate<Holder> explained,
-        Consumer<Outcome> then) {
+        Consumer<ClaimOutcome> then) {
       this.ip = ip;
       this.claim = claim;
       this.joiner = joiner;
@@ -158,7 +160,7 @@ public final class Claims {
               }
               case Reply.Found(Service service) -> judge(entry, service, fenced);
               case Reply.NotFound _ -> next();
-              default -> then.accept(Outcome.of(reply));
+              default -> then.accept(ClaimOutcome.of(reply));
             }
           });
     }
@@ -169,12 +171,12 @@ public final class Claims {
       if (!service.uid().equals(entry.uid()) || !(holds || writable)) {
         next();
       } else if (joiner != null && joiner.uid().equals(entry.uid())) {
-        then.accept(new Outcome.Overtaken());
+        then.accept(new ClaimOutcome.Overtaken());
       } else if (joiner == null ? holds : mayShare.test(joiner, service)) {
         kept.add(entry);
         next();
       } else if (holds || fenced) {
-        then.accept(new Outcome.Occupied(ip));
+        then.accept(new ClaimOutcome.Occupied(ip));
       } else {
         // A write may be under way. Whatever the reply says, only the next read counts.
         api.call(new Request.Fence(entry), _ -> inspect(entry, /* fenced= */ true));
@@ -184,7 +186,7 @@ public final class Claims {
     private void write() {
       if (joiner != null) {
         if (kept.size() >= Sharing.HOLDERS_MAX) {
-          then.accept(new Outcome.Occupied(ip));
+          then.accept(new ClaimOutcome.Occupied(ip));
           return;
         }
         kept.add(Holder.of(joiner));
@@ -197,10 +199,10 @@ public final class Claims {
       } else if (joiner != null || kept.size() < claim.holders().size()) {
         request = new Request.UpdateClaim(claim, List.copyOf(kept));
       } else {
-        then.accept(new Outcome.Succeeded());
+        then.accept(new ClaimOutcome.Succeeded());
         return;
       }
-      api.call(request, reply -> then.accept(Outcome.of(reply)));
+      api.call(request, reply -> then.accept(ClaimOutcome.of(reply)));
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.starling.ipam.claims;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.ipam.model.Pools;
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.Service;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,8 @@ public sealed interface Reply {
   /** Who has answered for an address, as in "02:00:00:00:00:01 on eth0". */
   record Hosts(Map<ServiceIp, String> byIp) implements Reply {}
 
-  record PoolsRead(Pools pools, SortedMap<String, String> namespaceLabels) implements Reply {}
+  record PoolsRead(AssignablePools pools, SortedMap<String, String> namespaceLabels)
+      implements Reply {}
 
   /**
    * A refusal, or no answer within the deadline. A write may still take effect later.

@@ -1,7 +1,7 @@
 package dev.starling.ipam.claims;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.model.Usage;
 import java.util.List;
@@ -65,5 +65,5 @@ public sealed interface Request {
   record Probe(List<ServiceIp> ips) implements Request {}
 
   /** Creates an Event. It is not repeated after a failure. */
-  record Post(Notice notice) implements Request {}
+  record Post(EventNotice notice) implements Request {}
 }

@@ -14,8 +14,8 @@ public record IpRange(ServiceIp first, ServiceIp last) {
     }
   }
 
-  public Family family() {
-    return Family.of(first);
+  public AddressFamily family() {
+    return AddressFamily.of(first);
   }
 
   public boolean contains(ServiceIp ip) {

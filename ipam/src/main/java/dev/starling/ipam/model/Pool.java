@@ -52,7 +52,7 @@ public record Pool(
   }
 
   /** Returns the number of addresses of a family, at most {@link Long#MAX_VALUE}. */
-  public long size(Family family) {
+  public long size(AddressFamily family) {
     BigInteger size =
         ranges.stream()
             .filter(range -> range.family() == family)

@@ -51,7 +51,7 @@ public record Service(
   public record Spec(
       String loadBalancerClass,
       String loadBalancerIp,
-      List<Family> families,
+      List<AddressFamily> families,
       FamilyPolicy familyPolicy,
       Set<String> ports,
       Map<String, String> localSelector,

@@ -1,7 +1,7 @@
 package dev.starling.ipam.rules;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.AddressFamily;
 import dev.starling.ipam.model.IpRange;
 import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.model.Pool;
@@ -220,9 +220,9 @@ public final class AddressBook {
     return blocked.contains(ip);
   }
 
-  List<ServiceIp> reservedIn(Pool pool, Family family) {
+  List<ServiceIp> reservedIn(Pool pool, AddressFamily family) {
     return network.reserved().stream()
-        .filter(ip -> Family.of(ip) == family && pool.contains(ip))
+        .filter(ip -> AddressFamily.of(ip) == family && pool.contains(ip))
         .sorted()
         .toList();
   }
@@ -244,7 +244,7 @@ public final class AddressBook {
   }
 
   /** Returns the number of addresses of a pool and family that are in a status. */
-  public long held(Pool pool, Family family) {
+  public long held(Pool pool, AddressFamily family) {
     return pool.ranges().stream()
         .filter(range -> range.family() == family)
         .flatMap(range -> users.tailMap(range.first()).keySet().stream().takeWhile(range::contains))

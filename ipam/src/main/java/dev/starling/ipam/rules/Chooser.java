@@ -1,12 +1,12 @@
 package dev.starling.ipam.rules;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.ipam.model.Family;
-import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.AddressFamily;
+import dev.starling.ipam.model.AssignmentFinding.Cause;
 import dev.starling.ipam.model.IpRange;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Service;
-import dev.starling.ipam.rules.Decision.Refuse;
+import dev.starling.ipam.rules.ServiceDecision.Refuse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +32,7 @@ final class Chooser {
 
   private final List<ServiceIp> retained;
 
-  Chooser(Service service, Rules rules) {
+  Chooser(Service service, AssignmentRules rules) {
     this.service = service;
     responsibility = rules.responsibility();
     table = rules.table();
@@ -57,7 +57,7 @@ final class Chooser {
         .sorted(Comparator.comparing(ip -> !retained.contains(ip)));
   }
 
-  Decision choose(List<ServiceIp> requested) {
+  ServiceDecision choose(List<ServiceIp> requested) {
     if (table.pools().all().isEmpty()) {
       return Refuse.failed(
           Cause.NO_ADDRESS,
@@ -68,23 +68,23 @@ final class Chooser {
       return requestedIps(requested);
     }
     List<ServiceIp> cleared = book.tenure(service).cleared();
-    if (!cleared.isEmpty() && requestedIps(cleared) instanceof Decision.Write write) {
+    if (!cleared.isEmpty() && requestedIps(cleared) instanceof ServiceDecision.Write write) {
       return write;
     }
     if (service.ips().isEmpty() && retained.stream().anyMatch(this::isUnsettled)) {
-      return new Decision.Wait();
+      return new ServiceDecision.Wait();
     }
     if (!service.requestedPool().isEmpty()) {
       return unlessFirmlyHeld(requestedPool());
     }
-    Decision.Write write = withPreferred();
+    ServiceDecision.Write write = withPreferred();
     return unlessFirmlyHeld(write != null ? write : automatic());
   }
 
   /** A forced sync deletes a Service and creates it again, and must not cost it its IP. */
-  private Decision unlessFirmlyHeld(Decision choice) {
+  private ServiceDecision unlessFirmlyHeld(ServiceDecision choice) {
     for (ServiceIp ip :
-        choice instanceof Decision.Write write ? write.ips() : List.<ServiceIp>of()) {
+        choice instanceof ServiceDecision.Write write ? write.ips() : List.<ServiceIp>of()) {
       if (isFirmlyHeld(ip)) {
         return Refuse.failed(
             Cause.NO_ADDRESS,
@@ -109,10 +109,11 @@ final class Chooser {
   }
 
   /** A preferred IP selects its pool, as a requested one does. */
-  private Decision.@Nullable Write withPreferred() {
+  private ServiceDecision.@Nullable Write withPreferred() {
     for (ServiceIp ip : preferred) {
       Pool pool = table.having(List.of(ip));
-      Decision.Write write = pool == null || closure(pool) != null ? null : bestOf(List.of(pool));
+      ServiceDecision.Write write =
+          pool == null || closure(pool) != null ? null : bestOf(List.of(pool));
       if (write != null && write.ips().contains(ip)) {
         return write;
       }
@@ -120,11 +121,11 @@ final class Chooser {
     return null;
   }
 
-  private Decision requestedIps(List<ServiceIp> ips) {
-    List<Family> families = service.spec().families();
+  private ServiceDecision requestedIps(List<ServiceIp> ips) {
+    List<AddressFamily> families = service.spec().families();
     boolean fits =
-        (ips.size() == families.size() || Rules.requestsOneFamily(service, ips))
-            && families.containsAll(ips.stream().map(Family::of).toList());
+        (ips.size() == families.size() || AssignmentRules.requestsOneFamily(service, ips))
+            && families.containsAll(ips.stream().map(AddressFamily::of).toList());
     if (!fits && !RequestedIps.isFreeForm(service)) {
       return invalid("the Service requests " + ips + ", but its IP families are " + families);
     }
@@ -150,16 +151,16 @@ final class Chooser {
       }
     }
     return ips.stream().anyMatch(book::isBlocked)
-        ? new Decision.Wait()
-        : new Decision.Write(withOtherFamily(ips, pool), pool.name(), null);
+        ? new ServiceDecision.Wait()
+        : new ServiceDecision.Write(withOtherFamily(ips, pool), pool.name(), null);
   }
 
   /** A request for one family gets no new IP of the other, but costs none that the Service had. */
   private List<ServiceIp> withOtherFamily(List<ServiceIp> requested, Pool pool) {
-    if (!Rules.requestsOneFamily(service, requested)) {
+    if (!AssignmentRules.requestsOneFamily(service, requested)) {
       return requested;
     }
-    Family other = requested.getFirst().isIpv6() ? Family.IPV4 : Family.IPV6;
+    AddressFamily other = requested.getFirst().isIpv6() ? AddressFamily.IPV4 : AddressFamily.IPV6;
     List<ServiceIp> own = Stream.concat(service.ips().stream(), former()).toList();
     return Stream.concat(requested.stream(), Stream.ofNullable(firstUsable(own, pool, other)))
         .toList();
@@ -176,7 +177,7 @@ final class Chooser {
     return ips.size() > 1 ? "; both must be in one pool" : "";
   }
 
-  private Decision requestedPool() {
+  private ServiceDecision requestedPool() {
     Pool pool = table.named(service.requestedPool());
     if (pool == null) {
       return invalid(
@@ -192,11 +193,11 @@ final class Chooser {
     if (closed != null) {
       return invalid(closed);
     }
-    Decision.Write write = bestOf(List.of(pool));
+    ServiceDecision.Write write = bestOf(List.of(pool));
     return write != null ? write : exhausted(List.of(pool), List.of());
   }
 
-  private Decision automatic() {
+  private ServiceDecision automatic() {
     List<Pool> open = new ArrayList<>();
     List<String> closed = new ArrayList<>();
     for (Pool pool : table.pools().all()) {
@@ -208,7 +209,8 @@ final class Chooser {
       }
     }
     open.sort(Comparator.comparingLong(Chooser::rank));
-    Decision.Write write = bestOf(open.stream().filter(pool -> pool.scope() != null).toList());
+    ServiceDecision.Write write =
+        bestOf(open.stream().filter(pool -> pool.scope() != null).toList());
     if (write == null) {
       write = bestOf(open.stream().filter(pool -> pool.scope() == null).toList());
     }
@@ -221,17 +223,17 @@ final class Chooser {
   }
 
   /** Returns the first pool with all families, or else what a Service that prefers both takes. */
-  private Decision.@Nullable Write bestOf(List<Pool> pools) {
+  private ServiceDecision.@Nullable Write bestOf(List<Pool> pools) {
     List<Pool> ordered = new ArrayList<>(pools);
     ordered.sort(Comparator.comparing(pool -> !hasPartner(pool)));
-    List<Family> families = service.spec().families();
-    List<List<Family>> options = new ArrayList<>();
+    List<AddressFamily> families = service.spec().families();
+    List<List<AddressFamily>> options = new ArrayList<>();
     options.add(families.stream().sorted().toList());
-    if (Rules.prefersDualStack(service)) {
+    if (AssignmentRules.prefersDualStack(service)) {
       families.forEach(family -> options.add(List.of(family)));
     }
-    for (List<Family> option : options) {
-      Decision.Write write = firstWith(option, ordered);
+    for (List<AddressFamily> option : options) {
+      ServiceDecision.Write write = firstWith(option, ordered);
       if (write != null) {
         return write;
       }
@@ -240,8 +242,9 @@ final class Chooser {
   }
 
   /** Among pools of one rank, an IP that is retained for another Service is the last resort. */
-  private Decision.@Nullable Write firstWith(List<Family> families, List<Pool> pools) {
-    Decision.Write lastResort = null;
+  private ServiceDecision.@Nullable Write firstWith(
+      List<AddressFamily> families, List<Pool> pools) {
+    ServiceDecision.Write lastResort = null;
     long rank = 0;
     for (Pool pool : pools) {
       if (lastResort != null && rank(pool) > rank) {
@@ -252,7 +255,7 @@ final class Chooser {
       if (ips.size() < families.size()) {
         continue;
       }
-      var write = new Decision.Write(ips, pool.name(), null);
+      var write = new ServiceDecision.Write(ips, pool.name(), null);
       if (ips.stream().noneMatch(this::isRetainedForAnother)) {
         return write;
       }
@@ -274,7 +277,7 @@ final class Chooser {
    * former one, then that of an earlier attempt, whose claim may exist, then a sharing partner's,
    * then the first free one. One that is retained for another Service comes last.
    */
-  @Nullable ServiceIp pick(Pool pool, Family family) {
+  @Nullable ServiceIp pick(Pool pool, AddressFamily family) {
     for (List<ServiceIp> ips :
         List.of(service.ips(), preferred, retained, book.planned(service.key()), ipsOfPartners)) {
       ServiceIp ip = firstUsable(ips, pool, family);
@@ -295,15 +298,15 @@ final class Chooser {
         .orElse(null);
   }
 
-  private @Nullable ServiceIp firstUsable(List<ServiceIp> ips, Pool pool, Family family) {
+  private @Nullable ServiceIp firstUsable(List<ServiceIp> ips, Pool pool, AddressFamily family) {
     return ips.stream()
         .filter(ip -> fits(ip, pool, family) && !isRetainedForAnother(ip))
         .findFirst()
         .orElse(null);
   }
 
-  private boolean fits(ServiceIp ip, Pool pool, Family family) {
-    return Family.of(ip) == family
+  private boolean fits(ServiceIp ip, Pool pool, AddressFamily family) {
+    return AddressFamily.of(ip) == family
         && pool.contains(ip)
         && !book.isBlocked(ip)
         && obstacle(ip) == null
@@ -368,7 +371,7 @@ final class Chooser {
     return fault != null ? fault : namespaces.exclusion(pool, service);
   }
 
-  private Decision exhausted(List<Pool> open, List<String> closed) {
+  private ServiceDecision exhausted(List<Pool> open, List<String> closed) {
     List<String> reasons = new ArrayList<>();
     ipsOfPartners.stream()
         .filter(ip -> open.stream().anyMatch(pool -> pool.contains(ip)))
@@ -394,7 +397,7 @@ final class Chooser {
     return Refuse.failed(Cause.NO_ADDRESS, joined(reasons, "; ") + deleted);
   }
 
-  String shortage(Pool pool, Family family) {
+  String shortage(Pool pool, AddressFamily family) {
     List<String> reserved = book.reservedIn(pool, family).stream().map(ServiceIp::text).toList();
     String owners =
         joined(reserved, ", ")
@@ -416,10 +419,12 @@ final class Chooser {
         + otherHosts(pool, family);
   }
 
-  private String otherHosts(Pool pool, Family family) {
+  private String otherHosts(Pool pool, AddressFamily family) {
     List<String> hosts =
         book.inUse().keySet().stream()
-            .filter(ip -> Family.of(ip) == family && pool.contains(ip) && book.users(ip).isEmpty())
+            .filter(
+                ip ->
+                    AddressFamily.of(ip) == family && pool.contains(ip) && book.users(ip).isEmpty())
             .map(ip -> ip + " (" + book.otherHost(ip) + ")")
             .toList();
     return hosts.isEmpty() ? "" : ", and other hosts answer for " + joined(hosts, ", ");
@@ -432,7 +437,7 @@ final class Chooser {
         : String.join(separator, parts);
   }
 
-  private static Decision invalid(String why) {
+  private static ServiceDecision invalid(String why) {
     return Refuse.failed(Cause.INVALID_REQUEST, why);
   }
 }

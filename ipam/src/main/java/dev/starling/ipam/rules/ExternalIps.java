@@ -1,12 +1,12 @@
 package dev.starling.ipam.rules;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.AddressFamily;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Family;
-import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.AssignmentFinding.Cause;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Service;
-import dev.starling.ipam.rules.Decision.Withdrawal;
+import dev.starling.ipam.rules.ServiceDecision.Withdrawal;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Decides on the addresses of {@code spec.externalIPs}. One that is allowed goes into the status,
  * so the claims and the pools' rules apply, and speakers of every release elect one owner for it.
  */
-record ExternalIps(Rules rules) {
+record ExternalIps(AssignmentRules rules) {
   /** Returns the addresses that the Service is to get if it can. */
   List<ServiceIp> wanted(Service service) {
     return rules.responsibility().externalIps() ? service.spec().externalIps() : List.of();
@@ -25,10 +25,10 @@ record ExternalIps(Rules rules) {
 
   /** Returns the Service's first IP of each family, and those that it requests. */
   static List<ServiceIp> primary(Service service, List<ServiceIp> requested) {
-    Set<Family> seen = EnumSet.noneOf(Family.class);
+    Set<AddressFamily> seen = EnumSet.noneOf(AddressFamily.class);
     List<ServiceIp> primary = new ArrayList<>();
     for (ServiceIp ip : service.ips()) {
-      if (seen.add(Family.of(ip)) || requested.contains(ip)) {
+      if (seen.add(AddressFamily.of(ip)) || requested.contains(ip)) {
         primary.add(ip);
       }
     }
@@ -45,7 +45,7 @@ record ExternalIps(Rules rules) {
   }
 
   /** Returns the write that takes back further IPs and keeps the primary ones, or null. */
-  Decision.@Nullable Write trimmed(Service service, List<ServiceIp> requested) {
+  ServiceDecision.@Nullable Write trimmed(Service service, List<ServiceIp> requested) {
     List<ServiceIp> primary = primary(service, requested);
     Pool pool = primary.equals(service.ips()) ? null : rules.table().having(primary);
     if (pool == null) {
@@ -65,7 +65,7 @@ record ExternalIps(Rules rules) {
         byPools
             ? "pool " + pool.name() + " does not have " + lost
             : "only allowed spec.externalIPs give a Service a second IP of a family";
-    return new Decision.Write(kept, pool.name(), new Withdrawal(why, byPools, null));
+    return new ServiceDecision.Write(kept, pool.name(), new Withdrawal(why, byPools, null));
   }
 
   /** Returns an address that the Service can get beside its IPs, or null. */
@@ -82,8 +82,8 @@ record ExternalIps(Rules rules) {
   }
 
   /** Returns the Warning about an address that the Service does not get; those of pools first. */
-  Decision report(Service service) {
-    Decision outside = new Decision.Leave();
+  ServiceDecision report(Service service) {
+    ServiceDecision outside = new ServiceDecision.Leave();
     for (ServiceIp ip : service.spec().externalIps()) {
       if (service.ips().contains(ip)) {
         continue;
@@ -101,10 +101,10 @@ record ExternalIps(Rules rules) {
     return outside;
   }
 
-  private static Decision warning(Cause cause, ServiceIp ip, String why) {
+  private static ServiceDecision warning(Cause cause, ServiceIp ip, String why) {
     String text =
         "Starling does not announce " + ip + " of spec.externalIPs for this Service: " + why;
-    return new Decision.Refuse(cause, "ExternalIPNotAnnounced", text);
+    return new ServiceDecision.Refuse(cause, "ExternalIPNotAnnounced", text);
   }
 
   private @Nullable String refusal(Service service, ServiceIp ip, Pool pool, Chooser chooser) {
@@ -118,8 +118,8 @@ record ExternalIps(Rules rules) {
     if (!rules.responsibility().externalIps()) {
       return "the setting kubernetes.externalIPs is off";
     }
-    if (service.ips().stream().map(Family::of).noneMatch(Family.of(ip)::equals)) {
-      return "it has no " + Family.of(ip) + " address; add that family to spec.ipFamilies";
+    if (service.ips().stream().map(AddressFamily::of).noneMatch(AddressFamily.of(ip)::equals)) {
+      return "it has no " + AddressFamily.of(ip) + " address; add that family to spec.ipFamilies";
     }
     if (!service.ips().stream().allMatch(pool::contains)) {
       return "its IPs must be in one pool; set the annotation %s to %s"

@@ -1,6 +1,6 @@
 package dev.starling.ipam.rules;
 
-import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.AssignmentFinding.Cause;
 import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Service;
 import java.util.List;
@@ -14,7 +14,7 @@ public final class Finalizers {
    * starts. The common one is known to guard nothing only beside kube-vip's label; otherwise it may
    * stand for a cloud's load balancer.
    */
-  public static List<String> orphaned(Service service, Rules rules) {
+  public static List<String> orphaned(Service service, AssignmentRules rules) {
     return service.leftovers().finalizers().stream()
         .filter(
             name ->
@@ -25,16 +25,17 @@ public final class Finalizers {
   }
 
   /** Returns the decision with a word on a deletion that waits for a cloud controller. */
-  static Decision explain(Service service, Decision decision) {
+  static ServiceDecision explain(Service service, ServiceDecision decision) {
     if (!service.leftovers().finalizers().contains(Leftovers.FINALIZER)) {
       return decision;
     }
     String text = "The Service " + waits(service);
     return switch (decision) {
-      case Decision.Leave _ -> new Decision.Refuse(Cause.DELETION_BLOCKED, "DeletionBlocked", text);
-      case Decision.Refuse(Cause cause, String reason, String why) ->
-          new Decision.Refuse(cause, reason, why + ". " + text);
-      case Decision.Wait _, Decision.Write _ -> decision;
+      case ServiceDecision.Leave _ ->
+          new ServiceDecision.Refuse(Cause.DELETION_BLOCKED, "DeletionBlocked", text);
+      case ServiceDecision.Refuse(Cause cause, String reason, String why) ->
+          new ServiceDecision.Refuse(cause, reason, why + ". " + text);
+      case ServiceDecision.Wait _, ServiceDecision.Write _ -> decision;
     };
   }
 

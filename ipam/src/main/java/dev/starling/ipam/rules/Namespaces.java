@@ -1,7 +1,7 @@
 package dev.starling.ipam.rules;
 
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Selector;
 import dev.starling.ipam.model.Service;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record Namespaces(Map<String, SortedMap<String, String>> labels) {
 
   /** A Service's event can arrive before that of its new namespace. */
-  boolean lacksLabelsFor(Service service, Pools pools) {
+  boolean lacksLabelsFor(Service service, AssignablePools pools) {
     return !labels.containsKey(service.key().namespace())
         && pools.all().stream()
             .map(Pool::scope)

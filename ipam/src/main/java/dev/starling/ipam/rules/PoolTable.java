@@ -1,9 +1,9 @@
 package dev.starling.ipam.rules;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.IpRange;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The pools with their faults. A faulty pool gives out nothing, and keeps what it has given. */
 public final class PoolTable {
-  private final Pools pools;
+  private final AssignablePools pools;
   private final String refused;
   private final Map<String, Pool> byName = new HashMap<>();
   private final SortedMap<String, String> faults = new TreeMap<>();
 
-  public PoolTable(Pools pools) {
+  public PoolTable(AssignablePools pools) {
     this(pools, "");
   }
 
   /** {@code refused} names a pool whose change {@code pools} lacks, or is empty. */
-  public PoolTable(Pools pools, String refused) {
+  public PoolTable(AssignablePools pools, String refused) {
     this.pools = pools;
     this.refused = refused;
     for (Pool pool : pools.all()) {
@@ -62,7 +62,7 @@ public final class PoolTable {
     }
   }
 
-  public Pools pools() {
+  public AssignablePools pools() {
     return pools;
   }
 

@@ -1,8 +1,8 @@
 package dev.starling.ipam.rules;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.AddressFamily;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Service;
 import java.util.ArrayList;
@@ -116,7 +116,7 @@ record RequestedIps(List<ServiceIp> ips, @Nullable String error) {
       ips.add(ip);
     }
     return ips.size() == 2 && ips.getFirst().isIpv6() == ips.getLast().isIpv6()
-        ? malformed(source + " has two " + Family.of(ips.getFirst()) + " addresses")
+        ? malformed(source + " has two " + AddressFamily.of(ips.getFirst()) + " addresses")
         : new RequestedIps(List.copyOf(ips), null);
   }
 

@@ -5,8 +5,8 @@ import static dev.starling.ipam.Draft.service;
 import static dev.starling.ipam.TestPools.pool;
 
 import dev.starling.ipam.Draft;
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import java.util.HashMap;
 import java.util.List;
@@ -40,17 +40,18 @@ abstract class RulesCase {
     if (!known) {
       book.put(service);
     }
-    var table = new PoolTable(new Pools(pools, false));
-    Decision decision =
-        new Rules(responsibility, table, new Namespaces(namespaces), book).decide(service);
+    var table = new PoolTable(new AssignablePools(pools, false));
+    ServiceDecision decision =
+        new AssignmentRules(responsibility, table, new Namespaces(namespaces), book)
+            .decide(service);
     if (!known) {
       book.remove(service.key());
     }
     return switch (decision) {
-      case Decision.Leave _ -> "leave";
-      case Decision.Wait _ -> "wait";
-      case Decision.Refuse refuse -> refuse.cause().word() + ": " + refuse.text();
-      case Decision.Write(var ips, String pool, var withdrawal) ->
+      case ServiceDecision.Leave _ -> "leave";
+      case ServiceDecision.Wait _ -> "wait";
+      case ServiceDecision.Refuse refuse -> refuse.cause().word() + ": " + refuse.text();
+      case ServiceDecision.Write(var ips, String pool, var withdrawal) ->
           (pool + " " + ips).strip() + (withdrawal == null ? "" : " since " + withdrawal.why());
     };
   }

@@ -3,10 +3,10 @@ package dev.starling.kube.accept;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.kube.ApiConnection;
+import dev.starling.kube.ApiRefusedException;
 import dev.starling.kube.ApiRequests;
 import dev.starling.kube.KubeResource;
 import dev.starling.kube.KubeTimes;
-import dev.starling.kube.RefusedException;
 import dev.starling.kube.accept.rules.Configuration;
 import dev.starling.kube.accept.rules.IpsInUse;
 import dev.starling.kube.accept.rules.Refusal;
@@ -68,7 +68,7 @@ public final class AcceptedLease {
       var request = ApiRequests.get(leases + "/" + NAME);
       Metadata lease = Objects.requireNonNull(api.object(request, METADATA, REQUEST_MILLIS).kept());
       return new Read(lease.annotations().getOrDefault(ANNOTATION, ""), lease.version());
-    } catch (RefusedException e) {
+    } catch (ApiRefusedException e) {
       if (e.status().code() == ApiStatus.NOT_FOUND) {
         return null;
       }
@@ -160,7 +160,7 @@ public final class AcceptedLease {
     try {
       api.perform(new ApiRequest(method, managed, type, body.text()), REQUEST_MILLIS);
       return true;
-    } catch (RefusedException e) {
+    } catch (ApiRefusedException e) {
       if (e.status().code() == CONFLICT) {
         return false;
       }

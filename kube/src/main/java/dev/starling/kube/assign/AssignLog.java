@@ -1,8 +1,8 @@
 package dev.starling.kube.assign;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.Role;
 import dev.starling.ipam.claims.Request;
 import java.util.List;
 import org.slf4j.Logger;
@@ -14,7 +14,7 @@ final class AssignLog {
   private static final Logger LOG = LoggerFactory.getLogger(Assigner.class);
 
   private String waitingFor = "";
-  private Role role = Role.NONE;
+  private AllocatorRole role = AllocatorRole.NONE;
 
   /** Logs a write of the status that has succeeded. */
   void written(Request.WriteStatus write, List<ServiceIp> before) {
@@ -60,7 +60,10 @@ final class AssignLog {
       LOG.atInfo()
           .addKeyValue("event", "assign-active")
           .addKeyValue("role", word)
-          .log(role == Role.NONE ? "other speakers assign IPs" : "assigning IPs as the " + word);
+          .log(
+              role == AllocatorRole.NONE
+                  ? "other speakers assign IPs"
+                  : "assigning IPs as the " + word);
     } else {
       LOG.atLevel(Assigner.isTransient(waitingFor) ? Level.INFO : Level.WARN)
           .addKeyValue("event", "assign-waiting")

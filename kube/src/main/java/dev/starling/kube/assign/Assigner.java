@@ -2,10 +2,10 @@ package dev.starling.kube.assign;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.Allocator;
+import dev.starling.ipam.AllocatorInput;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Call;
-import dev.starling.ipam.Input;
-import dev.starling.ipam.Role;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.NodeNetwork;
@@ -58,7 +58,7 @@ public final class Assigner implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Semaphore wakeUps = new Semaphore(0);
-  private volatile Role role = Role.NONE;
+  private volatile AllocatorRole role = AllocatorRole.NONE;
   private volatile List<PoolSpec> settingsPools = List.of();
   private volatile boolean externalIps;
   private volatile @Nullable ClusterFacts cluster;
@@ -78,7 +78,7 @@ public final class Assigner implements AutoCloseable {
       AssignOptions options,
       Supplier<List<KindStatus>> kinds,
       Supplier<NodeNetwork> network,
-      @Nullable Segment segment) {
+      @Nullable AttachedNetworks segment) {
     this(api, options, kinds, network, segment, UnaryOperator.identity());
   }
 
@@ -88,14 +88,14 @@ public final class Assigner implements AutoCloseable {
       AssignOptions options,
       Supplier<List<KindStatus>> kinds,
       Supplier<NodeNetwork> network,
-      @Nullable Segment segment,
+      @Nullable AttachedNetworks segment,
       UnaryOperator<Function<Request, Reply>> decorator) {
     this.api = api;
     this.options = options;
     this.kinds = kinds;
     this.network = network;
     probing = segment != null;
-    Segment asked = segment != null ? segment : _ -> Map.of();
+    AttachedNetworks asked = segment != null ? segment : _ -> Map.of();
     sender =
         decorator.apply(
             new RequestSender(api, options, () -> settingsPools, this::inForce, asked)::send);
@@ -116,7 +116,7 @@ public final class Assigner implements AutoCloseable {
     thread.start();
   }
 
-  public void setRole(Role next) {
+  public void setRole(AllocatorRole next) {
     if (role != next) {
       role = next;
       wakeUps.release();
@@ -195,7 +195,7 @@ public final class Assigner implements AutoCloseable {
     /** The previous session's status, whose counters this session continues. */
     private final AllocatorStatus before = status;
 
-    private Role held = Role.NONE;
+    private AllocatorRole held = AllocatorRole.NONE;
     private @Nullable Watches watches;
     private @Nullable ClusterFacts reservedFor;
     private @Nullable NodeNetwork reported;
@@ -203,14 +203,14 @@ public final class Assigner implements AutoCloseable {
 
     /** Feeds the allocator, starts its calls, and returns how long to wait. */
     long turn() {
-      List<Input> inputs = new ArrayList<>();
+      List<AllocatorInput> inputs = new ArrayList<>();
       followRole(inputs);
       // Read the problem before the facts: it clears only after the facts are up to date.
       String clusterProblem = watches == null ? "" : ClusterFacts.problem(kinds.get());
       ClusterFacts facts = cluster;
-      inputs.add(new Input.ExternalIpsAllowed(externalIps));
+      inputs.add(new AllocatorInput.ExternalIpsAllowed(externalIps));
       AcceptedPools accepted = facts == null ? null : facts.accepted();
-      inputs.add(new Input.PoolRefused(accepted == null ? "" : accepted.refused()));
+      inputs.add(new AllocatorInput.PoolRefused(accepted == null ? "" : accepted.refused()));
       Watches open = watches;
       if (open != null && facts != null) {
         collectReserved(facts, inputs);
@@ -246,22 +246,22 @@ public final class Assigner implements AutoCloseable {
       return deadline == Long.MAX_VALUE ? wait : Math.min(wait, deadline - now);
     }
 
-    private void followRole(List<Input> inputs) {
-      Role next = role;
+    private void followRole(List<AllocatorInput> inputs) {
+      AllocatorRole next = role;
       if (next == held) {
         return;
       }
       held = next;
-      inputs.add(new Input.RoleChanged(next));
-      if (next == Role.NONE) {
+      inputs.add(new AllocatorInput.RoleChanged(next));
+      if (next == AllocatorRole.NONE) {
         closeWatches();
-        inputs.add(new Input.Suspended(LOADING));
+        inputs.add(new AllocatorInput.Suspended(LOADING));
       } else if (watches == null) {
         watches = new Watches(api, options, lock, wakeUps::release);
       }
     }
 
-    private void collectReserved(ClusterFacts facts, List<Input> inputs) {
+    private void collectReserved(ClusterFacts facts, List<AllocatorInput> inputs) {
       long now = System.nanoTime();
       if (facts.equals(reservedFor) && now - reservedNanos < GATEWAYS_NANOS) {
         return;
@@ -274,7 +274,7 @@ public final class Assigner implements AutoCloseable {
       var next = new NodeNetwork(all, own.subnets());
       if (!next.equals(reported)) {
         reported = next;
-        inputs.add(new Input.NetworkChanged(next));
+        inputs.add(new AllocatorInput.NetworkChanged(next));
       }
     }
 

@@ -79,8 +79,8 @@ final class KindWatch<T> implements ObjectSink<T> {
   String problem() {
     String error = error();
     if (error != null) {
-      return Refusals.lacksRight(error)
-          ? "the speaker may not list and watch " + kind + "; " + Refusals.ADVICE
+      return ApiRefusals.lacksRight(error)
+          ? "the speaker may not list and watch " + kind + "; " + ApiRefusals.ADVICE
           : failing(kind, error);
     }
     if (incomplete) {
@@ -92,7 +92,7 @@ final class KindWatch<T> implements ObjectSink<T> {
   /** Whether the speaker lacks the right for this watch. */
   boolean isForbidden() {
     String error = error();
-    return error != null && Refusals.lacksRight(error);
+    return error != null && ApiRefusals.lacksRight(error);
   }
 
   private @Nullable String error() {

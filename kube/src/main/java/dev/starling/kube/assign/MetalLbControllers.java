@@ -81,7 +81,7 @@ final class MetalLbControllers {
         ? "MetalLB's controller runs in the namespace "
             + namespace
             + "; if it serves another class, "
-            + Refusals.PODS_ADVICE
+            + ApiRefusals.PODS_ADVICE
         : "";
   }
 

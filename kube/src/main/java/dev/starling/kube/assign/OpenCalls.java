@@ -1,8 +1,8 @@
 package dev.starling.kube.assign;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.AllocatorInput;
 import dev.starling.ipam.Call;
-import dev.starling.ipam.Input;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
@@ -35,7 +35,7 @@ final class OpenCalls {
   private final AssignLog log;
   private final Runnable wakeUp;
   private final Map<Long, Open> open = new HashMap<>();
-  private final Queue<Input.Answered> answers = new ConcurrentLinkedQueue<>();
+  private final Queue<AllocatorInput.Answered> answers = new ConcurrentLinkedQueue<>();
 
   /** The Services of the latest replies, which may be newer than the watch's. */
   private final Deque<Service> recent = new ArrayDeque<>();
@@ -75,13 +75,13 @@ final class OpenCalls {
   }
 
   private void run(Call call) {
-    answers.add(new Input.Answered(call.id(), sender.apply(call.request())));
+    answers.add(new AllocatorInput.Answered(call.id(), sender.apply(call.request())));
     wakeUp.run();
   }
 
   /** Adds the replies that have arrived. */
-  void collect(List<Input> inputs, long nowNanos) {
-    for (Input.Answered answer = answers.poll(); answer != null; answer = answers.poll()) {
+  void collect(List<AllocatorInput> inputs, long nowNanos) {
+    for (AllocatorInput.Answered answer = answers.poll(); answer != null; answer = answers.poll()) {
       observe(Objects.requireNonNull(open.remove(answer.id())), answer.reply(), nowNanos);
       inputs.add(answer);
     }
@@ -100,7 +100,7 @@ final class OpenCalls {
     }
     if (!(reply instanceof Reply.Failed(String why, _))) {
       refusals.remove(request.getClass());
-    } else if (Refusals.lacksRight(why)) {
+    } else if (ApiRefusals.lacksRight(why)) {
       refused(request, why, nowNanos);
     }
   }

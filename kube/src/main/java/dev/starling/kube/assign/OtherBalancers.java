@@ -1,6 +1,6 @@
 package dev.starling.kube.assign;
 
-import dev.starling.ipam.Input;
+import dev.starling.ipam.AllocatorInput;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Service;
@@ -79,7 +79,7 @@ final class OtherBalancers {
   }
 
   /** Adds the input that is due, and returns whether every open watch has a result. */
-  boolean collect(List<Input> inputs) {
+  boolean collect(List<AllocatorInput> inputs) {
     Map<Origin, String> others = new EnumMap<>(Origin.class);
     watches.forEach(
         (origin, all) -> {
@@ -90,7 +90,7 @@ final class OtherBalancers {
         });
     if (!others.equals(sent)) {
       sent = others;
-      inputs.add(new Input.OthersChanged(others));
+      inputs.add(new AllocatorInput.OthersChanged(others));
     }
     return others.size() == watches.size();
   }
@@ -102,7 +102,7 @@ final class OtherBalancers {
       // Only a migration needs the right. An earlier adoption shows that kube-vip has gone.
       return awaitsAdoption
           ? "the speaker may not read the Pods to see whether kube-vip runs; "
-              + Refusals.PODS_ADVICE
+              + ApiRefusals.PODS_ADVICE
           : "";
     }
     return watch.objects().stream()

@@ -4,17 +4,17 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
-import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.AssignablePools;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.model.Usage;
 import dev.starling.kube.ApiConnection;
+import dev.starling.kube.ApiRefusedException;
 import dev.starling.kube.ApiRequests;
 import dev.starling.kube.ApiRequests.Receiver;
 import dev.starling.kube.KubeResource;
-import dev.starling.kube.RefusedException;
 import dev.starling.kube.assign.json.Bodies;
 import dev.starling.kube.assign.json.ClaimFormat;
 import dev.starling.kube.assign.json.ClaimReader;
@@ -54,7 +54,7 @@ final class RequestSender {
   private final AssignOptions options;
   private final Supplier<List<PoolSpec>> settingsPools;
   private final UnaryOperator<List<PoolSpec>> inForce;
-  private final Segment segment;
+  private final AttachedNetworks segment;
   private final String leases;
 
   RequestSender(
@@ -62,7 +62,7 @@ final class RequestSender {
       AssignOptions options,
       Supplier<List<PoolSpec>> settingsPools,
       UnaryOperator<List<PoolSpec>> inForce,
-      Segment segment) {
+      AttachedNetworks segment) {
     this.inForce = inForce;
     this.segment = segment;
     this.api = new ApiRequests(api, options.times());
@@ -77,7 +77,7 @@ final class RequestSender {
   Reply send(Request request) {
     try {
       return exchange(request);
-    } catch (RefusedException e) {
+    } catch (ApiRefusedException e) {
       return refused(request, e);
     } catch (IOException | RuntimeException e) {
       return new Reply.Failed("cannot " + action(request) + ": " + ApiConnection.reason(e), 0);
@@ -111,18 +111,18 @@ final class RequestSender {
       case Request.WriteUsage(String pool, Usage usage) ->
           write(patch(pools().objectPath(pool) + "/status", Bodies.usage(usage)));
       case Request.Probe(var ips) -> new Reply.Hosts(segment.probe(ips));
-      case Request.Post(Notice notice) -> postEvent(notice);
+      case Request.Post(EventNotice notice) -> postEvent(notice);
     };
   }
 
-  private Reply refused(Request request, RefusedException refusal) {
+  private Reply refused(Request request, ApiRefusedException refusal) {
     ApiStatus status = refusal.status();
     boolean missing =
         switch (request) {
           case Request.CreateClaim _, Request.ListClaims _, Request.ReadPools _, Request.Post _ ->
               false;
           case Request.WriteUsage _ -> status.code() == ApiStatus.NOT_FOUND;
-          default -> Refusals.isMissingObject(status);
+          default -> ApiRefusals.isMissingObject(status);
         };
     if (missing) {
       return new Reply.NotFound();
@@ -148,7 +148,7 @@ final class RequestSender {
         // The server's own words name the policy, and the next attempt reads the pools again.
       }
     }
-    return Refusals.explained(refusal);
+    return ApiRefusals.explained(refusal);
   }
 
   private static String action(Request request) {
@@ -184,14 +184,14 @@ final class RequestSender {
   }
 
   /** Reads the pools. As in the snapshot, IPAddressPools apply if both CRDs and a pool exist. */
-  private Pools readPools() throws IOException {
+  private AssignablePools readPools() throws IOException {
     try {
       List<PoolSpec> objects = inForce.apply(list(pools()));
       if (!objects.isEmpty()) {
         write(ApiRequests.get(options.metallbPath("l2advertisements") + "?limit=1"));
         return PoolValidator.validate(objects, false);
       }
-    } catch (RefusedException e) {
+    } catch (ApiRefusedException e) {
       if (e.status().code() != ApiStatus.NOT_FOUND) {
         throw e;
       }
@@ -204,7 +204,7 @@ final class RequestSender {
     return Objects.requireNonNull(read(ApiRequests.get(path), new NamespaceReader()).kept());
   }
 
-  private Reply postEvent(Notice notice) throws IOException {
+  private Reply postEvent(EventNotice notice) throws IOException {
     boolean aboutPool = notice.namespace().isEmpty();
     if (!options.events() || (aboutPool && notice.uid().isEmpty())) {
       return new Reply.Done();
@@ -212,7 +212,7 @@ final class RequestSender {
     String namespace = aboutPool ? options.metallbNamespace() : notice.namespace();
     // A deterministic name keeps the next leader from repeating an Event about ignored input.
     long serial =
-        notice.reason().equals(Notice.IGNORED)
+        notice.reason().equals(EventNotice.IGNORED)
             ? UUID.nameUUIDFromBytes(
                     (notice.uid() + notice.message()).getBytes(StandardCharsets.UTF_8))
                 .getMostSignificantBits()

@@ -1,6 +1,6 @@
 package dev.starling.kube.assign;
 
-import dev.starling.ipam.Input;
+import dev.starling.ipam.AllocatorInput;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.kube.ApiConnection;
@@ -95,11 +95,11 @@ final class Watches {
       @Nullable ClusterFacts cluster,
       String clusterProblem,
       List<PoolSpec> settingsPools,
-      List<Input> inputs) {
+      List<AllocatorInput> inputs) {
     String controller = followControllers();
     String poolProblem = cluster == null ? "" : collectPools(cluster, settingsPools, inputs);
     if (namespaces.takeNews().any()) {
-      inputs.add(new Input.NamespacesChanged(namespaces.byName()));
+      inputs.add(new AllocatorInput.NamespacesChanged(namespaces.byName()));
     }
     KindWatch<Service> watch = services;
     String problem =
@@ -124,7 +124,7 @@ final class Watches {
     if (watch != null && problem.isEmpty()) {
       collectServices(watch, inputs);
     } else if (!problem.equals(suspension)) {
-      inputs.add(new Input.Suspended(problem));
+      inputs.add(new AllocatorInput.Suspended(problem));
     }
     suspension = problem;
   }
@@ -164,7 +164,8 @@ final class Watches {
     return problem;
   }
 
-  private String collectPools(ClusterFacts cluster, List<PoolSpec> settings, List<Input> inputs) {
+  private String collectPools(
+      ClusterFacts cluster, List<PoolSpec> settings, List<AllocatorInput> inputs) {
     if (!cluster.poolObjectsCount()) {
       if (pools != null) {
         pools.close();
@@ -174,7 +175,7 @@ final class Watches {
       reviewPending = false;
       if (!settings.equals(settingsPoolsSent)) {
         settingsPoolsSent = settings;
-        inputs.add(new Input.PoolsChanged(PoolValidator.validate(settings, true)));
+        inputs.add(new AllocatorInput.PoolsChanged(PoolValidator.validate(settings, true)));
       }
       return "";
     }
@@ -188,12 +189,13 @@ final class Watches {
     AcceptedPools accepted = cluster.accepted();
     if (accepted == null) {
       if (news) {
-        inputs.add(new Input.PoolsChanged(PoolValidator.validate(pools.objects(), false)));
+        inputs.add(new AllocatorInput.PoolsChanged(PoolValidator.validate(pools.objects(), false)));
       }
     } else if (news || !accepted.equals(acceptedSent)) {
       reviewPending = !accepted.covers(pools.objects());
       if (acceptedSent == null || !accepted.inForce().equals(acceptedSent.inForce())) {
-        inputs.add(new Input.PoolsChanged(PoolValidator.validate(accepted.inForce(), false)));
+        inputs.add(
+            new AllocatorInput.PoolsChanged(PoolValidator.validate(accepted.inForce(), false)));
       }
       acceptedSent = accepted;
     }
@@ -201,12 +203,12 @@ final class Watches {
     return firstOf(pools.problem(), pools.count() == 0 ? Assigner.LOADING : "");
   }
 
-  private void collectServices(KindWatch<Service> watch, List<Input> inputs) {
+  private void collectServices(KindWatch<Service> watch, List<AllocatorInput> inputs) {
     KindWatch.News<Service> news = watch.takeNews();
     if (news.relisted() || isSuspended()) {
       List<Service> all = watch.objects();
       all.forEach(others::saw);
-      inputs.add(new Input.ServicesListed(all));
+      inputs.add(new AllocatorInput.ServicesListed(all));
       return;
     }
     for (KindWatch.Change<Service> event : news.events()) {
@@ -217,8 +219,8 @@ final class Watches {
       }
       inputs.add(
           service == null
-              ? new Input.ServiceRemoved(new ServiceKey(name.namespace(), name.name()))
-              : new Input.ServiceChanged(service));
+              ? new AllocatorInput.ServiceRemoved(new ServiceKey(name.namespace(), name.name()))
+              : new AllocatorInput.ServiceChanged(service));
     }
   }
 

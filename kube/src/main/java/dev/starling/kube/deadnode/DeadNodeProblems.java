@@ -35,7 +35,7 @@ public final class DeadNodeProblems {
     if (!obstacle.isEmpty()) {
       return List.of(notAvoided(obstacle));
     }
-    String probes = "no probe of TCP port " + HostProber.KUBELET_PORT + " is answered by ";
+    String probes = "no probe of TCP port " + DeadNodeProber.KUBELET_PORT + " is answered by ";
     return unprobed.isEmpty() ? List.of() : List.of(notAvoided(probes + listed(unprobed)));
   }
 
@@ -121,7 +121,7 @@ public final class DeadNodeProblems {
               "No probe is answered by "
                   + listed(status.unprobed())
                   + ", so Pods there are never marked.",
-              "Allow TCP port " + HostProber.KUBELET_PORT + " between the nodes."));
+              "Allow TCP port " + DeadNodeProber.KUBELET_PORT + " between the nodes."));
     }
     if (!status.paused().isEmpty()) {
       problems.add(

@@ -6,15 +6,15 @@ import dev.starling.kube.KubeAccess;
 import dev.starling.kube.deadnode.json.MarksCodec;
 import dev.starling.kube.deadnode.rules.Action;
 import dev.starling.kube.deadnode.rules.Authority;
-import dev.starling.kube.deadnode.rules.Input;
 import dev.starling.kube.deadnode.rules.Marker;
+import dev.starling.kube.deadnode.rules.MarkerInput;
 import dev.starling.kube.deadnode.rules.MarkerStatus;
 import dev.starling.kube.deadnode.rules.NodeMarks;
 import dev.starling.kube.deadnode.rules.Scope;
 import dev.starling.kube.deadnode.rules.Testimony;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.model.Verdict;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.PeerQueries;
@@ -78,7 +78,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   private final Object scopeLock = new Object();
 
   private @Nullable Snapshot latestSnapshot;
-  private Map<ObjectName, Verdict> verdicts = Map.of();
+  private Map<ObjectName, ServiceVerdict> verdicts = Map.of();
 
   private List<MemberId> members = List.of();
   private volatile List<MemberId> latestMembers = List.of();
@@ -111,7 +111,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   }
 
   /** Starts the thread. {@code standing} may block briefly. */
-  public void start(HostProber prober, Supplier<Authority> standing) {
+  public void start(DeadNodeProber prober, Supplier<Authority> standing) {
     peers.register(HOST_QUESTION, this::testify);
     peers.register(MARKS_NOTICE, this::copyMarks);
     Thread created =
@@ -139,7 +139,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   }
 
   /** Takes the plan's verdict on each Service, which tells whether Starling serves it. */
-  public void planned(Map<ObjectName, Verdict> next) {
+  public void planned(Map<ObjectName, ServiceVerdict> next) {
     synchronized (scopeLock) {
       verdicts = next;
       if (allServices && latestSnapshot != null) {
@@ -165,17 +165,17 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
 
   @Override
   public void suspected(MemberId member, long lastHeardNanos, boolean silent, long nanos) {
-    post(() -> accept(new Input.Suspected(nameOf(member), true)));
+    post(() -> accept(new MarkerInput.Suspected(nameOf(member), true)));
   }
 
   @Override
   public void unsuspected(MemberId member, long nanos) {
-    post(() -> accept(new Input.Suspected(nameOf(member), false)));
+    post(() -> accept(new MarkerInput.Suspected(nameOf(member), false)));
   }
 
   @Override
   public void portClosed(MemberId member, long nanos) {
-    post(() -> accept(new Input.PortClosed(nameOf(member))));
+    post(() -> accept(new MarkerInput.PortClosed(nameOf(member))));
   }
 
   @Override
@@ -214,7 +214,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     if (!failure.isEmpty()) {
       return Testimony.UNKNOWN.word();
     }
-    post(() -> accept(new Input.Asked(host)));
+    post(() -> accept(new MarkerInput.Asked(host)));
     synchronized (marker) {
       return marker.testimony(host, System.nanoTime()).word();
     }
@@ -223,7 +223,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   private String copyMarks(String text) {
     NodeMarks marks = MarksCodec.decode(text);
     if (marks != null) {
-      post(() -> accept(new Input.Shared(marks)));
+      post(() -> accept(new MarkerInput.Shared(marks)));
     }
     return "";
   }
@@ -234,7 +234,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     }
   }
 
-  private void accept(Input input) {
+  private void accept(MarkerInput input) {
     synchronized (marker) {
       marker.accept(input, System.nanoTime());
     }
@@ -248,7 +248,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     names.keySet().retainAll(members.stream().map(MemberId::node).collect(Collectors.toSet()));
     scope.nodes().keySet().forEach(name -> names.put(MemberId.hash(name), name));
     speakers.keySet().retainAll(names.keySet());
-    accept(new Input.ScopeChanged(scope));
+    accept(new MarkerInput.ScopeChanged(scope));
     applyView(members);
   }
 
@@ -257,13 +257,13 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     for (MemberId member : next) {
       MemberId before = speakers.put(member.node(), member);
       if (before != null && !before.equals(member)) {
-        accept(new Input.Restarted(nameOf(member)));
+        accept(new MarkerInput.Restarted(nameOf(member)));
       }
     }
-    accept(new Input.ViewInstalled(next.stream().map(this::nameOf).distinct().toList()));
+    accept(new MarkerInput.ViewInstalled(next.stream().map(this::nameOf).distinct().toList()));
   }
 
-  private void run(HostProber prober, Supplier<Authority> source) {
+  private void run(DeadNodeProber prober, Supplier<Authority> source) {
     try {
       while (true) {
         turn(prober, source);
@@ -273,7 +273,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
     }
   }
 
-  private void turn(HostProber prober, Supplier<Authority> source) throws InterruptedException {
+  private void turn(DeadNodeProber prober, Supplier<Authority> source) throws InterruptedException {
     long restMillis;
     synchronized (marker) {
       restMillis = marker.restMillis(System.nanoTime());
@@ -310,16 +310,16 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
       LOG.warn("inputs about dead nodes were lost; the nodes that are missing now get no marks");
       Optional.ofNullable(latestScope).ifPresent(this::applyScope);
       applyView(latestMembers);
-      accept(new Input.Overflow());
+      accept(new MarkerInput.Overflow());
     }
   }
 
-  private void perform(Action action, HostProber prober) {
+  private void perform(Action action, DeadNodeProber prober) {
     switch (action) {
       case Action.Log line -> log(line);
       case Action.Probe probe ->
-          call(() -> new Input.Probed(probe, prober.probe(probe.addresses())));
-      case Action.Ask ask -> call(() -> new Input.Testified(ask, ask(ask)));
+          call(() -> new MarkerInput.Probed(probe, prober.probe(probe.addresses())));
+      case Action.Ask ask -> call(() -> new MarkerInput.Testified(ask, ask(ask)));
       case Action.ListSlices list -> call(() -> client().list(list));
       case Action.Mark mark -> call(() -> client().mark(mark));
       case Action.Review review -> call(() -> client().review(review));
@@ -347,14 +347,14 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   /** An action that ends with an input. */
   @FunctionalInterface
   private interface Work {
-    Input perform() throws InterruptedException;
+    MarkerInput perform() throws InterruptedException;
   }
 
   private void call(Work work) {
     workers.execute(
         () -> {
           try {
-            Input result = work.perform();
+            MarkerInput result = work.perform();
             queue.put(() -> accept(result));
           } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -5,7 +5,7 @@ import dev.starling.kube.ApiConnection;
 import dev.starling.kube.KubeAccess;
 import dev.starling.kube.KubeTimes;
 import dev.starling.kube.deadnode.rules.Action;
-import dev.starling.kube.deadnode.rules.Input;
+import dev.starling.kube.deadnode.rules.MarkerInput;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -39,25 +39,26 @@ public final class MarkClient implements AutoCloseable {
   }
 
   /** Lists slices. */
-  public Input list(Action.ListSlices request) {
+  public MarkerInput list(Action.ListSlices request) {
     try {
       PodRequests requests = request.attempt() == 0 ? shared : reconnect(request.attempt());
-      return new Input.Listed(request, requests.slices(request.namespaces(), request.nodes()));
+      return new MarkerInput.Listed(
+          request, requests.slices(request.namespaces(), request.nodes()));
     } catch (IOException | RuntimeException e) {
-      return new Input.ListFailed(request, ApiConnection.reason(e));
+      return new MarkerInput.ListFailed(request, ApiConnection.reason(e));
     }
   }
 
-  public Input mark(Action.Mark mark) {
+  public MarkerInput mark(Action.Mark mark) {
     return current().mark(mark);
   }
 
-  public Input review(Action.Review review) {
+  public MarkerInput review(Action.Review review) {
     try {
-      return new Input.Reviewed(shared.denied(review.namespaces()));
+      return new MarkerInput.Reviewed(shared.denied(review.namespaces()));
     } catch (IOException | RuntimeException e) {
       LOG.debug("the rights were not reviewed", e);
-      return new Input.Reviewed(null);
+      return new MarkerInput.Reviewed(null);
     }
   }
 

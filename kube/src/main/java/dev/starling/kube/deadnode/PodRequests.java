@@ -2,24 +2,24 @@ package dev.starling.kube.deadnode;
 
 import dev.starling.core.json.JsonFaults;
 import dev.starling.kube.ApiConnection;
+import dev.starling.kube.ApiRefusedException;
 import dev.starling.kube.ApiRequests;
 import dev.starling.kube.ApiRequests.Receiver;
 import dev.starling.kube.KubeResource;
 import dev.starling.kube.KubeTimes;
-import dev.starling.kube.RefusedException;
 import dev.starling.kube.deadnode.json.BackendServiceReader;
 import dev.starling.kube.deadnode.json.MarkBodies;
 import dev.starling.kube.deadnode.json.PodSliceReader;
 import dev.starling.kube.deadnode.rules.Action;
-import dev.starling.kube.deadnode.rules.Input;
+import dev.starling.kube.deadnode.rules.MarkerInput;
 import dev.starling.kube.deadnode.rules.PodRef;
 import dev.starling.kube.deadnode.rules.Scope;
 import dev.starling.kube.deadnode.rules.Slice;
 import dev.starling.kube.deadnode.rules.WriteResult;
 import dev.starling.kube.inputs.ApiObject;
 import dev.starling.kube.inputs.ApiStatus;
-import dev.starling.kube.inputs.Json;
 import dev.starling.kube.inputs.JsonBody;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.ServiceReader;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.writer.ApiRequest;
@@ -57,7 +57,7 @@ public final class PodRequests {
   private static final Pattern OTHER_POD = Pattern.compile("metadata\\.uid|UID in");
   private static final String JSON = "application/json";
   private static final String SLICES = "/apis/discovery.k8s.io/v1";
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   private final ApiRequests api;
   private final String speaker;
@@ -135,7 +135,7 @@ public final class PodRequests {
   }
 
   /** Sets the Pod's condition Ready to False. */
-  public Input.Written mark(Action.Mark mark) {
+  public MarkerInput.Written mark(Action.Mark mark) {
     PodRef pod = mark.pod();
     String path =
         "/api/v1/namespaces/%s/pods/%s/status?fieldManager=%s&timeout=%ss"
@@ -144,11 +144,11 @@ public final class PodRequests {
     var request = new ApiRequest("PATCH", path, "application/strategic-merge-patch+json", body);
     try {
       api.perform(request, TimeUnit.SECONDS.toMillis(WRITE_SECONDS + 1));
-      return new Input.Written(mark, WriteResult.MARKED, "");
-    } catch (RefusedException e) {
-      return new Input.Written(mark, resultOf(e.status()), ApiConnection.reason(e));
+      return new MarkerInput.Written(mark, WriteResult.MARKED, "");
+    } catch (ApiRefusedException e) {
+      return new MarkerInput.Written(mark, resultOf(e.status()), ApiConnection.reason(e));
     } catch (IOException | RuntimeException e) {
-      return new Input.Written(mark, WriteResult.FAILED, ApiConnection.reason(e));
+      return new MarkerInput.Written(mark, WriteResult.FAILED, ApiConnection.reason(e));
     }
   }
 
@@ -187,16 +187,16 @@ public final class PodRequests {
     String path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
     var request = new ApiRequest("POST", path, JSON, MarkBodies.review(namespace));
     boolean[] allowed = {false};
-    Json.Field status =
+    JsonStream.Field status =
         (name, value) -> {
           if (name.equals("allowed")) {
-            allowed[0] = Boolean.TRUE.equals(Json.truth(value));
+            allowed[0] = Boolean.TRUE.equals(JsonStream.truth(value));
           }
         };
     try (InputStream in = api.open(request, LIST_MILLIS);
         JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), in)) {
       json.nextToken();
-      Json.object(json, Json.in("status", status));
+      JsonStream.object(json, JsonStream.in("status", status));
     } catch (JacksonException e) {
       throw JsonFaults.checked(e);
     }

@@ -2,17 +2,17 @@ package dev.starling.kube.frrk8s;
 
 import dev.starling.kube.ApiConnection;
 import dev.starling.kube.ApiHealth;
+import dev.starling.kube.ApiRefusedException;
 import dev.starling.kube.ApiRequests;
 import dev.starling.kube.KindStatus;
 import dev.starling.kube.KubeAccess;
 import dev.starling.kube.KubeResource;
 import dev.starling.kube.KubeTimes;
 import dev.starling.kube.Reflector;
-import dev.starling.kube.RefusedException;
+import dev.starling.kube.frrk8s.rules.FrrConfigurationName;
 import dev.starling.kube.frrk8s.rules.FrrK8sReaders;
+import dev.starling.kube.frrk8s.rules.FrrK8sWrite;
 import dev.starling.kube.frrk8s.rules.Observed;
-import dev.starling.kube.frrk8s.rules.Target;
-import dev.starling.kube.frrk8s.rules.Write;
 import dev.starling.kube.inputs.ApiObject;
 import dev.starling.kube.inputs.ApiStatus;
 import dev.starling.kube.inputs.JsonBody;
@@ -79,10 +79,10 @@ public final class FrrK8sClient implements AutoCloseable {
    *
    * @throws IOException if a file of {@code access} cannot be used
    */
-  public FrrK8sClient(KubeAccess access, Target target) throws IOException {
+  public FrrK8sClient(KubeAccess access, FrrConfigurationName target) throws IOException {
     api = new ApiConnection(access, KubeTimes.DEFAULTS);
     requests = new ApiRequests(api, KubeTimes.DEFAULTS);
-    String group = "/apis/" + Target.API_VERSION + "/";
+    String group = "/apis/" + FrrConfigurationName.API_VERSION + "/";
     String home = group + "namespaces/" + KubeResource.encode(target.namespace()) + "/";
     collection = home + "frrconfigurations";
     object = collection + "/" + KubeResource.encode(target.name());
@@ -132,18 +132,20 @@ public final class FrrK8sClient implements AutoCloseable {
   }
 
   /** Sends a write, and returns the object as the server has stored it; null after a deletion. */
-  public Observed.@Nullable Stored send(Write write) throws IOException {
+  public Observed.@Nullable Stored send(FrrK8sWrite write) throws IOException {
     try {
-      if (write instanceof Write.Put put) {
+      if (write instanceof FrrK8sWrite.Put put) {
         return store("PATCH", object, "application/json-patch+json", put.patch());
       }
       requests.perform(new ApiRequest("DELETE", object, JSON, "{}"), WRITE_MILLIS);
       return null;
-    } catch (RefusedException e) {
+    } catch (ApiRefusedException e) {
       if (e.status().code() != ApiStatus.NOT_FOUND) {
         throw e;
       }
-      return write instanceof Write.Put put ? store("POST", collection, JSON, put.object()) : null;
+      return write instanceof FrrK8sWrite.Put put
+          ? store("POST", collection, JSON, put.object())
+          : null;
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.starling.kube.inputs;
 
 import dev.starling.ipam.syntax.LabelSelector;
-import dev.starling.kube.model.Advertisement;
-import dev.starling.kube.model.Advertisement.Preference;
+import dev.starling.kube.model.L2Advertisement;
+import dev.starling.kube.model.L2Advertisement.Preference;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -13,18 +13,18 @@ import tools.jackson.core.JsonParser;
  * Reads MetalLB's L2Advertisements (metallb.io/v1beta1). A selector of the wrong JSON type is kept
  * as an invalid one, because a missing selector would match everything.
  */
-public final class AdvertisementReader implements ObjectReader<Advertisement> {
+public final class AdvertisementReader implements ObjectReader<L2Advertisement> {
   public AdvertisementReader() {}
 
   @Override
-  public @Nullable ApiObject<Advertisement> read(JsonParser json) throws IOException {
+  public @Nullable ApiObject<L2Advertisement> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    draft.metadata.read(json, Json.in("spec", draft::spec));
-    Advertisement kept = draft.kept();
+    draft.metadata.read(json, JsonStream.in("spec", draft::spec));
+    L2Advertisement kept = draft.kept();
     return draft.metadata.with(kept, bytes(kept));
   }
 
-  private static long bytes(Advertisement ad) {
+  private static long bytes(L2Advertisement ad) {
     return Weight.OBJECT
         + Weight.of(ad.name())
         + Weight.of(ad.pools())
@@ -46,12 +46,13 @@ public final class AdvertisementReader implements ObjectReader<Advertisement> {
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "ipAddressPools" -> pools = Json.texts(json);
-        case "ipAddressPoolSelectors" -> poolSelectors = Json.list(json, SelectorReader::read);
-        case "nodeSelectors" -> nodeSelectors = Json.list(json, SelectorReader::read);
-        case "serviceSelectors" -> serviceSelectors = Json.list(json, SelectorReader::read);
-        case "interfaces" -> interfaces = Json.texts(json);
-        case "preferredNodeSelectors" -> preferences = Json.list(json, Draft::preference);
+        case "ipAddressPools" -> pools = JsonStream.texts(json);
+        case "ipAddressPoolSelectors" ->
+            poolSelectors = JsonStream.list(json, SelectorReader::read);
+        case "nodeSelectors" -> nodeSelectors = JsonStream.list(json, SelectorReader::read);
+        case "serviceSelectors" -> serviceSelectors = JsonStream.list(json, SelectorReader::read);
+        case "interfaces" -> interfaces = JsonStream.texts(json);
+        case "preferredNodeSelectors" -> preferences = JsonStream.list(json, Draft::preference);
         default -> {}
       }
     }
@@ -59,11 +60,11 @@ public final class AdvertisementReader implements ObjectReader<Advertisement> {
     private static Preference preference(JsonParser json) throws IOException {
       int[] weight = {0};
       LabelSelector[] selector = {new LabelSelector(Collections.emptySortedMap(), List.of())};
-      Json.object(
+      JsonStream.object(
           json,
           (name, value) -> {
             switch (name) {
-              case "weight" -> weight[0] = Json.number(value, 0);
+              case "weight" -> weight[0] = JsonStream.number(value, 0);
               case "preference" -> selector[0] = SelectorReader.read(value);
               default -> {}
             }
@@ -71,8 +72,8 @@ public final class AdvertisementReader implements ObjectReader<Advertisement> {
       return new Preference(weight[0], selector[0]);
     }
 
-    private Advertisement kept() {
-      return new Advertisement(
+    private L2Advertisement kept() {
+      return new L2Advertisement(
           metadata.name().name(),
           pools,
           poolSelectors,

@@ -46,7 +46,7 @@ public record ApiStatus(int code, String text, int retryAfterSeconds) {
 
   static ApiStatus read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    Json.object(json, draft::field);
+    JsonStream.object(json, draft::field);
     return new ApiStatus(draft.code, draft.text, draft.retryAfterSeconds);
   }
 
@@ -57,16 +57,16 @@ public record ApiStatus(int code, String text, int retryAfterSeconds) {
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "code" -> code = Json.number(json, 0);
-        case "message" -> text = Json.textOrEmpty(json);
-        case "details" -> Json.object(json, this::detail);
+        case "code" -> code = JsonStream.number(json, 0);
+        case "message" -> text = JsonStream.textOrEmpty(json);
+        case "details" -> JsonStream.object(json, this::detail);
         default -> {}
       }
     }
 
     private void detail(String name, JsonParser json) throws IOException {
       if (name.equals("retryAfterSeconds")) {
-        retryAfterSeconds = Math.max(0, Json.number(json, 0));
+        retryAfterSeconds = Math.max(0, JsonStream.number(json, 0));
       }
     }
   }

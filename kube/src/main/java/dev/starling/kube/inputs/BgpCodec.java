@@ -26,7 +26,7 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class BgpCodec {
   private static final String WORD = "starling-bgp";
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   private BgpCodec() {}
 

@@ -29,7 +29,7 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
           json,
           (name, value) -> {
             switch (name) {
-              case "type" -> spec.put(BgpObject.SECRET_TYPE, Json.textOrEmpty(value));
+              case "type" -> spec.put(BgpObject.SECRET_TYPE, JsonStream.textOrEmpty(value));
               case "data" -> passwords(value, node, spec);
               default -> {}
             }
@@ -40,7 +40,7 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
 
   private static void passwords(JsonParser json, String node, SortedMap<String, Object> spec)
       throws IOException {
-    Json.map(json, key -> key.equals(BgpObject.PASSWORD) || key.equals(node))
+    JsonStream.map(json, key -> key.equals(BgpObject.PASSWORD) || key.equals(node))
         .forEach(
             (key, base64) ->
                 spec.put(
@@ -63,7 +63,7 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
     SortedMap<String, Object> spec = new TreeMap<>();
     metadata.read(
         json,
-        Json.in(
+        JsonStream.in(
             "spec",
             (name, field) -> {
               Object value = READER.read(field);

@@ -19,7 +19,7 @@ final class EventReader<T> {
 
   void field(String name, JsonParser json) throws IOException {
     switch (name) {
-      case "type" -> type = Json.textOrEmpty(json);
+      case "type" -> type = JsonStream.textOrEmpty(json);
       case "object" -> event = event(json);
       default -> {}
     }

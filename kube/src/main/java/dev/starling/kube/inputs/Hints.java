@@ -12,12 +12,12 @@ public record Hints(List<String> zones, List<String> nodes) {
   static Hints read(JsonParser json) throws IOException {
     List<String> zones = new ArrayList<>();
     List<String> nodes = new ArrayList<>();
-    Json.object(
+    JsonStream.object(
         json,
         (name, value) -> {
           switch (name) {
-            case "forZones" -> zones.addAll(Json.textsOf(value, "name"));
-            case "forNodes" -> nodes.addAll(Json.textsOf(value, "name"));
+            case "forZones" -> zones.addAll(JsonStream.textsOf(value, "name"));
+            case "forNodes" -> nodes.addAll(JsonStream.textsOf(value, "name"));
             default -> {}
           }
         });

@@ -25,7 +25,7 @@ public record JsonTree(@Nullable Object value) {
   private static final int DEPTH_MAX = 50;
   private static final Set<String> SKIPPED = Set.of("managedFields", "data", "stringData");
   private static final JsonReader STRINGS =
-      new JsonReader(DEPTH_MAX, JsonTree::keptName, Json::text);
+      new JsonReader(DEPTH_MAX, JsonTree::keptName, JsonStream::text);
 
   /**
    * Reads the object at the parser's current token, without numbers, booleans, nulls, {@code

@@ -57,16 +57,16 @@ public final class Metadata {
 
   /** Reads the metadata of a whole object, and skips the rest. */
   public void read(JsonParser json) throws IOException {
-    Json.object(json, Json.in("metadata", this::field));
+    JsonStream.object(json, JsonStream.in("metadata", this::field));
   }
 
   /** Reads the metadata of a whole object, and hands on its other fields. */
-  public void read(JsonParser json, Json.Field others) throws IOException {
-    Json.object(
+  public void read(JsonParser json, JsonStream.Field others) throws IOException {
+    JsonStream.object(
         json,
         (key, value) -> {
           if (key.equals("metadata")) {
-            Json.object(value, this::field);
+            JsonStream.object(value, this::field);
           } else {
             others.read(key, value);
           }
@@ -74,13 +74,14 @@ public final class Metadata {
   }
 
   /** Reads the metadata of a whole object, and hands on the fields of its spec and status. */
-  public void read(JsonParser json, Json.Field spec, Json.Field status) throws IOException {
+  public void read(JsonParser json, JsonStream.Field spec, JsonStream.Field status)
+      throws IOException {
     read(
         json,
         (key, value) -> {
           switch (key) {
-            case "spec" -> Json.object(value, spec);
-            case "status" -> Json.object(value, status);
+            case "spec" -> JsonStream.object(value, spec);
+            case "status" -> JsonStream.object(value, status);
             default -> {}
           }
         });
@@ -88,26 +89,26 @@ public final class Metadata {
 
   private void field(String field, JsonParser json) throws IOException {
     switch (field) {
-      case "namespace" -> namespace = Json.textOrEmpty(json);
-      case "name" -> name = Json.textOrEmpty(json);
-      case "uid" -> uid = Json.textOrEmpty(json);
-      case "creationTimestamp" -> created = Json.textOrEmpty(json);
-      case "resourceVersion" -> version = Json.textOrEmpty(json);
-      case "finalizers" -> finalizers = Json.texts(json);
-      case "deletionTimestamp" -> deleted = !Json.textOrEmpty(json).isEmpty();
-      case "generation" -> generation = Json.number(json, 0);
+      case "namespace" -> namespace = JsonStream.textOrEmpty(json);
+      case "name" -> name = JsonStream.textOrEmpty(json);
+      case "uid" -> uid = JsonStream.textOrEmpty(json);
+      case "creationTimestamp" -> created = JsonStream.textOrEmpty(json);
+      case "resourceVersion" -> version = JsonStream.textOrEmpty(json);
+      case "finalizers" -> finalizers = JsonStream.texts(json);
+      case "deletionTimestamp" -> deleted = !JsonStream.textOrEmpty(json).isEmpty();
+      case "generation" -> generation = JsonStream.number(json, 0);
       case "labels" -> readLabels(json);
-      case "annotations" -> annotations = Json.map(json, annotationWanted);
+      case "annotations" -> annotations = JsonStream.map(json, annotationWanted);
       default -> {}
     }
   }
 
   private void readLabels(JsonParser json) throws IOException {
     SortedMap<String, String> read = new TreeMap<>();
-    Json.object(
+    JsonStream.object(
         json,
         (key, value) -> {
-          String text = labelWanted.test(key) ? Json.text(value) : null;
+          String text = labelWanted.test(key) ? JsonStream.text(value) : null;
           if (text == null) {
             return;
           }

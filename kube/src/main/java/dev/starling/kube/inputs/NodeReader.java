@@ -40,25 +40,27 @@ public final class NodeReader implements ObjectReader<KubeNode> {
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "unschedulable" -> unschedulable = Boolean.TRUE.equals(Json.truth(json));
-        case "taints" -> taints.addAll(Json.textsOf(json, "key"));
+        case "unschedulable" -> unschedulable = Boolean.TRUE.equals(JsonStream.truth(json));
+        case "taints" -> taints.addAll(JsonStream.textsOf(json, "key"));
         default -> {}
       }
     }
 
     private void status(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "conditions" -> Json.list(json, this::condition);
+        case "conditions" -> JsonStream.list(json, this::condition);
         case "addresses" ->
             addresses =
-                Json.list(json, Draft::address).stream().limit(Limits.ADDRESSES_OF_NODE).toList();
+                JsonStream.list(json, Draft::address).stream()
+                    .limit(Limits.ADDRESSES_OF_NODE)
+                    .toList();
         default -> {}
       }
     }
 
     private @Nullable String condition(JsonParser json) throws IOException {
       SortedMap<String, String> texts =
-          Json.map(json, field -> field.equals("type") || field.equals("status"));
+          JsonStream.map(json, field -> field.equals("type") || field.equals("status"));
       String type = texts.getOrDefault("type", "");
       if (type.equals("Ready") || type.equals("NetworkUnavailable")) {
         conditions.put(type, texts.getOrDefault("status", ""));
@@ -68,7 +70,7 @@ public final class NodeReader implements ObjectReader<KubeNode> {
 
     private static KubeNode.@Nullable Address address(JsonParser json) throws IOException {
       SortedMap<String, String> texts =
-          Json.map(json, field -> field.equals("type") || field.equals("address"));
+          JsonStream.map(json, field -> field.equals("type") || field.equals("address"));
       String type = texts.getOrDefault("type", "");
       String text = texts.getOrDefault("address", "");
       boolean isIp = type.equals(KubeNode.INTERNAL_IP) || type.equals(KubeNode.EXTERNAL_IP);

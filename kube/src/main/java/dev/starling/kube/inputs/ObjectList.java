@@ -26,7 +26,7 @@ public record ObjectList<T>(List<ApiObject<T>> objects, String version, String n
   public static <T> ObjectList<T> read(JsonParser json, ObjectReader<T> reader) throws IOException {
     json.nextToken();
     Draft<T> draft = new Draft<>(reader);
-    Json.object(json, draft::field);
+    JsonStream.object(json, draft::field);
     List<ApiObject<T>> objects = draft.objects;
     if (objects == null || draft.version.isEmpty() || json.nextToken() != null) {
       throw new IOException("the response is not a list of objects");
@@ -47,7 +47,7 @@ public record ObjectList<T>(List<ApiObject<T>> objects, String version, String n
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
         case "items" -> items(json);
-        case "metadata" -> Json.object(json, this::metadata);
+        case "metadata" -> JsonStream.object(json, this::metadata);
         default -> {}
       }
     }
@@ -56,14 +56,14 @@ public record ObjectList<T>(List<ApiObject<T>> objects, String version, String n
     private void items(JsonParser json) throws IOException {
       JsonToken token = json.currentToken();
       if (token == JsonToken.START_ARRAY || token == JsonToken.VALUE_NULL) {
-        objects = Json.list(json, reader::read);
+        objects = JsonStream.list(json, reader::read);
       }
     }
 
     private void metadata(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "resourceVersion" -> version = Json.textOrEmpty(json);
-        case "continue" -> next = Json.textOrEmpty(json);
+        case "resourceVersion" -> version = JsonStream.textOrEmpty(json);
+        case "continue" -> next = JsonStream.textOrEmpty(json);
         default -> {}
       }
     }

@@ -29,16 +29,17 @@ public final class PodReader implements ObjectReader<SpeakerPod> {
 
     private void spec(String name, JsonParser json) throws IOException {
       if (name.equals("nodeName")) {
-        node = Json.text(json);
+        node = JsonStream.text(json);
       }
     }
 
     private void status(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "hostIP" -> hostIp = Json.text(json);
+        case "hostIP" -> hostIp = JsonStream.text(json);
         case "hostIPs" ->
-            hostIps = Json.textsOf(json, "ip").stream().limit(Limits.ADDRESSES_OF_NODE).toList();
-        case "phase" -> phase = Json.textOrEmpty(json);
+            hostIps =
+                JsonStream.textsOf(json, "ip").stream().limit(Limits.ADDRESSES_OF_NODE).toList();
+        case "phase" -> phase = JsonStream.textOrEmpty(json);
         default -> {}
       }
     }

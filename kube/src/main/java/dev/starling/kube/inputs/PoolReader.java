@@ -22,7 +22,7 @@ public final class PoolReader implements ObjectReader<AddressPool> {
    */
   public static final String SPEC = "pool spec";
 
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   private final boolean keepsSpec;
   private final Predicate<String> annotationWanted;
@@ -45,7 +45,7 @@ public final class PoolReader implements ObjectReader<AddressPool> {
     if (keepsSpec) {
       return draft.readWithSpec(json);
     }
-    draft.metadata.read(json, Json.in("spec", draft::spec));
+    draft.metadata.read(json, JsonStream.in("spec", draft::spec));
     Metadata metadata = draft.metadata;
     return metadata.with(
         new AddressPool(
@@ -62,7 +62,7 @@ public final class PoolReader implements ObjectReader<AddressPool> {
       try (JsonGenerator copy = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
         copy.writeStartObject();
         copy.writeObjectPropertyStart("spec");
-        metadata.read(json, Json.in("spec", (name, value) -> copyField(name, value, copy)));
+        metadata.read(json, JsonStream.in("spec", (name, value) -> copyField(name, value, copy)));
         copy.writeEndObject();
         copy.writeObjectPropertyStart("metadata");
         copy.writeStringProperty("name", metadata.name().name());
@@ -78,7 +78,7 @@ public final class PoolReader implements ObjectReader<AddressPool> {
     private void copyField(String name, JsonParser json, JsonGenerator copy) throws IOException {
       copy.writeName(name);
       if (name.equals("addresses") && json.hasToken(JsonToken.START_ARRAY)) {
-        addresses = Json.list(json, Json::textOrEmpty);
+        addresses = JsonStream.list(json, JsonStream::textOrEmpty);
         copy.writeArray(addresses.toArray(String[]::new), 0, addresses.size());
       } else {
         copy.copyCurrentStructure(json);
@@ -87,7 +87,7 @@ public final class PoolReader implements ObjectReader<AddressPool> {
 
     private void spec(String name, JsonParser json) throws IOException {
       if (name.equals("addresses")) {
-        addresses = Json.texts(json);
+        addresses = JsonStream.texts(json);
       }
     }
   }

@@ -39,7 +39,7 @@ public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
         json,
         (name, value) -> {
           if (name.equals("data")) {
-            data.putAll(Json.map(value, key::equals));
+            data.putAll(JsonStream.map(value, key::equals));
           }
         });
     return metadata.with(decode(data.get(key)));

@@ -25,7 +25,7 @@ public final class SelectorReader {
   public static LabelSelector read(JsonParser json) throws IOException {
     SelectorReader reader = new SelectorReader();
     if (json.currentToken() == JsonToken.START_OBJECT) {
-      Json.object(json, reader::field);
+      JsonStream.object(json, reader::field);
     } else {
       reader.expressions.add(UNREADABLE);
     }
@@ -44,7 +44,7 @@ public final class SelectorReader {
       }
       case "matchExpressions" -> {
         if (json.currentToken() == JsonToken.START_ARRAY) {
-          expressions.addAll(Json.list(json, SelectorReader::requirement));
+          expressions.addAll(JsonStream.list(json, SelectorReader::requirement));
         } else if (!missing) {
           expressions.add(UNREADABLE);
         }
@@ -56,7 +56,7 @@ public final class SelectorReader {
   private void readLabels(JsonParser json) throws IOException {
     int[] fields = {0};
     labels =
-        Json.map(
+        JsonStream.map(
             json,
             _ -> {
               fields[0]++;
@@ -70,13 +70,13 @@ public final class SelectorReader {
   private static Requirement requirement(JsonParser json) throws IOException {
     String[] keyAndOperator = {"", ""};
     List<String> values = new ArrayList<>();
-    Json.object(
+    JsonStream.object(
         json,
         (name, value) -> {
           switch (name) {
-            case "key" -> keyAndOperator[0] = Json.textOrEmpty(value);
-            case "operator" -> keyAndOperator[1] = Json.textOrEmpty(value);
-            case "values" -> values.addAll(Json.texts(value));
+            case "key" -> keyAndOperator[0] = JsonStream.textOrEmpty(value);
+            case "operator" -> keyAndOperator[1] = JsonStream.textOrEmpty(value);
+            case "values" -> values.addAll(JsonStream.texts(value));
             default -> {}
           }
         });

@@ -2,7 +2,7 @@ package dev.starling.kube.inputs;
 
 import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeService;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ModelRules;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
@@ -27,7 +27,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
   @Override
   public @Nullable ApiObject<KubeService> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    draft.metadata.read(json, draft::spec, Json.in("loadBalancer", draft::loadBalancer));
+    draft.metadata.read(json, draft::spec, JsonStream.in("loadBalancer", draft::loadBalancer));
     SortedMap<String, String> facts = draft.balanceFacts();
     return draft.metadata.with(draft.kept(facts), draft.bytes(facts));
   }
@@ -41,7 +41,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
     /** Returns null unless the port is one of TCP or UDP. */
     static BalanceFacts.@Nullable Port read(JsonParser json) throws IOException {
       var draft = new PortDraft();
-      Json.object(json, draft::field);
+      JsonStream.object(json, draft::field);
       boolean udp = draft.protocol.equals("UDP");
       return (udp || draft.protocol.equals("TCP")) && draft.number > 0 && draft.number <= NUMBER_MAX
           ? new BalanceFacts.Port(udp, draft.number)
@@ -50,8 +50,8 @@ public final class ServiceReader implements ObjectReader<KubeService> {
 
     private void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "protocol" -> protocol = Json.textOrEmpty(json);
-        case "port" -> number = Json.number(json, 0);
+        case "protocol" -> protocol = JsonStream.textOrEmpty(json);
+        case "port" -> number = JsonStream.number(json, 0);
         default -> {}
       }
     }
@@ -70,12 +70,12 @@ public final class ServiceReader implements ObjectReader<KubeService> {
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "type" -> type = Json.textOrEmpty(json);
-        case "loadBalancerClass" -> loadBalancerClass = Json.text(json);
-        case "externalTrafficPolicy" -> externalTrafficPolicy = Json.text(json);
-        case "ports" -> ports = Json.list(json, PortDraft::read);
-        case "loadBalancerSourceRanges" -> sourceRanges = Json.texts(json);
-        case "sessionAffinity" -> clientAffinity = "ClientIP".equals(Json.text(json));
+        case "type" -> type = JsonStream.textOrEmpty(json);
+        case "loadBalancerClass" -> loadBalancerClass = JsonStream.text(json);
+        case "externalTrafficPolicy" -> externalTrafficPolicy = JsonStream.text(json);
+        case "ports" -> ports = JsonStream.list(json, PortDraft::read);
+        case "loadBalancerSourceRanges" -> sourceRanges = JsonStream.texts(json);
+        case "sessionAffinity" -> clientAffinity = "ClientIP".equals(JsonStream.text(json));
         case "healthCheckNodePort" -> {
           if (json.hasToken(JsonToken.VALUE_NUMBER_INT) && json.getStringLength() <= PORT_DIGITS) {
             healthCheckPort = json.getString();
@@ -87,19 +87,19 @@ public final class ServiceReader implements ObjectReader<KubeService> {
 
     private void loadBalancer(String name, JsonParser json) throws IOException {
       if (name.equals("ingress")) {
-        ingress = Json.list(json, Draft::ip);
+        ingress = JsonStream.list(json, Draft::ip);
       }
     }
 
     /** Returns the IP of an ingress entry; empty if it has only a host name. */
     private static String ip(JsonParser json) throws IOException {
-      return Json.map(json, "ip"::equals).getOrDefault("ip", "");
+      return JsonStream.map(json, "ip"::equals).getOrDefault("ip", "");
     }
 
     /** Returns the facts for {@code balance} and the service probes, if the caller plans either. */
     private SortedMap<String, String> balanceFacts() {
       SortedMap<String, String> facts = new TreeMap<>();
-      boolean possible = annotationWanted.test(Rules.BALANCE_ANNOTATION);
+      boolean possible = annotationWanted.test(ModelRules.BALANCE_ANNOTATION);
       if (possible && !ports.isEmpty()) {
         facts.put(shared.one(BalanceFacts.PORTS), shared.one(BalanceFacts.portsText(ports)));
       }

@@ -86,7 +86,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   private @Nullable Endpoint endpoint(JsonParser json, List<CountedSlice.Pod> pods)
       throws IOException {
     Conditions found = new Conditions();
-    Json.object(json, found::field);
+    JsonStream.object(json, found::field);
     var read = new Endpoint(found.node, found.ready, found.serving);
     if (found.address != null && read.isReady() && !found.terminating) {
       pods.add(new CountedSlice.Pod(found.node, found.address, sharedHints.one(found.hints)));
@@ -108,23 +108,24 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
         case "nodeName" -> {
-          String text = Json.text(json);
+          String text = JsonStream.text(json);
           node = text == null || text.length() > NAME_LENGTH_MAX ? null : text;
         }
         // kube-proxy uses only the first address.
         case "addresses" ->
-            address = Json.texts(json).stream().findFirst().map(ServiceIp::parse).orElse(null);
+            address =
+                JsonStream.texts(json).stream().findFirst().map(ServiceIp::parse).orElse(null);
         case "hints" -> hints = Hints.read(json);
-        case "conditions" -> Json.object(json, this::condition);
+        case "conditions" -> JsonStream.object(json, this::condition);
         default -> {}
       }
     }
 
     private void condition(String name, JsonParser json) {
       switch (name) {
-        case "ready" -> ready = Json.truth(json);
-        case "serving" -> serving = Json.truth(json);
-        case "terminating" -> terminating = Boolean.TRUE.equals(Json.truth(json));
+        case "ready" -> ready = JsonStream.truth(json);
+        case "serving" -> serving = JsonStream.truth(json);
+        case "terminating" -> terminating = Boolean.TRUE.equals(JsonStream.truth(json));
         default -> {}
       }
     }
@@ -136,15 +137,15 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
 
     /** Returns the number of a TCP port, or else null. */
     @Nullable Integer read(JsonParser json) throws IOException {
-      Json.object(json, this::field);
+      JsonStream.object(json, this::field);
       return tcp && number > 0 && number <= Character.MAX_VALUE ? number : null;
     }
 
     private void field(String name, JsonParser json) throws IOException {
       if (name.equals("port")) {
-        number = Json.number(json, 0);
+        number = JsonStream.number(json, 0);
       } else if (name.equals("protocol")) {
-        tcp = Json.textOrEmpty(json).equals("TCP");
+        tcp = JsonStream.textOrEmpty(json).equals("TCP");
       }
     }
   }
@@ -159,11 +160,11 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     void field(String name, JsonParser json) throws IOException {
       if (name.equals("endpoints")) {
         pods.clear();
-        endpoints = Json.list(json, element -> endpoint(element, pods));
+        endpoints = JsonStream.list(json, element -> endpoint(element, pods));
       } else if (name.equals("addressType")) {
-        addressType = Json.textOrEmpty(json);
+        addressType = JsonStream.textOrEmpty(json);
       } else if (name.equals("ports")) {
-        tcpPort = Json.list(json, it -> new Port().read(it)).stream().findFirst().orElse(0);
+        tcpPort = JsonStream.list(json, it -> new Port().read(it)).stream().findFirst().orElse(0);
       }
     }
 

@@ -24,7 +24,7 @@ public final class SnapshotCodec {
   private static final int HEADER_BYTES_MAX = 128;
   private static final int HEADER_WORDS = 4;
   private static final int BUFFER_BYTES = 8 << 10;
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   /** A file, which is read more than once. */
   @FunctionalInterface
@@ -147,7 +147,7 @@ public final class SnapshotCodec {
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), body)) {
       json.nextToken();
       SnapshotReader parts = new SnapshotReader();
-      Json.object(json, parts::field);
+      JsonStream.object(json, parts::field);
       return parts.snapshot();
     } catch (IOException | JacksonException _) {
       return null;

@@ -1,10 +1,10 @@
 package dev.starling.kube.inputs;
 
 import dev.starling.kube.model.AddressPool;
-import dev.starling.kube.model.Advertisement;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
@@ -24,7 +24,7 @@ final class SnapshotReader {
   private final SortedMap<String, KubeNode> nodes = new TreeMap<>();
   private final SortedMap<String, SpeakerPod> speakers = new TreeMap<>();
   private final SortedMap<String, AddressPool> pools = new TreeMap<>();
-  private final SortedMap<String, Advertisement> advertisements = new TreeMap<>();
+  private final SortedMap<String, L2Advertisement> advertisements = new TreeMap<>();
   private boolean metalLb;
 
   void field(String name, JsonParser json) throws IOException {
@@ -51,7 +51,7 @@ final class SnapshotReader {
 
   private static <T> void objects(
       JsonParser json, ObjectReader<T> reader, BiConsumer<ObjectName, T> taker) throws IOException {
-    Json.list(
+    JsonStream.list(
         json,
         element -> {
           ApiObject<T> object = reader.read(element);

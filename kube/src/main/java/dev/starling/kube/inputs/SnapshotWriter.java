@@ -2,10 +2,10 @@ package dev.starling.kube.inputs;
 
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.kube.model.AddressPool;
-import dev.starling.kube.model.Advertisement;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
@@ -156,7 +156,7 @@ final class SnapshotWriter {
     json.writeEndObject();
   }
 
-  private void advertisement(Advertisement ad) throws IOException {
+  private void advertisement(L2Advertisement ad) throws IOException {
     metadata("", ad.name(), NONE, NONE);
     json.writeObjectPropertyStart("spec");
     texts("ipAddressPools", ad.pools());

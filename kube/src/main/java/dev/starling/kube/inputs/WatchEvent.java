@@ -35,7 +35,7 @@ public sealed interface WatchEvent<T> {
       throw new IOException("the response is not a stream of watch events");
     }
     EventReader<T> event = new EventReader<>(reader);
-    Json.object(json, event::field);
+    JsonStream.object(json, event::field);
     return event.event();
   }
 }

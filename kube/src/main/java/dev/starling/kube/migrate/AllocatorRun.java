@@ -2,16 +2,16 @@ package dev.starling.kube.migrate;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.Allocator;
+import dev.starling.ipam.AllocatorInput;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Call;
-import dev.starling.ipam.Input;
-import dev.starling.ipam.Role;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.AssignablePools;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.NodeNetwork;
-import dev.starling.ipam.model.Notice;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.Responsibility;
@@ -38,9 +38,9 @@ final class AllocatorRun {
   private final Map<String, SortedMap<String, String>> namespaces = new HashMap<>();
   private final LoadBalancerReader reader = new LoadBalancerReader();
   private final Map<String, String> withdrawals = new HashMap<>();
-  private final Pools pools;
+  private final AssignablePools pools;
 
-  AllocatorRun(Inventory cluster, Pools pools) {
+  AllocatorRun(Inventory cluster, AssignablePools pools) {
     this.pools = pools;
     cluster.services().forEach(service -> services.put(service.key(), service));
     cluster.reader().list("namespaces", "").forEach(it -> namespaces.put(it.name(), it.labels()));
@@ -50,17 +50,17 @@ final class AllocatorRun {
   AllocatorStatus run(List<String> classes, Set<ServiceIp> nodeAddresses) {
     var allocator = new Allocator(classes, /* probing= */ false);
     List.of(
-            new Input.RoleChanged(Role.LEADER),
-            new Input.PoolsChanged(pools),
-            new Input.NamespacesChanged(namespaces),
-            new Input.NetworkChanged(new NodeNetwork(nodeAddresses, Set.of())),
-            new Input.OthersChanged(Responsibility.alone(classes).others()),
-            new Input.ServicesListed(Trees.kept(services.values(), reader)))
+            new AllocatorInput.RoleChanged(AllocatorRole.LEADER),
+            new AllocatorInput.PoolsChanged(pools),
+            new AllocatorInput.NamespacesChanged(namespaces),
+            new AllocatorInput.NetworkChanged(new NodeNetwork(nodeAddresses, Set.of())),
+            new AllocatorInput.OthersChanged(Responsibility.alone(classes).others()),
+            new AllocatorInput.ServicesListed(Trees.kept(services.values(), reader)))
         .forEach(input -> allocator.accept(input, 0));
     for (long now = 0; now < SPAN_NANOS; now += TICK_NANOS) {
       for (List<Call> calls = allocator.poll(now); !calls.isEmpty(); calls = allocator.poll(now)) {
         for (Call call : calls) {
-          allocator.accept(new Input.Answered(call.id(), answer(call.request())), now);
+          allocator.accept(new AllocatorInput.Answered(call.id(), answer(call.request())), now);
         }
       }
     }
@@ -95,7 +95,7 @@ final class AllocatorRun {
       case Request.Fence(Claim.Holder service) -> patch(service, Bodies.fence(service));
       case Request.ReadPools(String namespace) ->
           new Reply.PoolsRead(pools, namespaces.getOrDefault(namespace, new TreeMap<>()));
-      case Request.Post(Notice notice) -> {
+      case Request.Post(EventNotice notice) -> {
         if (notice.reason().equals("ClearAssignment")) {
           withdrawals.put(notice.namespace() + "/" + notice.name(), notice.message());
         }

@@ -224,7 +224,7 @@ final class Cilium {
       if (AddressRange.parse(text) instanceof AddressRange range) {
         ranges.add(
             prefix && pool.text("spec", "allowFirstLastIPs").equals("No")
-                ? Ranges.inner(range)
+                ? AddressRanges.inner(range)
                 : range);
       } else {
         draft.risk(pool, "the block '" + text + "' is neither a prefix nor a range");

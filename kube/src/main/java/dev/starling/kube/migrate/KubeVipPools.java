@@ -43,7 +43,7 @@ record KubeVipPools(JsonTree map, Announcement usual, Draft draft) {
             map.isTrue("data", "skip-end-ips-in-cidr")
                 && entry.contains("/")
                 && !range.first().isIpv6();
-        ranges.add(skipsEnds ? Ranges.inner(range) : range);
+        ranges.add(skipsEnds ? AddressRanges.inner(range) : range);
       } else {
         draft.risk(map, key + " has '" + entry + "', which is neither a prefix nor a range");
       }

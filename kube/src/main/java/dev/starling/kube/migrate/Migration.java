@@ -22,7 +22,7 @@ public record Migration(
     String namespace,
     String values,
     Map<String, String> passwords,
-    List<Outcome> outcomes,
+    List<ServiceOutcome> outcomes,
     Set<String> notes,
     Set<String> risks,
     List<List<String>> cleanup) {
@@ -42,7 +42,7 @@ public record Migration(
         .forEach(
             node -> draft.note(node, "it is not Ready, and the outcomes assume that it will be"));
     JsonTree values = draft.values();
-    List<Outcome> outcomes =
+    List<ServiceOutcome> outcomes =
         draft.origins.isEmpty() ? List.of() : new Prediction(draft, values).outcomes();
     return new Migration(
         draft.origins,
@@ -57,6 +57,6 @@ public record Migration(
   }
 
   public boolean isSafe() {
-    return risks.isEmpty() && outcomes.stream().noneMatch(Outcome::isLoss);
+    return risks.isEmpty() && outcomes.stream().noneMatch(ServiceOutcome::isLoss);
   }
 }

@@ -44,7 +44,8 @@ final class PoolLayout {
       return group.stream()
           .allMatch(
               it ->
-                  it.ips().stream().allMatch(ip -> Ranges.contain(ranges, ip)) && admits.test(it));
+                  it.ips().stream().allMatch(ip -> AddressRanges.contain(ranges, ip))
+                      && admits.test(it));
     }
 
     boolean complements(Pool other) {
@@ -65,7 +66,7 @@ final class PoolLayout {
 
   /** Keeps an address from being assigned. */
   void reserve(ServiceIp ip) {
-    reserved.add(Ranges.of(ip));
+    reserved.add(AddressRanges.of(ip));
   }
 
   List<JsonTree> values(
@@ -95,7 +96,11 @@ final class PoolLayout {
       apart
           .computeIfAbsent(announcement(group), _ -> new ArrayList<>())
           .addAll(
-              group.stream().flatMap(it -> it.ips().stream()).distinct().map(Ranges::of).toList());
+              group.stream()
+                  .flatMap(it -> it.ips().stream())
+                  .distinct()
+                  .map(AddressRanges::of)
+                  .toList());
     }
     List<AddressRange> holes = apart.values().stream().flatMap(List::stream).toList();
     Map<String, JsonTree> values = new LinkedHashMap<>();
@@ -104,7 +109,7 @@ final class PoolLayout {
             put(
                 values,
                 pool.name(),
-                Ranges.minus(pool.ranges(), holes),
+                AddressRanges.minus(pool.ranges(), holes),
                 pool.options().merge(how.fields(allPeers))));
     apart.forEach(
         (how, ips) ->
@@ -128,7 +133,8 @@ final class PoolLayout {
       free = name + "-" + number;
     }
     if (!ranges.isEmpty()) {
-      values.put(free, JsonTree.of("name", free, "addresses", Ranges.texts(ranges)).merge(fields));
+      values.put(
+          free, JsonTree.of("name", free, "addresses", AddressRanges.texts(ranges)).merge(fields));
     }
   }
 
@@ -139,7 +145,7 @@ final class PoolLayout {
     for (Pool pool : pools) {
       List<AddressRange> own = new ArrayList<>();
       for (AddressRange range : pool.ranges()) {
-        own.addAll(Ranges.minus(List.of(range), taken));
+        own.addAll(AddressRanges.minus(List.of(range), taken));
         taken.add(range);
       }
       if (!own.equals(pool.ranges())) {

@@ -4,7 +4,7 @@ import dev.starling.core.step.bgpplan.Rejection;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.AssignmentFinding.Cause;
 import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.kube.assign.ClusterFacts;
 import dev.starling.kube.assign.json.LoadBalancerReader;
@@ -19,14 +19,14 @@ import dev.starling.kube.inputs.ServiceReader;
 import dev.starling.kube.inputs.SliceReader;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.Admissions;
-import dev.starling.kube.model.Advertisement;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Resolution;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.model.bgp.BgpObject;
@@ -124,7 +124,7 @@ final class Prediction {
   }
 
   /** Returns no outcome, and records a risk, if the values are invalid. */
-  List<Outcome> outcomes() {
+  List<ServiceOutcome> outcomes() {
     SpeakerSettings config = settingsOn(OBSERVER);
     KubernetesSection kubernetes = config == null ? null : config.kubernetes();
     if (config == null || kubernetes == null) {
@@ -224,7 +224,7 @@ final class Prediction {
                     Trees.kept(
                         reader.list("l2advertisements.metallb.io", namespace),
                         new AdvertisementReader()),
-                    Advertisement::name)));
+                    L2Advertisement::name)));
   }
 
   private void route(
@@ -268,49 +268,50 @@ final class Prediction {
     }
   }
 
-  private Outcome outcome(JsonTree service, List<ServiceIp> after, @Nullable Verdict verdict) {
+  private ServiceOutcome outcome(
+      JsonTree service, List<ServiceIp> after, @Nullable ServiceVerdict verdict) {
     String key = service.key();
     Draft.Served served = draft.served.get(key);
     List<ServiceIp> before = served == null ? Inventory.ipsOf(service) : served.ips();
-    WithheldReason reason = verdict instanceof Verdict.Withheld it ? it.reason() : null;
+    WithheldReason reason = verdict instanceof ServiceVerdict.Withheld it ? it.reason() : null;
     if (reason == WithheldReason.OTHER_CLASS) {
-      return new Outcome(
+      return new ServiceOutcome(
           key,
           before,
           after,
-          Outcome.Kind.OTHER,
+          ServiceOutcome.Kind.OTHER,
           "Starling does not serve the class '" + Inventory.classOf(service) + "'");
     }
     Trees.kept(List.of(service), new LoadBalancerReader())
         .forEach(it -> IgnoredKeys.of(it).forEach(text -> draft.note(service, text)));
     List<String> details = new ArrayList<>();
     boolean reached = !after.isEmpty() && isReached(key, after, verdict, details);
-    Outcome.Kind kind;
+    ServiceOutcome.Kind kind;
     if (!after.containsAll(before)) {
-      kind = Outcome.Kind.CHANGED;
+      kind = ServiceOutcome.Kind.CHANGED;
     } else if (after.isEmpty()) {
-      kind = Outcome.Kind.PENDING;
+      kind = ServiceOutcome.Kind.PENDING;
     } else if (before.isEmpty()) {
-      kind = Outcome.Kind.ASSIGNED;
+      kind = ServiceOutcome.Kind.ASSIGNED;
     } else if (reason == WithheldReason.NO_SERVABLE_ENDPOINT) {
       // Without a selector, the IP may be for a program on the node that holds it.
       boolean forPods = served == null || !service.at("spec", "selector").isEmpty();
-      kind = forPods ? Outcome.Kind.IDLE : Outcome.Kind.SILENT;
+      kind = forPods ? ServiceOutcome.Kind.IDLE : ServiceOutcome.Kind.SILENT;
     } else {
-      kind = reached ? Outcome.Kind.KEPT : Outcome.Kind.SILENT;
+      kind = reached ? ServiceOutcome.Kind.KEPT : ServiceOutcome.Kind.SILENT;
     }
     if (findings.containsKey(key)) {
       details.add(findings.get(key));
     }
-    return new Outcome(key, before, after, kind, String.join("; ", details));
+    return new ServiceOutcome(key, before, after, kind, String.join("; ", details));
   }
 
   /** Returns whether each way that reaches the IPs today still does, and describes the ways. */
   private boolean isReached(
-      String key, List<ServiceIp> ips, @Nullable Verdict verdict, List<String> details) {
+      String key, List<ServiceIp> ips, @Nullable ServiceVerdict verdict, List<String> details) {
     Set<String> answering = new TreeSet<>(speakers);
     answering.retainAll(
-        verdict instanceof Verdict.Announced it ? it.candidates().keySet() : Set.of());
+        verdict instanceof ServiceVerdict.Announced it ? it.candidates().keySet() : Set.of());
     Map<ServiceIp, Set<String>> routed = routes.getOrDefault(key, Map.of());
     boolean byBgp = routed.keySet().containsAll(ips);
     if (!answering.isEmpty()) {
@@ -326,8 +327,9 @@ final class Prediction {
     if (details.isEmpty() || (today.layer2() && answering.isEmpty())) {
       details.add(
           switch (verdict) {
-            case Verdict.Withheld it -> (it.reason().word() + " " + it.text()).strip();
-            case Verdict.Announced it -> "no speaker runs on " + names(it.candidates().keySet());
+            case ServiceVerdict.Withheld it -> (it.reason().word() + " " + it.text()).strip();
+            case ServiceVerdict.Announced it ->
+                "no speaker runs on " + names(it.candidates().keySet());
             case null -> "a speaker cannot read the Service";
           });
     }

@@ -4,7 +4,7 @@ import dev.starling.core.json.JsonFaults;
 import dev.starling.core.json.JsonReader;
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.JsonTree;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.SelectorReader;
@@ -24,7 +24,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** Converts trees from and to text, and passes them through the speaker's parsers. */
 public final class Trees {
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
   private static final int DEPTH_MAX = 32;
 
   /** Interns the names, which repeat in each object of a list. */
@@ -38,7 +38,7 @@ public final class Trees {
     return new JsonTree(decode(text, READER::read));
   }
 
-  private static <T> @Nullable T decode(String text, Json.Element<T> reader) {
+  private static <T> @Nullable T decode(String text, JsonStream.Element<T> reader) {
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       return reader.read(json);

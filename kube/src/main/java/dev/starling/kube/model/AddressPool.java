@@ -8,8 +8,8 @@ import java.util.SortedMap;
 /**
  * The fields of MetalLB's IPAddressPool that announcing needs.
  *
- * @param labels for {@link Advertisement#poolSelectors}
- * @param annotations at least {@link Rules#policyAnnotation}
+ * @param labels for {@link L2Advertisement#poolSelectors}
+ * @param annotations at least {@link ModelRules#policyAnnotation}
  * @param addresses in the syntax of {@link AddressRange#parse}
  */
 public record AddressPool(

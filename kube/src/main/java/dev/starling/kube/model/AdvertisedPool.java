@@ -10,7 +10,7 @@ import java.util.List;
  * @param routes its BGPAdvertisements
  */
 public record AdvertisedPool(
-    AddressPool pool, boolean inSettings, List<Advertisement> layer2, List<BgpObject> routes) {
+    AddressPool pool, boolean inSettings, List<L2Advertisement> layer2, List<BgpObject> routes) {
   public AdvertisedPool {
     layer2 = List.copyOf(layer2);
     routes = List.copyOf(routes);

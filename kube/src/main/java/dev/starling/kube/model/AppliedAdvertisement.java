@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.ipam.syntax.FaultReason;
 import dev.starling.ipam.syntax.Limits;
-import dev.starling.kube.model.Advertisement.Preference;
+import dev.starling.kube.model.L2Advertisement.Preference;
 import dev.starling.kube.model.ObjectFault.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param scores the preference score of each selected node
  */
 public record AppliedAdvertisement(
-    Advertisement object,
+    L2Advertisement object,
     SelectorList pools,
     SelectorList services,
     @Nullable SortedSet<String> interfaces,
     SortedMap<String, Long> scores) {
 
   public static AppliedAdvertisement of(
-      Advertisement object, Collection<KubeNode> nodes, Faults faults) {
+      L2Advertisement object, Collection<KubeNode> nodes, ObjectFaults faults) {
     String name = object.name();
     SelectorList nodeSelectors = faults.anyOf(object.nodeSelectors(), name);
     List<Preference> preferences = preferencesOf(object, faults);
@@ -58,7 +58,7 @@ public record AppliedAdvertisement(
     return all || object.pools().contains(pool.name()) || pools.matchesOne(pool.labels());
   }
 
-  private static List<Preference> preferencesOf(Advertisement object, Faults faults) {
+  private static List<Preference> preferencesOf(L2Advertisement object, ObjectFaults faults) {
     List<Preference> usable = new ArrayList<>();
     List<Preference> preferences =
         faults.limited(
@@ -77,7 +77,8 @@ public record AppliedAdvertisement(
     return usable;
   }
 
-  private static @Nullable SortedSet<String> interfacesOf(Advertisement object, Faults faults) {
+  private static @Nullable SortedSet<String> interfacesOf(
+      L2Advertisement object, ObjectFaults faults) {
     if (object.interfaces().isEmpty()) {
       return null;
     }

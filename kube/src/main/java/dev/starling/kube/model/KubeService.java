@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param created {@code metadata.creationTimestamp}, which sorts by time as a string; may be empty
  * @param externalTrafficPolicy any value but {@code Local} counts as {@code Cluster}
  * @param labels all labels, because an advertisement may select by any
- * @param annotations at least those that {@link Rules} names
+ * @param annotations at least those that {@link ModelRules} names
  * @param ingress {@code status.loadBalancer.ingress[*].ip}; an empty string for a missing IP
  */
 public record KubeService(

@@ -26,8 +26,8 @@ public record OwnPool(
     return new AddressPool(name, new TreeMap<>(), new TreeMap<>(policy), addresses);
   }
 
-  public Advertisement advertisement() {
+  public L2Advertisement advertisement() {
     List<LabelSelector> none = List.of();
-    return new Advertisement(name, List.of(name), none, none, none, interfaces, List.of());
+    return new L2Advertisement(name, List.of(name), none, none, none, interfaces, List.of());
   }
 }

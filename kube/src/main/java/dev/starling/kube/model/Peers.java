@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the expected speakers from their Pods. */
 final class Peers {
-  private final Faults faults;
-  private final SortedMap<String, Peer> byNode = new TreeMap<>();
+  private final ObjectFaults faults;
+  private final SortedMap<String, ExpectedSpeaker> byNode = new TreeMap<>();
 
-  private Peers(Faults faults) {
+  private Peers(ObjectFaults faults) {
     this.faults = faults;
   }
 
@@ -24,8 +24,8 @@ final class Peers {
    * Returns one peer for each node that has a speaker Pod. During a rollout a node may have two
    * Pods; if their host IPs differ, the lower one wins. The fallback is the Node's InternalIP.
    */
-  static List<Peer> of(
-      SortedMap<String, SpeakerPod> pods, Collection<KubeNode> nodes, Faults faults) {
+  static List<ExpectedSpeaker> of(
+      SortedMap<String, SpeakerPod> pods, Collection<KubeNode> nodes, ObjectFaults faults) {
     Peers peers = new Peers(faults);
     faults
         .limited(List.copyOf(pods.values()), Limits.SPEAKER_PODS, Kind.POD, "")
@@ -43,7 +43,7 @@ final class Peers {
       faults.add(Kind.POD, pod.name(), FaultReason.NAME, node);
       return;
     }
-    Peer peer = byNode.getOrDefault(node, new Peer(node, null, null));
+    ExpectedSpeaker peer = byNode.getOrDefault(node, new ExpectedSpeaker(node, null, null));
     for (String text : pod.addresses()) {
       ServiceIp host = reachable(text);
       if (host == null) {
@@ -58,7 +58,7 @@ final class Peers {
 
   /** Adds, in each family that is missing, the first address of the Node. */
   private void complete(KubeNode node) {
-    Peer peer = byNode.get(node.name());
+    ExpectedSpeaker peer = byNode.get(node.name());
     if (peer == null) {
       return;
     }

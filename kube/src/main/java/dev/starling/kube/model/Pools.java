@@ -41,7 +41,7 @@ public final class Pools {
 
   private final List<Pool> pools = new ArrayList<>();
 
-  public Pools(Collection<AddressPool> objects, Faults faults) {
+  public Pools(Collection<AddressPool> objects, ObjectFaults faults) {
     int left = Limits.RANGES;
     List<AddressPool> sorted = new ArrayList<>(objects);
     sorted.sort(Comparator.comparing(AddressPool::name));
@@ -71,7 +71,7 @@ public final class Pools {
     return null;
   }
 
-  private static List<AddressRange> rangesOf(AddressPool object, int max, Faults faults) {
+  private static List<AddressRange> rangesOf(AddressPool object, int max, ObjectFaults faults) {
     List<AddressRange> ranges = new ArrayList<>();
     for (String text : faults.limited(object.addresses(), max, Kind.POOL, object.name())) {
       switch (AddressRange.parse(text)) {
@@ -83,7 +83,7 @@ public final class Pools {
     return List.copyOf(ranges);
   }
 
-  private void findOverlaps(Faults faults) {
+  private void findOverlaps(ObjectFaults faults) {
     record Owned(AddressRange range, String pool) {}
     List<Owned> sorted = new ArrayList<>();
     for (Pool pool : pools) {

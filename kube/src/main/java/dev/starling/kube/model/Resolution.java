@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param faults the ignored parts of objects, sorted
  */
 public record Resolution(
-    SortedMap<ObjectName, Verdict> services,
+    SortedMap<ObjectName, ServiceVerdict> services,
     List<SharedIp> shared,
-    List<Peer> peers,
+    List<ExpectedSpeaker> peers,
     @Nullable NodeExclusion ownExclusion,
     List<ObjectFault> faults) {
   public Resolution {

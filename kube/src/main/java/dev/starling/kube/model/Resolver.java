@@ -6,9 +6,9 @@ import dev.starling.ipam.syntax.Limits;
 import dev.starling.kube.model.ObjectFault.Kind;
 import dev.starling.kube.model.Pools.Pool;
 import dev.starling.kube.model.ServiceScope.KnownNode;
+import dev.starling.kube.model.ServiceVerdict.Announced;
+import dev.starling.kube.model.ServiceVerdict.Withheld;
 import dev.starling.kube.model.Snapshot.MetalLb;
-import dev.starling.kube.model.Verdict.Announced;
-import dev.starling.kube.model.Verdict.Withheld;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,19 +41,19 @@ public final class Resolver {
   static final String UNIQUE = "unique";
   static final String AVAILABLE = "available";
 
-  private final Rules rules;
+  private final ModelRules rules;
   private final List<String> classes;
   private final String self;
-  private final Faults faults = new Faults();
+  private final ObjectFaults faults = new ObjectFaults();
   private final Pools pools;
   private final List<AppliedAdvertisement> advertisements;
   private final Endpoints endpoints;
   private final SortedMap<String, KnownNode> nodes;
-  private final List<Peer> peers;
+  private final List<ExpectedSpeaker> peers;
   private final SortedSet<ServiceIp> hosts = new TreeSet<>();
   private final Map<String, List<AppliedAdvertisement>> adsByPool = new HashMap<>();
   private final Map<AdvertisedPool, List<AppliedAdvertisement>> adsByKept = new HashMap<>();
-  private final Map<List<Advertisement>, ServiceScope> reachByAds = new HashMap<>();
+  private final Map<List<L2Advertisement>, ServiceScope> reachByAds = new HashMap<>();
   private final Map<LocalReach, ServiceScope> localReaches = new HashMap<>();
   private final SortedMap<ServiceIp, KubeService> holders = new TreeMap<>();
   private final Map<String, List<KubeService>> sharersByIp = new HashMap<>();
@@ -63,7 +63,7 @@ public final class Resolver {
   /** Collected only for BGP. */
   private @Nullable List<Admitted> admitted;
 
-  private Resolver(Snapshot snapshot, Rules rules, String self, Predicate<String> onLayer2) {
+  private Resolver(Snapshot snapshot, ModelRules rules, String self, Predicate<String> onLayer2) {
     this.rules = rules;
     classes = rules.classes();
     this.self = self;
@@ -90,7 +90,7 @@ public final class Resolver {
           kept,
           _ ->
               kept.layer2().stream()
-                  .map(ad -> AppliedAdvertisement.of(ad, known, new Faults()))
+                  .map(ad -> AppliedAdvertisement.of(ad, known, new ObjectFaults()))
                   .toList());
     }
     endpoints = new Endpoints(snapshot.endpoints());
@@ -104,17 +104,17 @@ public final class Resolver {
    * in its own result and gets {@link Resolution#ownExclusion}, so that it answers until it has
    * handed its IPs over. The other speakers exclude it at once.
    */
-  public static Resolution resolve(Snapshot snapshot, Rules rules, String self) {
+  public static Resolution resolve(Snapshot snapshot, ModelRules rules, String self) {
     return new Resolver(snapshot, rules, self, _ -> true).resolution(snapshot);
   }
 
   /**
    * Resolves as for {@code self}, and also returns what BGP builds on.
    *
-   * @param onLayer2 whether a pool of {@link Rules#pools} is announced on layer 2, by its name
+   * @param onLayer2 whether a pool of {@link ModelRules#pools} is announced on layer 2, by its name
    */
   public static Admissions admit(
-      Snapshot snapshot, Rules rules, String self, Predicate<String> onLayer2) {
+      Snapshot snapshot, ModelRules rules, String self, Predicate<String> onLayer2) {
     Resolver resolver = new Resolver(snapshot, rules, self, onLayer2);
     List<Admitted> services = new ArrayList<>();
     resolver.admitted = services;
@@ -124,7 +124,7 @@ public final class Resolver {
   }
 
   private Resolution resolution(Snapshot snapshot) {
-    SortedMap<ObjectName, Verdict> verdicts = new TreeMap<>();
+    SortedMap<ObjectName, ServiceVerdict> verdicts = new TreeMap<>();
     List<KubeService> byAge = new ArrayList<>(snapshot.services().values());
     byAge.sort(KubeService.BY_AGE);
     for (KubeService service : byAge.stream().filter(SharedIps::isAllowed).toList()) {
@@ -139,7 +139,7 @@ public final class Resolver {
 
   /** Collects the nodes' own addresses, which must not be announced. */
   private void findHosts(List<KubeNode> known) {
-    for (Peer peer : peers) {
+    for (ExpectedSpeaker peer : peers) {
       addHost(peer.ipv4());
       addHost(peer.ipv6());
     }
@@ -171,7 +171,7 @@ public final class Resolver {
 
   private SortedMap<String, KnownNode> withExclusions(List<KubeNode> known) {
     SortedMap<String, KnownNode> all = new TreeMap<>();
-    for (Peer peer : peers) {
+    for (ExpectedSpeaker peer : peers) {
       all.put(peer.node(), new KnownNode(peer.node(), NodeExclusion.NO_NODE));
     }
     for (KubeNode node : known) {
@@ -188,7 +188,7 @@ public final class Resolver {
   /** Converts each configured pool to a pool object and, on layer 2, an advertisement for it. */
   private MetalLb fromOwnPools(Predicate<String> onLayer2) {
     SortedMap<String, AddressPool> own = new TreeMap<>();
-    SortedMap<String, Advertisement> ads = new TreeMap<>();
+    SortedMap<String, L2Advertisement> ads = new TreeMap<>();
     for (OwnPool pool : rules.pools()) {
       own.put(pool.name(), pool.object(rules.policyAnnotation()));
       ads.put(pool.name(), pool.advertisement());
@@ -197,7 +197,7 @@ public final class Resolver {
     return new MetalLb(own, ads);
   }
 
-  private Verdict verdictOn(KubeService service) {
+  private ServiceVerdict verdictOn(KubeService service) {
     if (!service.isLoadBalancer()) {
       return withheld(WithheldReason.NOT_LOAD_BALANCER, service.type());
     }
@@ -233,7 +233,7 @@ public final class Resolver {
         : verdictOn(service, ips);
   }
 
-  private Verdict verdictOn(KubeService service, List<ServiceIp> ips) {
+  private ServiceVerdict verdictOn(KubeService service, List<ServiceIp> ips) {
     AdvertisedPool kept = rules.kept().get(service.name());
     Pool pool = pools.having(ips);
     if (kept != null) {
@@ -254,7 +254,7 @@ public final class Resolver {
     return refused != null ? refused : verdictOn(service, ips, pool, Objects.requireNonNull(ads));
   }
 
-  private Verdict verdictOn(
+  private ServiceVerdict verdictOn(
       KubeService service, List<ServiceIp> ips, Pool pool, List<AppliedAdvertisement> ofPool) {
     if (!endpoints.areServable(service.name())) {
       return withheld(WithheldReason.NO_SERVABLE_ENDPOINT, "");
@@ -290,7 +290,7 @@ public final class Resolver {
     return protocols.isEmpty()
         ? ""
         : "pool %s has the annotation %s=%s"
-            .formatted(pool.name(), Rules.WITHDRAW_ANNOTATION, String.join(",", protocols));
+            .formatted(pool.name(), ModelRules.WITHDRAW_ANNOTATION, String.join(",", protocols));
   }
 
   private static List<AppliedAdvertisement> selecting(
@@ -307,7 +307,7 @@ public final class Resolver {
 
   /** Returns the Service's scope. Scopes are cached, because each has a map of all nodes. */
   private ServiceScope reachOf(KubeService service, List<AppliedAdvertisement> ads) {
-    List<Advertisement> objects = ads.stream().map(AppliedAdvertisement::object).toList();
+    List<L2Advertisement> objects = ads.stream().map(AppliedAdvertisement::object).toList();
     ServiceScope reach = reachByAds.computeIfAbsent(objects, _ -> ServiceScope.of(ads, nodes));
     if (!service.isLocal() || !reach.selectsNode()) {
       return reach;
@@ -361,7 +361,7 @@ public final class Resolver {
     return null;
   }
 
-  private record LocalReach(List<Advertisement> ads, SortedSet<String> nodes) {}
+  private record LocalReach(List<L2Advertisement> ads, SortedSet<String> nodes) {}
 
   private static String listed(List<ServiceIp> ips) {
     return ips.stream().map(ServiceIp::text).collect(Collectors.joining(", "));

@@ -1,7 +1,7 @@
 package dev.starling.kube.model;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.model.Verdict.Announced;
+import dev.starling.kube.model.ServiceVerdict.Announced;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class SharedIps {
 
   /** Returns the shared IPs of announced Services, sorted. {@code byAge} has the oldest first. */
   public static List<SharedIp> in(
-      List<KubeService> byAge, SortedMap<ObjectName, Verdict> verdicts) {
+      List<KubeService> byAge, SortedMap<ObjectName, ServiceVerdict> verdicts) {
     SortedMap<ServiceIp, Map<ObjectName, Decision>> byIp = new TreeMap<>();
     for (KubeService service : byAge) {
       if (verdicts.get(service.name()) instanceof Announced announced) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param endpoints the slices of all Services, in any order
  * @param metalLb the objects in MetalLB's namespace; null if a CRD is missing or there is no
- *     IPAddressPool, in which case {@link Rules#pools} applies
+ *     IPAddressPool, in which case {@link ModelRules#pools} applies
  */
 public record Snapshot(
     SortedMap<ObjectName, KubeService> services,
@@ -40,7 +40,7 @@ public record Snapshot(
 
   /** MetalLB's objects, by name. */
   public record MetalLb(
-      SortedMap<String, AddressPool> pools, SortedMap<String, Advertisement> advertisements) {
+      SortedMap<String, AddressPool> pools, SortedMap<String, L2Advertisement> advertisements) {
     public MetalLb {
       pools = Copies.map(pools);
       advertisements = Copies.map(advertisements);

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The words of a pool's {@link Rules#WITHDRAW_ANNOTATION}.
+ * The words of a pool's {@link ModelRules#WITHDRAW_ANNOTATION}.
  *
  * @param protocols the known words, in lower case
  * @param unknown the other words, as written
@@ -22,7 +22,8 @@ public record WithdrawAnnotation(List<String> protocols, List<String> unknown) {
   /** Reads the annotation. Case and spaces around a word do not matter. */
   public static WithdrawAnnotation of(AddressPool pool) {
     List<String> words =
-        Stream.of(pool.annotations().getOrDefault(Rules.WITHDRAW_ANNOTATION, "").split(",", -1))
+        Stream.of(
+                pool.annotations().getOrDefault(ModelRules.WITHDRAW_ANNOTATION, "").split(",", -1))
             .map(String::strip)
             .filter(word -> !word.isEmpty())
             .distinct()

@@ -5,10 +5,10 @@ import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.plan.ConnectionPlanner.Parser;
 import dev.starling.kube.plan.ConnectionPlanner.Setting;
 import java.util.ArrayList;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the balanced Services of each IP, with their ports and the weights of their nodes. */
 final class BalancePlanner {
-  private static final String BALANCE = Rules.BALANCE_ANNOTATION;
-  private static final String HASH = Rules.BALANCE_HASH_ANNOTATION;
+  private static final String BALANCE = ModelRules.BALANCE_ANNOTATION;
+  private static final String HASH = ModelRules.BALANCE_HASH_ANNOTATION;
 
   private final Setting<Boolean> balance;
   private final Parser<Boolean> hashesClient;
-  private final Map<ObjectName, Verdict> verdicts;
+  private final Map<ObjectName, ServiceVerdict> verdicts;
   private final AnnotationValues values;
   private final Map<ObjectName, List<KubeEndpoints>> slices = new HashMap<>();
 
@@ -37,7 +37,7 @@ final class BalancePlanner {
       Setting<Boolean> balance,
       Parser<Boolean> hashesClient,
       Snapshot snapshot,
-      Map<ObjectName, Verdict> verdicts,
+      Map<ObjectName, ServiceVerdict> verdicts,
       AnnotationValues values) {
     this.balance = balance;
     this.hashesClient = hashesClient;
@@ -117,7 +117,7 @@ final class BalancePlanner {
 
   /** Returns the nodes that could announce the Service on layer 2 if it shared no IP. */
   private Set<String> candidates(KubeService service) {
-    return verdicts.get(service.name()) instanceof Verdict.Announced announced
+    return verdicts.get(service.name()) instanceof ServiceVerdict.Announced announced
         ? announced.candidates().keySet()
         : Set.of();
   }

@@ -2,9 +2,9 @@ package dev.starling.kube.plan;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.assign.json.PoolSpec;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.OwnPool;
-import dev.starling.kube.model.Rules;
 import dev.starling.settings.config.CommandValues;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
@@ -18,21 +18,21 @@ public final class ClusterRules {
   private ClusterRules() {}
 
   /** The rules of the model, as the settings spell them. */
-  public static Rules rules(KubernetesSection kubernetes) {
+  public static ModelRules rules(KubernetesSection kubernetes) {
     KubernetesSection.NodeStates states = kubernetes.nodeStates();
     List<OwnPool> pools = new ArrayList<>();
     for (KubernetesSection.Pool pool : kubernetes.pools()) {
       pools.add(new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique()));
     }
-    return new Rules(
-        Rules.anyOf(kubernetes.loadBalancerClasses()),
+    return new ModelRules(
+        ModelRules.anyOf(kubernetes.loadBalancerClasses()),
         new NodeRules(
             states.ignoreExcludeLabel(),
             states.notReady(),
             states.outOfService(),
             states.cordoned(),
             kubernetes.drainAnnotation()),
-        Rules.DEFAULTS.policyAnnotation(),
+        ModelRules.DEFAULTS.policyAnnotation(),
         pools);
   }
 

@@ -7,11 +7,11 @@ import dev.starling.ipam.syntax.FaultReason;
 import dev.starling.kube.model.Admitted;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectFault;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.writes.IgnoredAnnotations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * drain and the reset come from the oldest Service that has a valid value.
  */
 public final class ConnectionPlanner {
-  private static final String DRAIN = Rules.CONNECTIONS_DRAIN_ANNOTATION;
-  private static final String RESET = Rules.CONNECTIONS_RESET_ANNOTATION;
+  private static final String DRAIN = ModelRules.CONNECTIONS_DRAIN_ANNOTATION;
+  private static final String RESET = ModelRules.CONNECTIONS_RESET_ANNOTATION;
   private static final String UNIQUE =
       "its IP has the policy unique, which forbids that two nodes serve at once";
   private static final String NO_DRAIN =
@@ -102,7 +102,10 @@ public final class ConnectionPlanner {
    * @param verdicts those for layer 2
    */
   public Result plan(
-      Snapshot snapshot, List<Admitted> services, Map<ObjectName, Verdict> verdicts, String self) {
+      Snapshot snapshot,
+      List<Admitted> services,
+      Map<ObjectName, ServiceVerdict> verdicts,
+      String self) {
     Map<ServiceIp, List<Admitted>> sharers = new LinkedHashMap<>();
     for (Admitted service : services) {
       service.ips().forEach(ip -> sharers.computeIfAbsent(ip, _ -> new ArrayList<>()).add(service));

@@ -6,8 +6,8 @@ import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.model.WithheldReason;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -113,8 +113,9 @@ public final class DemotionPlanner {
   }
 
   /** A Service without an advertisement for layer 2 may have one for BGP. */
-  private static List<ServiceIp> announcedIps(KubeService service, @Nullable Verdict verdict) {
-    return verdict instanceof Verdict.Withheld it
+  private static List<ServiceIp> announcedIps(
+      KubeService service, @Nullable ServiceVerdict verdict) {
+    return verdict instanceof ServiceVerdict.Withheld it
             && it.reason() != WithheldReason.NO_MATCHING_ADVERTISEMENT
         ? List.of()
         : SharingGroup.heldBy(service, verdict);

@@ -3,9 +3,9 @@ package dev.starling.kube.plan;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.Admitted;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectFault;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.plan.ConnectionPlanner.Parser;
 import dev.starling.kube.writes.IgnoredAnnotations;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 public record GatewayPlanner(
     Map<String, List<ServiceIp>> ownPools, Parser<List<ServiceIp>> parser) {
-  private static final String GATEWAY = Rules.GATEWAY_ANNOTATION;
+  private static final String GATEWAY = ModelRules.GATEWAY_ANNOTATION;
 
   /** The gateways by service IP, and the annotations that are ignored. */
   public record Result(

@@ -4,10 +4,10 @@ import dev.starling.core.Owners;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.Candidate;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Verdict;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.writes.OwnedService;
 import dev.starling.kube.writes.Owner;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the owners of IPs into the {@link Ownership} for status objects and Events. */
+/** Converts the owners of IPs into the {@link ServiceOwners} for status objects and Events. */
 public final class OwnershipRecord {
   private OwnershipRecord() {}
 
@@ -27,11 +27,11 @@ public final class OwnershipRecord {
    * @param uids the Services' UIDs; a Service without one is omitted
    * @param before the previous result, which supplies the previous owners
    */
-  public static Ownership of(
-      SortedMap<ObjectName, Verdict> verdicts,
+  public static ServiceOwners of(
+      SortedMap<ObjectName, ServiceVerdict> verdicts,
       SortedMap<ObjectName, String> uids,
       Owners owners,
-      @Nullable Ownership before) {
+      @Nullable ServiceOwners before) {
     SortedMap<ObjectName, OwnedService> services = new TreeMap<>();
     verdicts.forEach(
         (name, verdict) -> {
@@ -40,12 +40,12 @@ public final class OwnershipRecord {
             return;
           }
           switch (verdict) {
-            case Verdict.Announced announced ->
+            case ServiceVerdict.Announced announced ->
                 services.put(name, owned(uid, announced, owners, lastOwner(before, name)));
-            case Verdict.Withheld withheld -> services.put(name, withheld(uid, withheld));
+            case ServiceVerdict.Withheld withheld -> services.put(name, withheld(uid, withheld));
           }
         });
-    return new Ownership(services);
+    return new ServiceOwners(services);
   }
 
   /**
@@ -55,8 +55,8 @@ public final class OwnershipRecord {
    * @param uids also of the Services that only routers reach, which {@code plain} lacks
    * @param warnings the cause and the remedy, by {@code namespace/name}
    */
-  public static Ownership warned(
-      Ownership plain, Map<ObjectName, String> uids, Map<String, String> warnings) {
+  public static ServiceOwners warned(
+      ServiceOwners plain, Map<ObjectName, String> uids, Map<String, String> warnings) {
     SortedMap<ObjectName, OwnedService> services = new TreeMap<>(plain.services());
     SortedSet<String> none = Collections.emptySortedSet();
     uids.forEach(
@@ -74,15 +74,15 @@ public final class OwnershipRecord {
                 name, new OwnedService(uid, service.ips(), none, new Owner.Nobody(why, false)));
           }
         });
-    return new Ownership(services);
+    return new ServiceOwners(services);
   }
 
   /** Returns the announced Services that have {@code ip}, which must be in canonical form. */
-  public static List<ObjectName> having(SortedMap<ObjectName, Verdict> verdicts, String ip) {
+  public static List<ObjectName> having(SortedMap<ObjectName, ServiceVerdict> verdicts, String ip) {
     List<ObjectName> names = new ArrayList<>();
     verdicts.forEach(
         (name, verdict) -> {
-          if (verdict instanceof Verdict.Announced announced
+          if (verdict instanceof ServiceVerdict.Announced announced
               && announced.ips().stream().anyMatch(each -> each.text().equals(ip))) {
             names.add(name);
           }
@@ -91,7 +91,7 @@ public final class OwnershipRecord {
   }
 
   private static OwnedService owned(
-      String uid, Verdict.Announced service, Owners owners, @Nullable Owner last) {
+      String uid, ServiceVerdict.Announced service, Owners owners, @Nullable Owner last) {
     List<String> ips = service.ips().stream().map(ServiceIp::text).toList();
     ServiceIp key = service.decidingIp();
     String owner = owners.byIp().get(key);
@@ -113,7 +113,7 @@ public final class OwnershipRecord {
     return new OwnedService(uid, ips, interfaces(service.candidates().get(owner)), now);
   }
 
-  private static OwnedService withheld(String uid, Verdict.Withheld withheld) {
+  private static OwnedService withheld(String uid, ServiceVerdict.Withheld withheld) {
     String why = withheld.reason().word();
     String text = withheld.text().isEmpty() ? why : why + " (" + withheld.text() + ")";
     return new OwnedService(
@@ -128,7 +128,7 @@ public final class OwnershipRecord {
     return named == null ? Collections.emptySortedSet() : named;
   }
 
-  private static @Nullable Owner lastOwner(@Nullable Ownership before, ObjectName name) {
+  private static @Nullable Owner lastOwner(@Nullable ServiceOwners before, ObjectName name) {
     OwnedService known = before == null ? null : before.services().get(name);
     return known == null ? null : known.owner();
   }

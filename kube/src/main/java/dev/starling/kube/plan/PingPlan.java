@@ -8,8 +8,8 @@ import dev.starling.kube.model.Admitted;
 import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.Endpoints;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -77,7 +77,7 @@ public record PingPlan(Map<ServiceIp, Set<Subnet>> sources, List<ObjectName> bey
 
   private static List<String> rangesOf(KubeService service) {
     Map<String, String> facts = service.annotations();
-    String annotation = facts.getOrDefault(Rules.SOURCE_RANGES_ANNOTATION, "");
+    String annotation = facts.getOrDefault(ModelRules.SOURCE_RANGES_ANNOTATION, "");
     String text = facts.getOrDefault(BalanceFacts.SOURCE_RANGES, annotation);
     return text.isBlank() ? List.of() : List.of(text.split(",", RANGES_MAX + 1));
   }

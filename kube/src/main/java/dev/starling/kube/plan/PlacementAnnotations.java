@@ -4,7 +4,7 @@ import dev.starling.core.ownership.placement.Preference;
 import dev.starling.ipam.syntax.FaultReason;
 import dev.starling.ipam.syntax.Limits;
 import dev.starling.kube.model.KubeService;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ModelRules;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,13 +33,15 @@ final class PlacementAnnotations {
       KubeService service,
       PlacementPlanner.FailbackParser parser,
       BiConsumer<FaultReason, String> faults) {
-    String prefer = service.annotations().get(Rules.PREFER_ANNOTATION);
-    String failback = service.annotations().get(Rules.FAILBACK_ANNOTATION);
+    String prefer = service.annotations().get(ModelRules.PREFER_ANNOTATION);
+    String failback = service.annotations().get(ModelRules.FAILBACK_ANNOTATION);
     Consumer<String> badPrefer =
-        why -> faults.accept(FaultReason.PREFER, Rules.PREFER_ANNOTATION + " is ignored: " + why);
+        why ->
+            faults.accept(FaultReason.PREFER, ModelRules.PREFER_ANNOTATION + " is ignored: " + why);
     Consumer<String> badFailback =
         why ->
-            faults.accept(FaultReason.FAILBACK, Rules.FAILBACK_ANNOTATION + " is ignored: " + why);
+            faults.accept(
+                FaultReason.FAILBACK, ModelRules.FAILBACK_ANNOTATION + " is ignored: " + why);
     return new Preference(
         prefer == null ? null : nodes(prefer, badPrefer),
         failback == null ? null : failback(failback, parser, badFailback));

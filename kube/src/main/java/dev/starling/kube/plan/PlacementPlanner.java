@@ -7,12 +7,12 @@ import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.syntax.FaultReason;
-import dev.starling.kube.model.Faults;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectFault;
 import dev.starling.kube.model.ObjectFault.Kind;
+import dev.starling.kube.model.ObjectFaults;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class PlacementPlanner {
 
   private final Snapshot snapshot;
   private final FailbackParser parser;
-  private final Faults faults = new Faults();
+  private final ObjectFaults faults = new ObjectFaults();
 
   /** Reads a value of {@code failback} by the rules of the settings file. */
   @FunctionalInterface
@@ -99,8 +99,8 @@ public final class PlacementPlanner {
       List<Wish> wishes = group.services().stream().map(this::wishOf).toList();
       var preference =
           new Preference(
-              oldest(wishes, Rules.PREFER_ANNOTATION, Preference::nodes),
-              oldest(wishes, Rules.FAILBACK_ANNOTATION, Preference::failback));
+              oldest(wishes, ModelRules.PREFER_ANNOTATION, Preference::nodes),
+              oldest(wishes, ModelRules.FAILBACK_ANNOTATION, Preference::failback));
       if (!preference.equals(Preference.NONE)) {
         var rule = new ServiceRule(preference, null, ServiceHealth.HEALTHY);
         group.ips().forEach(ip -> byIp.put(ip, rule));
@@ -110,8 +110,8 @@ public final class PlacementPlanner {
   }
 
   private static boolean isAnnotated(KubeService service) {
-    return service.annotations().containsKey(Rules.PREFER_ANNOTATION)
-        || service.annotations().containsKey(Rules.FAILBACK_ANNOTATION);
+    return service.annotations().containsKey(ModelRules.PREFER_ANNOTATION)
+        || service.annotations().containsKey(ModelRules.FAILBACK_ANNOTATION);
   }
 
   private Wish wishOf(KubeService service) {

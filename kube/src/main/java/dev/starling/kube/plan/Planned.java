@@ -1,9 +1,9 @@
 package dev.starling.kube.plan;
 
 import dev.starling.core.Plan;
+import dev.starling.kube.model.ExpectedSpeaker;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Peer;
-import dev.starling.kube.model.Verdict;
+import dev.starling.kube.model.ServiceVerdict;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Planned(
     Plan plan,
-    List<Peer> peers,
-    SortedMap<ObjectName, Verdict> verdicts,
+    List<ExpectedSpeaker> peers,
+    SortedMap<ObjectName, ServiceVerdict> verdicts,
     List<Unplanned> unplanned,
     @Nullable Absence absence) {
   public Planned {

@@ -6,12 +6,12 @@ import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
 import dev.starling.kube.model.Candidate;
+import dev.starling.kube.model.ExpectedSpeaker;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Peer;
 import dev.starling.kube.model.Resolution;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.SharedIp;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.membership.Observers;
 import java.util.ArrayList;
@@ -44,8 +44,8 @@ public final class Planner {
 
   private final Resolution resolution;
   private final Self self;
-  private final SortedMap<ObjectName, Verdict> verdicts = new TreeMap<>();
-  private final SortedMap<ObjectName, Verdict.Announced> announced = new TreeMap<>();
+  private final SortedMap<ObjectName, ServiceVerdict> verdicts = new TreeMap<>();
+  private final SortedMap<ObjectName, ServiceVerdict.Announced> announced = new TreeMap<>();
   private final SortedSet<String> expected = new TreeSet<>();
   private final List<Unplanned> unplanned = new ArrayList<>();
   private final SortedSet<String> links = new TreeSet<>();
@@ -64,7 +64,7 @@ public final class Planner {
   }
 
   private Planned plan() {
-    List<Peer> counted = counted();
+    List<ExpectedSpeaker> counted = counted();
     Absence absence = absence(counted);
     counted.forEach(peer -> expected.add(peer.node()));
     expected.add(self.node());
@@ -86,7 +86,7 @@ public final class Planner {
                 unplanned.add(
                     new Unplanned(
                         fault.kind() + " " + fault.name(), fault.reason().name(), fault.text())));
-    List<Peer> peers = reachable(counted);
+    List<ExpectedSpeaker> peers = reachable(counted);
     Collections.sort(unplanned);
     NodeExclusion exclusion = resolution.ownExclusion();
     String drain = absence != null ? absence.word() : exclusion != null ? exclusion.name() : "";
@@ -94,8 +94,8 @@ public final class Planner {
   }
 
   /** Returns the first {@link #SPEAKERS} by node name, so that all speakers count the same set. */
-  private List<Peer> counted() {
-    List<Peer> all = resolution.peers();
+  private List<ExpectedSpeaker> counted() {
+    List<ExpectedSpeaker> all = resolution.peers();
     if (all.size() <= SPEAKERS) {
       return all;
     }
@@ -104,7 +104,7 @@ public final class Planner {
     return all.subList(0, SPEAKERS);
   }
 
-  private @Nullable Absence absence(List<Peer> counted) {
+  private @Nullable Absence absence(List<ExpectedSpeaker> counted) {
     if (counted.stream().anyMatch(this::isSelf)) {
       return null;
     }
@@ -116,14 +116,14 @@ public final class Planner {
     return absence;
   }
 
-  private boolean isSelf(Peer peer) {
+  private boolean isSelf(ExpectedSpeaker peer) {
     return peer.node().equals(self.node());
   }
 
   /** Returns the other speakers that have an address of this speaker's family. */
-  private List<Peer> reachable(List<Peer> counted) {
-    List<Peer> others = new ArrayList<>();
-    for (Peer peer : counted) {
+  private List<ExpectedSpeaker> reachable(List<ExpectedSpeaker> counted) {
+    List<ExpectedSpeaker> others = new ArrayList<>();
+    for (ExpectedSpeaker peer : counted) {
       if (isSelf(peer)) {
         continue;
       }
@@ -139,32 +139,33 @@ public final class Planner {
     return others.subList(0, Math.min(others.size(), SPEAKERS - 1));
   }
 
-  private void sort(ObjectName name, Verdict given) {
-    Verdict verdict = given;
+  private void sort(ObjectName name, ServiceVerdict given) {
+    ServiceVerdict verdict = given;
     // Either all peers observe an owner, or enough of them to relay its quorum lease in time.
     int peers = expected.size() - 1;
-    if (given instanceof Verdict.Announced service
+    if (given instanceof ServiceVerdict.Announced service
         && service.unique()
         && self.observers() < Math.min(peers, Observers.RELAYING_MIN)) {
       String detail = self.observers() + " observers, " + peers + " peers";
       verdict =
-          new Verdict.Withheld(WithheldReason.UNIQUE_NEEDS_OBSERVERS, detail, service.excluded());
+          new ServiceVerdict.Withheld(
+              WithheldReason.UNIQUE_NEEDS_OBSERVERS, detail, service.excluded());
     }
     verdicts.put(name, verdict);
     switch (verdict) {
-      case Verdict.Withheld(WithheldReason reason, String text, _) -> {
+      case ServiceVerdict.Withheld(WithheldReason reason, String text, _) -> {
         if (!NOT_FOR_US.contains(reason)) {
           unplanned.add(new Unplanned(name.toString(), reason.word(), text, reason.isFault()));
         }
       }
-      case Verdict.Announced service -> announced.put(name, service);
+      case ServiceVerdict.Announced service -> announced.put(name, service);
     }
   }
 
   /** Adds the IPs for which this Service is the oldest, in one plan for each set of sharers. */
   private void add(
       ObjectName name,
-      Verdict.Announced service,
+      ServiceVerdict.Announced service,
       SortedMap<ServiceIp, List<ObjectName>> sharers,
       List<ServicePlan> services) {
     SortedMap<List<ObjectName>, SortedSet<ServiceIp>> groups =
@@ -192,10 +193,10 @@ public final class Planner {
         });
   }
 
-  private Eligibility eligibility(Verdict.Announced service, List<ObjectName> all) {
+  private Eligibility eligibility(ServiceVerdict.Announced service, List<ObjectName> all) {
     SortedMap<String, Candidate> candidates = service.candidates();
     for (ObjectName name : all) {
-      Verdict.Announced other = announced.getOrDefault(name, service);
+      ServiceVerdict.Announced other = announced.getOrDefault(name, service);
       if (!candidates.equals(other.candidates())) {
         SortedMap<String, Candidate> common = new TreeMap<>(candidates);
         common.keySet().retainAll(other.candidates().keySet());

@@ -3,8 +3,8 @@ package dev.starling.kube.plan;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.model.WithheldReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ record SharingGroup(List<KubeService> services, Set<ServiceIp> ips) {
           WithheldReason.UNIQUE_NEEDS_OBSERVERS);
 
   /** Returns the groups of all Services that hold their IPs. */
-  static List<SharingGroup> all(Snapshot snapshot, SortedMap<ObjectName, Verdict> verdicts) {
+  static List<SharingGroup> all(Snapshot snapshot, SortedMap<ObjectName, ServiceVerdict> verdicts) {
     Map<ObjectName, List<ServiceIp>> held = new HashMap<>();
     Map<ServiceIp, List<KubeService>> holders = new HashMap<>();
     for (KubeService service : snapshot.services().values()) {
@@ -69,10 +69,10 @@ record SharingGroup(List<KubeService> services, Set<ServiceIp> ips) {
     return groups;
   }
 
-  static List<ServiceIp> heldBy(KubeService service, @Nullable Verdict verdict) {
+  static List<ServiceIp> heldBy(KubeService service, @Nullable ServiceVerdict verdict) {
     return switch (verdict) {
-      case Verdict.Announced announced -> announced.ips();
-      case Verdict.Withheld withheld when HOLDING.contains(withheld.reason()) ->
+      case ServiceVerdict.Announced announced -> announced.ips();
+      case ServiceVerdict.Withheld withheld when HOLDING.contains(withheld.reason()) ->
           service.ingress().stream().map(ServiceIp::parse).filter(Objects::nonNull).toList();
       case null, default -> List.of();
     };

@@ -3,8 +3,8 @@ package dev.starling.kube.source;
 import dev.starling.core.Owners;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.Role;
 import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.kube.ApiConnection;
 import dev.starling.kube.KubeSource;
@@ -14,8 +14,8 @@ import dev.starling.kube.accept.rules.Refusal;
 import dev.starling.kube.assign.AcceptedPools;
 import dev.starling.kube.assign.AssignOptions;
 import dev.starling.kube.assign.Assigner;
+import dev.starling.kube.assign.AttachedNetworks;
 import dev.starling.kube.assign.ClusterFacts;
-import dev.starling.kube.assign.Segment;
 import dev.starling.kube.assign.json.PoolSpec;
 import dev.starling.kube.assign.json.PoolSpecReader;
 import dev.starling.kube.model.Snapshot;
@@ -40,7 +40,7 @@ public final class AssignFeed implements AutoCloseable {
   private final String node;
   private final long nodeHash;
   private final Supplier<NodeNetwork> network;
-  private final Segment segment;
+  private final AttachedNetworks segment;
   private List<PoolSpec> pools = List.of();
   private @Nullable ClusterFacts facts;
   private @Nullable AcceptedPools accepted;
@@ -53,7 +53,8 @@ public final class AssignFeed implements AutoCloseable {
   private @Nullable Assigner assigner;
 
   /** {@code segment} finds the hosts that use an address. */
-  public AssignFeed(SpeakerSettings config, Supplier<NodeNetwork> network, Segment segment) {
+  public AssignFeed(
+      SpeakerSettings config, Supplier<NodeNetwork> network, AttachedNetworks segment) {
     this.segment = segment;
     this.network = network;
     node = config.node();
@@ -168,13 +169,13 @@ public final class AssignFeed implements AutoCloseable {
   }
 
   /** The oldest member is a standby until it has settled, so that it keeps its watches. */
-  synchronized Role role() {
+  synchronized AllocatorRole role() {
     if (leader) {
-      return Role.LEADER;
+      return AllocatorRole.LEADER;
     }
     return members.stream().limit(2).anyMatch(member -> member.node() == nodeHash)
-        ? Role.STANDBY
-        : Role.NONE;
+        ? AllocatorRole.STANDBY
+        : AllocatorRole.NONE;
   }
 
   /** Returns this node if it leads, or else that of the oldest member; empty if it is not known. */

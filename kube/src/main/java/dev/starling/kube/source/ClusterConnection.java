@@ -25,12 +25,12 @@ import dev.starling.kube.plan.bgp.BgpPlanner;
 import dev.starling.kube.termination.Termination;
 import dev.starling.kube.termination.TerminationWatch;
 import dev.starling.kube.writer.WriterPlace;
+import dev.starling.kube.writes.AnnouncingProtocol;
 import dev.starling.kube.writes.Conflict;
 import dev.starling.kube.writes.IgnoredAnnotations;
 import dev.starling.kube.writes.Members;
 import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.Ownership;
-import dev.starling.kube.writes.Protocol;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.kube.writes.WriteNote;
 import dev.starling.kube.writes.WriterRules;
 import dev.starling.kube.writes.WriterStatus;
@@ -98,7 +98,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
       @Nullable KubeWrites writes,
       @Nullable TerminationWatch termination) {}
 
-  private record Latest(Members members, Ownership ownership) {}
+  private record Latest(Members members, ServiceOwners ownership) {}
 
   /**
    * The receivers of what the connection learns.
@@ -228,7 +228,8 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
    *
    * @param services computes them from the UIDs of all Services, by {@code namespace/name}
    */
-  public void routesChanged(BgpStatus status, Function<Map<String, String>, Ownership> services) {
+  public void routesChanged(
+      BgpStatus status, Function<Map<String, String>, ServiceOwners> services) {
     if (routes != null) {
       routes.report(status, services);
     }
@@ -341,7 +342,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
       deadNodes.connect(access, api);
     }
     SecretWatch secret = config.secret().isEmpty() ? null : secretWatch(api);
-    KubeWrites writes = isWriting() ? writes(api, Protocol.LAYER2) : null;
+    KubeWrites writes = isWriting() ? writes(api, AnnouncingProtocol.LAYER2) : null;
     source.start();
     if (secret != null) {
       secret.start();
@@ -350,7 +351,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
       begin(writes);
     }
     if (routes != null) {
-      routes.start(writes(api, Protocol.BGP), pod);
+      routes.start(writes(api, AnnouncingProtocol.BGP), pod);
     }
     BgpCheck check = null;
     if (bgp == null) {
@@ -383,8 +384,8 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
     return config.status() || config.events() || config.autoRotate() != null;
   }
 
-  private KubeWrites writes(ApiConnection api, Protocol protocol) {
-    Duration keyPeriod = protocol == Protocol.LAYER2 ? config.autoRotate() : null;
+  private KubeWrites writes(ApiConnection api, AnnouncingProtocol protocol) {
+    Duration keyPeriod = protocol == AnnouncingProtocol.LAYER2 ? config.autoRotate() : null;
     var rules = new WriterRules(node, config.status(), config.events(), keyPeriod);
     var place = new WriterPlace(config.namespace(), config.secret(), SecretWatch.KEY);
     return new KubeWrites(api, KubeTimes.DEFAULTS, rules, protocol, place, ClusterConnection::log);
@@ -419,7 +420,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
   }
 
   @Override
-  public void owners(Members members, Ownership ownership) {
+  public void owners(Members members, ServiceOwners ownership) {
     if (routes != null) {
       routes.members(members);
     }

@@ -3,7 +3,7 @@ package dev.starling.kube.source;
 import dev.starling.core.Event;
 import dev.starling.core.Owners;
 import dev.starling.core.connections.requests.ConnectionRule;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.ClusterDemotion;
 import dev.starling.core.ownership.placement.PlacementRules;
@@ -14,13 +14,13 @@ import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.Admissions;
 import dev.starling.kube.model.Admitted;
 import dev.starling.kube.model.KubeNode;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NetworkHints;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Resolution;
 import dev.starling.kube.model.Resolver;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.model.bgp.BgpObjects;
 import dev.starling.kube.plan.Absence;
 import dev.starling.kube.plan.CheckedSnapshot;
@@ -33,14 +33,14 @@ import dev.starling.kube.plan.PingPlan;
 import dev.starling.kube.plan.PlacementPlanner;
 import dev.starling.kube.plan.Planned;
 import dev.starling.kube.plan.Planner;
-import dev.starling.kube.plan.ProbePlanner;
+import dev.starling.kube.plan.ServiceProbePlanner;
 import dev.starling.kube.plan.Unplanned;
 import dev.starling.kube.plan.bgp.BgpInputs;
 import dev.starling.kube.plan.bgp.BgpPlanner;
 import dev.starling.kube.writes.Conflict;
 import dev.starling.kube.writes.IgnoredAnnotations;
 import dev.starling.kube.writes.Members;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.membership.Peer;
 import dev.starling.settings.config.CommandValues;
 import dev.starling.settings.config.KubernetesSection;
@@ -84,7 +84,7 @@ public final class ClusterPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPlanner.class);
 
   private final PlanTargets targets;
-  private final Consumer<List<dev.starling.kube.model.Peer>> located;
+  private final Consumer<List<dev.starling.kube.model.ExpectedSpeaker>> located;
   private final Records records;
   private final Executor thread;
   private final AtomicReference<@Nullable Snapshot> arrived = new AtomicReference<>();
@@ -104,7 +104,7 @@ public final class ClusterPlanner {
   private Event.@Nullable PlanChanged posted;
   private final AtomicReference<@Nullable Owners> elected = new AtomicReference<>();
   private @Nullable Owners owners;
-  private @Nullable Ownership recorded;
+  private @Nullable ServiceOwners recorded;
   private Map<String, String> warnings = Map.of();
   private ConnectionPlanner.Result connections = ConnectionPlanner.Result.NONE;
   private GatewayPlanner.Result gateways = GatewayPlanner.Result.NONE;
@@ -113,14 +113,14 @@ public final class ClusterPlanner {
   private final UnplannedLog log;
   private volatile List<Unplanned> unplanned = List.of();
   private volatile Supplier<List<ClusterService>> services = List::of;
-  private volatile Consumer<Map<ObjectName, Verdict>> verdicts = _ -> {};
+  private volatile Consumer<Map<ObjectName, ServiceVerdict>> verdicts = _ -> {};
   private volatile String problem = "";
   private String countingPools = "";
 
   /** Takes what is to be written to the API server, or read from it. */
   public interface Records {
     /** Who lives, and who announces which Service. */
-    void owners(Members members, Ownership ownership);
+    void owners(Members members, ServiceOwners ownership);
 
     /** The faulty annotations that this speaker warns of. */
     void ignored(Map<ObjectName, IgnoredAnnotations> annotations);
@@ -142,7 +142,7 @@ public final class ClusterPlanner {
   public ClusterPlanner(
       SpeakerSettings config,
       PlanTargets targets,
-      Consumer<List<dev.starling.kube.model.Peer>> located,
+      Consumer<List<dev.starling.kube.model.ExpectedSpeaker>> located,
       Records records,
       Executor thread,
       LongSupplier clock) {
@@ -172,7 +172,7 @@ public final class ClusterPlanner {
   }
 
   /** Passes on the verdicts of each plan. Call it before the first snapshot. */
-  public void shareVerdicts(Consumer<Map<ObjectName, Verdict>> receiver) {
+  public void shareVerdicts(Consumer<Map<ObjectName, ServiceVerdict>> receiver) {
     verdicts = receiver;
   }
 
@@ -278,8 +278,8 @@ public final class ClusterPlanner {
     uids.values().removeIf(String::isEmpty);
     SortedMap<ObjectName, String> onLayer2 = new TreeMap<>(uids);
     onLayer2.keySet().removeAll(withoutLayer2);
-    Ownership plain = OwnershipRecord.of(planned.verdicts(), onLayer2, now, recorded);
-    Ownership next = OwnershipRecord.warned(plain, uids, warnings);
+    ServiceOwners plain = OwnershipRecord.of(planned.verdicts(), onLayer2, now, recorded);
+    ServiceOwners next = OwnershipRecord.warned(plain, uids, warnings);
     recorded = next;
     records.owners(new Members(now.nodes(), now.leader()), next);
     records.ignored(now.leader() ? gateways.ignoredWith(connections.ignored()) : Map.of());
@@ -383,11 +383,11 @@ public final class ClusterPlanner {
     pings.accept(new Pings(plan, own, config.restartGrace()));
   }
 
-  private ProbePlan probes(Snapshot known, BgpPlanner.Result result) {
+  private ServiceProbePlan probes(Snapshot known, BgpPlanner.Result result) {
     return config.serviceProbes()
-        ? ProbePlanner.plan(
+        ? ServiceProbePlanner.plan(
             known, result.admitted(), result.planned().plan(), result.bgp(), config.node())
-        : ProbePlan.NONE;
+        : ServiceProbePlan.NONE;
   }
 
   private Predicate<ServiceIp> leavesCordon(
@@ -408,7 +408,7 @@ public final class ClusterPlanner {
     Snapshot known = NetworkHints.without(inputs.snapshot());
     BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
-      Rules rules = inputs.rules();
+      ModelRules rules = inputs.rules();
       Admissions all =
           admits || kubernetes.ping()
               ? Resolver.admit(known, rules, config.node(), _ -> true)
@@ -458,7 +458,7 @@ public final class ClusterPlanner {
       PlacementRules placement,
       BgpPlan bgp,
       Map<ServiceIp, ConnectionRule> kept,
-      ProbePlan probes,
+      ServiceProbePlan probes,
       KubernetesSection kubernetes) {
     Planned before = last;
     last = next;
@@ -532,7 +532,7 @@ public final class ClusterPlanner {
 
   private static Set<InetAddress> addresses(Planned planned) {
     Set<InetAddress> addresses = new HashSet<>();
-    for (dev.starling.kube.model.Peer peer : planned.peers()) {
+    for (dev.starling.kube.model.ExpectedSpeaker peer : planned.peers()) {
       for (boolean ofIpv6 : new boolean[] {false, true}) {
         ServiceIp host = peer.host(ofIpv6);
         if (host != null) {
@@ -546,7 +546,7 @@ public final class ClusterPlanner {
   private List<Peer> peers(Planned planned) {
     boolean ipv6 = new ServiceIp(config.bind()).isIpv6();
     List<Peer> peers = new ArrayList<>();
-    for (dev.starling.kube.model.Peer peer : planned.peers()) {
+    for (dev.starling.kube.model.ExpectedSpeaker peer : planned.peers()) {
       ServiceIp host = peer.host(ipv6);
       if (host != null) {
         peers.add(new Peer(peer.node(), new InetSocketAddress(host.address(), config.port())));

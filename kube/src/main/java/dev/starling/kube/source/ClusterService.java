@@ -3,8 +3,8 @@ package dev.starling.kube.source;
 import dev.starling.kube.accept.rules.IpsInUse;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.plan.Planned;
 import dev.starling.kube.plan.Unplanned;
 import java.util.ArrayList;
@@ -50,10 +50,10 @@ public record ClusterService(
         .forEach(
             (key, service) -> {
               String name = key.toString();
-              Verdict verdict = planned.verdicts().get(key);
+              ServiceVerdict verdict = planned.verdicts().get(key);
               Unplanned report = reports.get(name);
               // A Service of another type or class has a verdict, but no report.
-              if (report == null && verdict instanceof Verdict.Withheld withheld) {
+              if (report == null && verdict instanceof ServiceVerdict.Withheld withheld) {
                 report = new Unplanned(name, withheld.reason().word(), withheld.text());
               }
               all.add(

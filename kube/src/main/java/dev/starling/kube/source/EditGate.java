@@ -6,7 +6,7 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.ApiConnection;
-import dev.starling.kube.RefusedException;
+import dev.starling.kube.ApiRefusedException;
 import dev.starling.kube.accept.AcceptedLease;
 import dev.starling.kube.accept.rules.Acceptance;
 import dev.starling.kube.accept.rules.Accepted;
@@ -14,7 +14,7 @@ import dev.starling.kube.accept.rules.AcceptedCodec;
 import dev.starling.kube.accept.rules.Configuration;
 import dev.starling.kube.accept.rules.IpsInUse;
 import dev.starling.kube.accept.rules.Refusal;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.store.CacheWriter;
 import dev.starling.kube.store.HeapLimits;
@@ -133,7 +133,7 @@ public final class EditGate implements AutoCloseable {
   }
 
   /** Reviews the objects of a plan. Does not block. */
-  synchronized Passed review(Configuration written, Snapshot snapshot, Rules rules) {
+  synchronized Passed review(Configuration written, Snapshot snapshot, ModelRules rules) {
     Snapshot latest = live;
     // No snapshot from the cache file follows one from the API server.
     fresh |= latest != null && Objects.equals(latest.metalLb(), snapshot.metalLb());
@@ -177,7 +177,7 @@ public final class EditGate implements AutoCloseable {
       again = !readAndWrite(open);
       storeError = "";
     } catch (IOException e) {
-      again = !(e instanceof RefusedException refused && refused.isFinal());
+      again = !(e instanceof ApiRefusedException refused && refused.isFinal());
       String why = ApiConnection.reason(e);
       if (!again && !why.equals(storeError)) {
         LOG.warn("cannot use the Lease {}: {}", AcceptedLease.NAME, why);

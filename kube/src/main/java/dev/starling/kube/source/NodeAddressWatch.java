@@ -1,7 +1,7 @@
 package dev.starling.kube.source;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.model.Peer;
+import dev.starling.kube.model.ExpectedSpeaker;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Predicate;
@@ -40,8 +40,8 @@ public final class NodeAddressWatch {
   }
 
   /** Takes where the cluster says that the speakers are, this one among them. */
-  public void check(List<Peer> speakers) {
-    for (Peer speaker : speakers) {
+  public void check(List<ExpectedSpeaker> speakers) {
+    for (ExpectedSpeaker speaker : speakers) {
       ServiceIp told = speaker.host(bind.isIpv6());
       if (!ended && told != null && speaker.node().equals(node)) {
         compare(told);

@@ -4,7 +4,7 @@ import dev.starling.core.step.bgpplan.Rejection;
 import dev.starling.kube.accept.rules.Configuration;
 import dev.starling.kube.accept.rules.IpsInUse;
 import dev.starling.kube.accept.rules.Refusal;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.model.bgp.BgpObjects;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record PlanInputs(
     Snapshot snapshot,
     BgpObjects bgp,
-    Rules rules,
+    ModelRules rules,
     List<Rejection> refused,
     IpsInUse.Result inUse) {
   /** Makes the inputs from the settings and the objects as the user wrote them. */
@@ -35,7 +35,7 @@ public record PlanInputs(
   }
 
   static PlanInputs asWritten(SpeakerSettings config, Snapshot snapshot, BgpObjects bgp) {
-    Rules rules = ClusterRules.rules(Objects.requireNonNull(config.kubernetes()));
+    ModelRules rules = ClusterRules.rules(Objects.requireNonNull(config.kubernetes()));
     return new PlanInputs(snapshot, bgp, rules, List.of(), IpsInUse.Result.NONE);
   }
 
@@ -43,7 +43,7 @@ public record PlanInputs(
   public static Source reviewedBy(EditGate gate, @Nullable AssignFeed assign) {
     return (config, snapshot, bgp) -> {
       KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
-      Rules rules = ClusterRules.rules(kubernetes);
+      ModelRules rules = ClusterRules.rules(kubernetes);
       Configuration written =
           Configuration.of(snapshot.metalLb(), bgp, BgpInputs.advertisedPools(kubernetes));
       EditGate.Passed passed = gate.review(written, snapshot, rules);
@@ -54,7 +54,7 @@ public record PlanInputs(
       return new PlanInputs(
           accepted.applyTo(snapshot),
           accepted.applyTo(bgp),
-          new Rules(
+          new ModelRules(
               rules.loadBalancerClass(),
               rules.nodes(),
               rules.policyAnnotation(),

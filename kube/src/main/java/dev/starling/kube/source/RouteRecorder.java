@@ -5,7 +5,7 @@ import dev.starling.kube.KubeWrites;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.writes.Members;
 import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.kube.writes.WriterStatus;
 import dev.starling.membership.threads.GuardedExecutor;
 import java.util.HashMap;
@@ -24,8 +24,8 @@ final class RouteRecorder {
   private final GuardedExecutor thread;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private volatile BgpStatus status = BgpStatus.NONE;
-  private volatile Function<Map<String, String>, Ownership> announced =
-      _ -> new Ownership(new TreeMap<>());
+  private volatile Function<Map<String, String>, ServiceOwners> announced =
+      _ -> new ServiceOwners(new TreeMap<>());
   private volatile @Nullable Snapshot snapshot;
   private volatile @Nullable Members members;
   private volatile @Nullable KubeWrites writes;
@@ -63,7 +63,7 @@ final class RouteRecorder {
   }
 
   @SuppressWarnings("ReferenceEquality") // The core passes the same object until it changes.
-  void report(BgpStatus next, Function<Map<String, String>, Ownership> services) {
+  void report(BgpStatus next, Function<Map<String, String>, ServiceOwners> services) {
     if (next != status) {
       status = next;
       announced = services;

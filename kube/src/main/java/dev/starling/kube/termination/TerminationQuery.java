@@ -2,10 +2,10 @@ package dev.starling.kube.termination;
 
 import dev.starling.core.json.JsonFaults;
 import dev.starling.kube.ApiConnection;
+import dev.starling.kube.ApiRefusedException;
 import dev.starling.kube.ApiRequests;
 import dev.starling.kube.KubeResource;
-import dev.starling.kube.RefusedException;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.JsonTree;
 import dev.starling.kube.writes.OwnerPod;
 import java.io.IOException;
@@ -104,7 +104,7 @@ final class TerminationQuery {
                 ? "the API server did not answer in " + limit.toMillis() + " ms"
                 : "cannot ask the API server: " + ApiConnection.reason(failure));
     // An uninstall removes the RBAC rules, so after a refusal the cached state is not trusted.
-    return failure instanceof RefusedException refusal && refusal.isFinal()
+    return failure instanceof ApiRefusedException refusal && refusal.isFinal()
         ? stop
         : watched.lastKnown(pod.uid()).orElse(stop);
   }
@@ -126,7 +126,7 @@ final class TerminationQuery {
   private JsonTree named(String collection, String name) throws IOException {
     String path = collection + "?" + NamedWatch.selector(name);
     try (InputStream body = server.get(path);
-        JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), body)) {
+        JsonParser json = JsonStream.factory().createParser(ObjectReadContext.empty(), body)) {
       json.nextToken();
       return JsonTree.readStrings(json).objects("items").stream()
           .filter(item -> item.text("metadata", "name").equals(name))

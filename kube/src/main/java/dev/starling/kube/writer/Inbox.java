@@ -6,9 +6,9 @@ import dev.starling.kube.writes.IgnoredAnnotations;
 import dev.starling.kube.writes.KeySecret;
 import dev.starling.kube.writes.Members;
 import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.Ownership;
 import dev.starling.kube.writes.Registrar;
 import dev.starling.kube.writes.SeenStatus;
+import dev.starling.kube.writes.ServiceOwners;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ final class Inbox {
   private static final class News {
     private @Nullable OwnerPod pod;
     private @Nullable Members members;
-    private @Nullable Ownership owners;
+    private @Nullable ServiceOwners owners;
     private @Nullable Map<ObjectName, IgnoredAnnotations> ignored;
     private @Nullable Boolean keysSettled;
     private boolean secretChanged;
@@ -57,7 +57,7 @@ final class Inbox {
     put(news -> news.members = members);
   }
 
-  void owners(Ownership owners) {
+  void owners(ServiceOwners owners) {
     put(news -> news.owners = owners);
   }
 

@@ -2,8 +2,8 @@ package dev.starling.kube.writer;
 
 import dev.starling.core.step.time.Instants;
 import dev.starling.kube.writes.KeyGeneration;
-import dev.starling.kube.writes.Outcome;
 import dev.starling.kube.writes.Write;
+import dev.starling.kube.writes.WriteOutcome;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ public final class KeyGenerator implements AutoCloseable {
   private void run() {
     try {
       for (String version = awaitDue(); version != null; version = awaitDue()) {
-        Outcome outcome = write(version);
+        WriteOutcome outcome = write(version);
         synchronized (this) {
           generation.answered(version, outcome, System.nanoTime());
         }
@@ -65,15 +65,15 @@ public final class KeyGenerator implements AutoCloseable {
     }
   }
 
-  private Outcome write(String version) {
-    Outcome outcome;
+  private WriteOutcome write(String version) {
+    WriteOutcome outcome;
     try {
       outcome = exchange.perform(new Write.RotateKey(version), System.nanoTime());
     } catch (RuntimeException e) {
       // An uncaught exception would end every speaker at once.
-      return new Outcome.Unreachable(e.toString());
+      return new WriteOutcome.Unreachable(e.toString());
     }
-    if (outcome instanceof Outcome.Written) {
+    if (outcome instanceof WriteOutcome.Written) {
       LOG.atInfo()
           .addKeyValue("event", "key-generated")
           .log("wrote a new key into the empty Secret {}/{}", place.namespace(), place.secret());

@@ -6,9 +6,9 @@ import dev.starling.kube.writes.IgnoredAnnotations;
 import dev.starling.kube.writes.KeySecret;
 import dev.starling.kube.writes.Members;
 import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.Ownership;
 import dev.starling.kube.writes.Registrar;
 import dev.starling.kube.writes.SeenStatus;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.kube.writes.Write;
 import dev.starling.kube.writes.WriteNote;
 import dev.starling.kube.writes.WriterRules;
@@ -63,7 +63,7 @@ public final class KubeWriter implements AutoCloseable {
   }
 
   /** Records the current owners of all Services. */
-  public void owners(Ownership owners) {
+  public void owners(ServiceOwners owners) {
     inbox.owners(owners);
   }
 

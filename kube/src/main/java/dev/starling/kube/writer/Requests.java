@@ -1,9 +1,9 @@
 package dev.starling.kube.writer;
 
 import dev.starling.kube.inputs.JsonBody;
+import dev.starling.kube.writes.AnnouncingProtocol;
 import dev.starling.kube.writes.KeyRotation;
 import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.Protocol;
 import dev.starling.kube.writes.ServiceEvent;
 import dev.starling.kube.writes.StatusContent;
 import java.net.URLEncoder;
@@ -24,9 +24,9 @@ final class Requests {
 
   private final String node;
   private final WriterPlace place;
-  private final Protocol protocol;
+  private final AnnouncingProtocol protocol;
 
-  Requests(String node, WriterPlace place, Protocol protocol) {
+  Requests(String node, WriterPlace place, AnnouncingProtocol protocol) {
     this.protocol = protocol;
     this.node = node;
     this.place = place;
@@ -54,7 +54,7 @@ final class Requests {
             .with("serviceName", content.service().name())
             .with("serviceNamespace", content.service().namespace());
     Set<String> names = content.interfaces();
-    if (protocol == Protocol.BGP) {
+    if (protocol == AnnouncingProtocol.BGP) {
       status.with("peers", names);
     } else if (!names.isEmpty()) {
       status.with("interfaces", names.stream().map(name -> JsonBody.of("name", name)).toList());

@@ -1,10 +1,10 @@
 package dev.starling.kube.writer;
 
-import dev.starling.kube.writes.Outcome;
-import dev.starling.kube.writes.Protocol;
+import dev.starling.kube.writes.AnnouncingProtocol;
 import dev.starling.kube.writes.ServiceEvent;
 import dev.starling.kube.writes.StatusContent;
 import dev.starling.kube.writes.Write;
+import dev.starling.kube.writes.WriteOutcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 
 /** Performs writes, one at a time. */
 public final class WriteExchange {
-  private static final Outcome REFUSED = new Outcome.Refused("");
-  private static final Outcome CONFLICTED = new Outcome.Conflicted("");
-  private static final Outcome NOT_SERVED = new Outcome.NotServed("");
-  private static final Outcome DELETED = new Outcome.Deleted();
+  private static final WriteOutcome REFUSED = new WriteOutcome.Refused("");
+  private static final WriteOutcome CONFLICTED = new WriteOutcome.Conflicted("");
+  private static final WriteOutcome NOT_SERVED = new WriteOutcome.NotServed("");
+  private static final WriteOutcome DELETED = new WriteOutcome.Deleted();
 
   private final WriterPlace place;
-  private final Protocol protocol;
+  private final AnnouncingProtocol protocol;
   private final String statuses;
   private final ApiCalls api;
   private final Requests requests;
@@ -35,14 +35,14 @@ public final class WriteExchange {
    */
   public WriteExchange(
       String node, WriterPlace place, ApiCalls api, InstantSource clock, Supplier<String> newKey) {
-    this(node, place, Protocol.LAYER2, api, clock, newKey);
+    this(node, place, AnnouncingProtocol.LAYER2, api, clock, newKey);
   }
 
   /** An exchange for the status objects of one protocol. */
   public WriteExchange(
       String node,
       WriterPlace place,
-      Protocol protocol,
+      AnnouncingProtocol protocol,
       ApiCalls api,
       InstantSource clock,
       Supplier<String> newKey) {
@@ -55,7 +55,7 @@ public final class WriteExchange {
     requests = new Requests(node, place, protocol);
   }
 
-  Protocol protocol() {
+  AnnouncingProtocol protocol() {
     return protocol;
   }
 
@@ -65,7 +65,7 @@ public final class WriteExchange {
   }
 
   /** Attempts a write once, without retrying. */
-  public Outcome perform(Write write, long nowNanos) {
+  public WriteOutcome perform(Write write, long nowNanos) {
     try {
       return switch (write) {
         case Write.ApplyStatus(StatusContent content) -> apply(content);
@@ -75,50 +75,50 @@ public final class WriteExchange {
         case Write.RotateKey(String resourceVersion) -> rotate(resourceVersion);
       };
     } catch (IOException e) {
-      return new Outcome.Unreachable(
+      return new WriteOutcome.Unreachable(
           Objects.requireNonNullElse(e.getMessage(), e.getClass().getSimpleName()));
     }
   }
 
-  private Outcome apply(StatusContent content) throws IOException {
-    Outcome object =
-        Replies.outcome(
+  private WriteOutcome apply(StatusContent content) throws IOException {
+    WriteOutcome object =
+        WriteReplies.outcome(
             api.send(requests.applyObject(content)),
             rule("create and patch " + statuses),
-            new Replies.Meaning(NOT_SERVED, CONFLICTED));
-    if (!(object instanceof Outcome.Written)) {
+            new WriteReplies.Meaning(NOT_SERVED, CONFLICTED));
+    if (!(object instanceof WriteOutcome.Written)) {
       return object;
     }
-    return Replies.outcome(
+    return WriteReplies.outcome(
         api.send(requests.applyStatus(content)),
         rule("patch " + statuses + "/status"),
-        new Replies.Meaning(CONFLICTED, CONFLICTED));
+        new WriteReplies.Meaning(CONFLICTED, CONFLICTED));
   }
 
-  private Outcome delete(String name, String uid) throws IOException {
-    Outcome outcome =
-        Replies.outcome(
+  private WriteOutcome delete(String name, String uid) throws IOException {
+    WriteOutcome outcome =
+        WriteReplies.outcome(
             api.send(requests.deleteObject(name, uid)),
             rule("delete " + statuses),
-            new Replies.Meaning(DELETED, CONFLICTED));
-    return outcome instanceof Outcome.Written ? DELETED : outcome;
+            new WriteReplies.Meaning(DELETED, CONFLICTED));
+    return outcome instanceof WriteOutcome.Written ? DELETED : outcome;
   }
 
-  private Outcome post(ServiceEvent event, long nowNanos) throws IOException {
+  private WriteOutcome post(ServiceEvent event, long nowNanos) throws IOException {
     Instant now = clock.instant();
     Instant since = now.minus(Duration.ofNanos(Math.max(0, nowNanos - event.sinceNanos())));
     ApiReply reply = api.send(requests.postEvent(event, since, now));
-    return Replies.isThereAlready(reply)
-        ? new Outcome.Written("", "")
-        : Replies.outcome(
-            reply, "create events in all namespaces", new Replies.Meaning(REFUSED, REFUSED));
+    return WriteReplies.isThereAlready(reply)
+        ? new WriteOutcome.Written("", "")
+        : WriteReplies.outcome(
+            reply, "create events in all namespaces", new WriteReplies.Meaning(REFUSED, REFUSED));
   }
 
-  private Outcome rotate(String resourceVersion) throws IOException {
-    return Replies.outcome(
+  private WriteOutcome rotate(String resourceVersion) throws IOException {
+    return WriteReplies.outcome(
         api.send(requests.rotateKey(resourceVersion, newKey.get(), clock.instant())),
         rule("patch the Secret " + place.secret()),
-        new Replies.Meaning(REFUSED, CONFLICTED));
+        new WriteReplies.Meaning(REFUSED, CONFLICTED));
   }
 
   private String rule(String of) {

@@ -12,7 +12,7 @@ final class EventText {
    * Returns the message about a new owner. It starts exactly like MetalLB's, because tools parse
    * the node's name from it.
    */
-  static String assigned(OwnedService service, Owner.Node owner, Protocol protocol) {
+  static String assigned(OwnedService service, Owner.Node owner, AnnouncingProtocol protocol) {
     String why = owner.cause().isEmpty() ? "" : "; " + owner.cause();
     String before = owner.previous().isEmpty() ? "" : ", before on \"" + owner.previous() + "\"";
     return "announcing from node \""

@@ -66,7 +66,7 @@ public final class KeyGeneration {
   }
 
   /** Records the outcome of the write on {@code version}. */
-  public void answered(String version, Outcome outcome, long nowNanos) {
+  public void answered(String version, WriteOutcome outcome, long nowNanos) {
     if (!version.equals(emptyVersion)) {
       return;
     }
@@ -76,7 +76,7 @@ public final class KeyGeneration {
         fault == null
             ? RETRY_MAX_MILLIS
             : Instants.doubled(RETRY_FIRST_MILLIS, failures++, RETRY_MAX_MILLIS);
-    if (outcome instanceof Outcome.Throttled(long retryAfter, _)) {
+    if (outcome instanceof WriteOutcome.Throttled(long retryAfter, _)) {
       pause = Math.clamp(retryAfter, pause, RETRY_AFTER_MAX_MILLIS);
     }
     dueNanos = Instants.after(nowNanos, pause);
@@ -87,14 +87,14 @@ public final class KeyGeneration {
     return fault;
   }
 
-  private static @Nullable String faultOf(Outcome outcome) {
+  private static @Nullable String faultOf(WriteOutcome outcome) {
     return switch (outcome) {
-      case Outcome.Written _, Outcome.Conflicted _, Outcome.Deleted _ -> null;
-      case Outcome.Forbidden(String rule) -> "the speaker lacks the right to " + rule;
-      case Outcome.Unreachable(String why) -> why;
-      case Outcome.Throttled(_, String why) -> why;
-      case Outcome.NotServed(String why) -> why;
-      case Outcome.Refused(String why) -> why;
+      case WriteOutcome.Written _, WriteOutcome.Conflicted _, WriteOutcome.Deleted _ -> null;
+      case WriteOutcome.Forbidden(String rule) -> "the speaker lacks the right to " + rule;
+      case WriteOutcome.Unreachable(String why) -> why;
+      case WriteOutcome.Throttled(_, String why) -> why;
+      case WriteOutcome.NotServed(String why) -> why;
+      case WriteOutcome.Refused(String why) -> why;
     };
   }
 }

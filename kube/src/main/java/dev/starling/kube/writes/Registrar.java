@@ -34,7 +34,7 @@ public final class Registrar {
 
   private final WriterRules rules;
   private final long startNanos;
-  private final Outbox outbox;
+  private final PendingWrites outbox;
   private final RetryBackoff backoff;
   private final TokenBucket rate = new TokenBucket(WRITE_INTERVAL, BURST);
   private final Statuses statuses;
@@ -42,8 +42,8 @@ public final class Registrar {
   private final @Nullable KeyRotation rotation;
   private final SortedMap<String, Long> attempts = new TreeMap<>();
   private final List<WriteNote> notes = new ArrayList<>();
-  private Outbox.@Nullable Entry inFlight;
-  private @Nullable Ownership owners;
+  private PendingWrites.@Nullable Entry inFlight;
+  private @Nullable ServiceOwners owners;
   private Instant wall = Instant.EPOCH;
   private boolean statusesAwaited;
   private boolean leaving;
@@ -53,11 +53,11 @@ public final class Registrar {
    *
    * @param seed the source of jitter and Event names; must differ between speakers and incarnations
    */
-  public Registrar(WriterRules rules, Protocol protocol, long seed, long nowNanos) {
+  public Registrar(WriterRules rules, AnnouncingProtocol protocol, long seed, long nowNanos) {
     this.rules = rules;
     startNanos = nowNanos;
     statusesAwaited = rules.status();
-    outbox = new Outbox(Outbox.WRITES_MAX);
+    outbox = new PendingWrites(PendingWrites.WRITES_MAX);
     backoff = new RetryBackoff(seed);
     statuses = new Statuses(rules.node(), protocol, outbox, notes::add, nowNanos);
     events = new ServiceEvents(rules.node(), protocol, outbox, seed + 1);
@@ -85,7 +85,7 @@ public final class Registrar {
   }
 
   /** Records the current owners of all Services. */
-  public void owners(Ownership ownership, long nowNanos) {
+  public void owners(ServiceOwners ownership, long nowNanos) {
     if (leaving || ownership.equals(owners)) {
       return;
     }
@@ -178,7 +178,7 @@ public final class Registrar {
     tick(nowNanos);
     for (WriteKind kind : WriteKind.values()) {
       while (Instants.hasCome(readyNanos(kind, nowNanos), nowNanos)) {
-        Outbox.Entry entry = outbox.poll(kind, nowNanos);
+        PendingWrites.Entry entry = outbox.poll(kind, nowNanos);
         if (entry == null) {
           break;
         }
@@ -195,8 +195,8 @@ public final class Registrar {
   }
 
   /** Records the result of the write that {@link #next} returned last. */
-  public void answered(Outcome outcome, long nowNanos) {
-    Outbox.Entry tried = inFlight;
+  public void answered(WriteOutcome outcome, long nowNanos) {
+    PendingWrites.Entry tried = inFlight;
     if (tried == null) {
       throw new IllegalStateException("nothing was tried");
     }
@@ -268,7 +268,7 @@ public final class Registrar {
     }
     String version = leaving ? null : rotation.dueVersion(wall, nowNanos);
     if (version == null) {
-      outbox.cancel("key", DropReason.REVERTED);
+      outbox.cancel("key", WriteDropReason.REVERTED);
     } else {
       outbox.put(new Write.RotateKey(version), nowNanos);
     }
@@ -301,21 +301,21 @@ public final class Registrar {
     return events.dropIfRedundant(event, inherited);
   }
 
-  private void rotated(String version, Outcome outcome) {
+  private void rotated(String version, WriteOutcome outcome) {
     if (rotation != null) {
       rotation.tried(version);
     }
-    if (outcome instanceof Outcome.Written(_, String resourceVersion)) {
+    if (outcome instanceof WriteOutcome.Written(_, String resourceVersion)) {
       notes.add(new WriteNote.KeyRotated(resourceVersion));
-    } else if (outcome instanceof Outcome.Conflicted) {
+    } else if (outcome instanceof WriteOutcome.Conflicted) {
       notes.add(new WriteNote.KeyRotationOvertaken());
     }
   }
 
-  private static boolean needsBackoff(Outcome outcome) {
-    return outcome instanceof Outcome.Unreachable
-        || outcome instanceof Outcome.Throttled
-        || outcome instanceof Outcome.Forbidden
-        || outcome instanceof Outcome.NotServed;
+  private static boolean needsBackoff(WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Unreachable
+        || outcome instanceof WriteOutcome.Throttled
+        || outcome instanceof WriteOutcome.Forbidden
+        || outcome instanceof WriteOutcome.NotServed;
   }
 }

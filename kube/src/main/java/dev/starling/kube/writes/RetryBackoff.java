@@ -62,26 +62,26 @@ final class RetryBackoff {
   }
 
   /** Updates the delays from the result of an attempt, and returns the notes for the log. */
-  List<WriteNote> record(Write write, Outcome outcome, long nowNanos) {
+  List<WriteNote> record(Write write, WriteOutcome outcome, long nowNanos) {
     WriteKind kind = write.kind();
     List<WriteNote> notes = new ArrayList<>();
     switch (outcome) {
-      case Outcome.Unreachable(String why) -> fail(why, 0, nowNanos, notes);
-      case Outcome.Throttled(long retryAfterMillis, String why) ->
+      case WriteOutcome.Unreachable(String why) -> fail(why, 0, nowNanos, notes);
+      case WriteOutcome.Throttled(long retryAfterMillis, String why) ->
           fail(why, retryAfterMillis, nowNanos, notes);
-      case Outcome.Forbidden(String rule) -> {
+      case WriteOutcome.Forbidden(String rule) -> {
         lastError = rule;
         WriteNote note = new WriteNote.WritesForbidden(kind, rule);
         block(kind, FORBIDDEN_MILLIS_MAX, note, nowNanos, notes);
       }
-      case Outcome.NotServed(String why) -> {
+      case WriteOutcome.NotServed(String why) -> {
         lastError = why;
         WriteNote note = new WriteNote.KindNotServed(kind, why);
         block(kind, NOT_SERVED_MILLIS_MAX, note, nowNanos, notes);
       }
-      case Outcome.Refused(String why) -> refuse(write, why, nowNanos, notes);
-      case Outcome.Conflicted(String why) -> lastError = why;
-      case Outcome.Written _, Outcome.Deleted _ -> {
+      case WriteOutcome.Refused(String why) -> refuse(write, why, nowNanos, notes);
+      case WriteOutcome.Conflicted(String why) -> lastError = why;
+      case WriteOutcome.Written _, WriteOutcome.Deleted _ -> {
         Blocked was = blocked.remove(kind);
         if (was != null && was.logged()) {
           notes.add(new WriteNote.WritesAllowed(kind));
@@ -89,7 +89,8 @@ final class RetryBackoff {
       }
     }
     boolean answered =
-        !(outcome instanceof Outcome.Unreachable) && !(outcome instanceof Outcome.Throttled);
+        !(outcome instanceof WriteOutcome.Unreachable)
+            && !(outcome instanceof WriteOutcome.Throttled);
     if (answered) {
       if (failures >= FAILURES_TO_LOG) {
         long failedMillis = Instants.millisBetween(failingSinceNanos, nowNanos);

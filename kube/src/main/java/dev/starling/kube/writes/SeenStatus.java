@@ -39,7 +39,7 @@ public record SeenStatus(
 
   /** Returns whether a Starling speaker wrote the object. MetalLB's objects have random names. */
   public boolean isOurs() {
-    return Stream.of(Protocol.values())
+    return Stream.of(AnnouncingProtocol.values())
         .anyMatch(each -> name.equals(each.objectName(service, nodeLabel)));
   }
 }

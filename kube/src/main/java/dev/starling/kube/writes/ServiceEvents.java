@@ -42,8 +42,8 @@ final class ServiceEvents {
   private static final Duration OVERALL_INTERVAL = Duration.ofMillis(100);
 
   private final String self;
-  private final Protocol protocol;
-  private final Outbox outbox;
+  private final AnnouncingProtocol protocol;
+  private final PendingWrites outbox;
   private final SplittableRandom random;
   private final TokenBucket overall = new TokenBucket(OVERALL_INTERVAL, OVERALL_BURST);
   private final Conflicts conflicts = new Conflicts();
@@ -83,7 +83,7 @@ final class ServiceEvents {
    */
   private record PeerEvent(String last, @Nullable String reportedOwner, long sinceNanos) {}
 
-  ServiceEvents(String self, Protocol protocol, Outbox outbox, long seed) {
+  ServiceEvents(String self, AnnouncingProtocol protocol, PendingWrites outbox, long seed) {
     this.self = self;
     this.protocol = protocol;
     this.outbox = outbox;
@@ -118,7 +118,7 @@ final class ServiceEvents {
     return last.equals(self) || (members.leader() && !members.nodes().contains(last));
   }
 
-  void owners(Ownership next, long nowNanos) {
+  void owners(ServiceOwners next, long nowNanos) {
     for (ObjectName gone : List.copyOf(states.keySet())) {
       if (!next.services().containsKey(gone)) {
         forget(gone);
@@ -155,16 +155,16 @@ final class ServiceEvents {
           state.reportedOwner = node.name();
         }
         if (node.name().equals(state.reportedOwner)) {
-          outbox.cancel(ownerKey(name), DropReason.REVERTED);
+          outbox.cancel(ownerKey(name), WriteDropReason.REVERTED);
         } else {
           String message = EventText.assigned(service, node, protocol);
           put(name, state, ServiceEvent.Reason.NODE_ASSIGNED, message, nowNanos);
         }
       }
-      case Owner.Nobody _ when protocol == Protocol.BGP -> {
+      case Owner.Nobody _ when protocol == AnnouncingProtocol.BGP -> {
         // A withdrawal has no Event: every node would post one for every Service at each drain.
         state.reportedOwner = state.reportedOwner == null ? null : "";
-        outbox.cancel(ownerKey(name), DropReason.REVERTED);
+        outbox.cancel(ownerKey(name), WriteDropReason.REVERTED);
       }
       case Owner.Nobody nobody when nobody.failure() && before instanceof Owner.Nobody ->
           // A Service without an owner has a new fault. This speaker posts the Event, because only
@@ -185,7 +185,7 @@ final class ServiceEvents {
     if (!responsible) {
       state.reportedOwner = "";
       state.reportedFailure = now.failure() ? now.why() : "";
-      outbox.cancel(ownerKey(name), DropReason.REVERTED);
+      outbox.cancel(ownerKey(name), WriteDropReason.REVERTED);
     } else if (now.failure() && !now.why().equals(state.reportedFailure)) {
       String message = EventText.failed(state.service, now.why());
       put(name, state, ServiceEvent.Reason.ANNOUNCE_FAILED, message, nowNanos);
@@ -194,7 +194,7 @@ final class ServiceEvents {
       String message = EventText.released(state.service, releasedBy, now.why());
       put(name, state, ServiceEvent.Reason.NODE_RELEASED, message, nowNanos);
     } else {
-      outbox.cancel(ownerKey(name), DropReason.REVERTED);
+      outbox.cancel(ownerKey(name), WriteDropReason.REVERTED);
     }
   }
 
@@ -207,7 +207,7 @@ final class ServiceEvents {
     boolean failed = reason == ServiceEvent.Reason.ANNOUNCE_FAILED;
     long due = Instants.after(nowNanos, failed ? FAILURE_DEBOUNCE_MILLIS : DEBOUNCE_MILLIS);
     if (failed && outbox.waiting(ownerKey(name)) != null) {
-      outbox.cancel(ownerKey(name), DropReason.REPLACED);
+      outbox.cancel(ownerKey(name), WriteDropReason.REPLACED);
     }
     outbox.put(
         new Write.PostEvent(ownerKey(name), event(name, state, reason, message, 1, nowNanos)),
@@ -236,7 +236,7 @@ final class ServiceEvents {
   void ignored(Map<ObjectName, IgnoredAnnotations> next, long nowNanos) {
     for (ObjectName name : ignored.keySet()) {
       if (!next.containsKey(name)) {
-        outbox.cancel(ANNOTATIONS_KEY + name, DropReason.REVERTED);
+        outbox.cancel(ANNOTATIONS_KEY + name, WriteDropReason.REVERTED);
       }
     }
     next.forEach(
@@ -257,12 +257,12 @@ final class ServiceEvents {
   void conflict(ObjectName name, Conflict conflict, long nowNanos) {
     ServiceState state = states.get(name);
     if (state == null) {
-      outbox.drop(DropReason.SERVICE_GONE);
+      outbox.drop(WriteDropReason.SERVICE_GONE);
       return;
     }
     Conflicts.Count count = conflicts.record(name, conflict, nowNanos);
     if (count == null) {
-      outbox.drop(DropReason.QUEUE_FULL);
+      outbox.drop(WriteDropReason.QUEUE_FULL);
       return;
     }
     ServiceEvent event =
@@ -298,7 +298,7 @@ final class ServiceEvents {
       return false;
     }
     state.reportedOwner = self;
-    outbox.drop(DropReason.KNOWN);
+    outbox.drop(WriteDropReason.KNOWN);
     return true;
   }
 
@@ -310,10 +310,10 @@ final class ServiceEvents {
   /**
    * Records the final result of an Event. A rejected Event counts as reported, and is not retried.
    */
-  void answered(Write.PostEvent tried, Outcome outcome, long nowNanos) {
+  void answered(Write.PostEvent tried, WriteOutcome outcome, long nowNanos) {
     ServiceEvent event = tried.event();
-    if (!(outcome instanceof Outcome.Written)) {
-      outbox.drop(DropReason.REFUSED);
+    if (!(outcome instanceof WriteOutcome.Written)) {
+      outbox.drop(WriteDropReason.REFUSED);
     }
     overall.take(nowNanos);
     ServiceState state = states.get(event.service());
@@ -342,9 +342,9 @@ final class ServiceEvents {
 
   private void forget(ObjectName name) {
     states.remove(name);
-    outbox.cancel(ownerKey(name), DropReason.SERVICE_GONE);
+    outbox.cancel(ownerKey(name), WriteDropReason.SERVICE_GONE);
     for (String key : conflicts.forget(name)) {
-      outbox.cancel(key, DropReason.SERVICE_GONE);
+      outbox.cancel(key, WriteDropReason.SERVICE_GONE);
     }
   }
 

@@ -30,7 +30,7 @@ public record StatusContent(
   }
 
   /** Returns the object as the API server has it after this content is written. */
-  public SeenStatus asSeen(Protocol protocol, String uid, String resourceVersion) {
+  public SeenStatus asSeen(AnnouncingProtocol protocol, String uid, String resourceVersion) {
     SortedSet<String> pods = new TreeSet<>();
     if (pod != null) {
       pods.add(pod.uid());

@@ -21,7 +21,7 @@ public final class StatusNames {
 
   /** Returns {@code l2-} followed by 80 bits of a hash of the Service and the node. */
   public static String name(ObjectName service, String nodeLabel) {
-    return Protocol.LAYER2.objectName(service, nodeLabel);
+    return AnnouncingProtocol.LAYER2.objectName(service, nodeLabel);
   }
 
   static String hash(ObjectName service, String nodeLabel) {

@@ -36,10 +36,10 @@ final class Statuses {
   private static final int OBJECTS_MAX = 100_000;
 
   private final String self;
-  private final Protocol protocol;
+  private final AnnouncingProtocol protocol;
   private final String selfLabel;
   private final long startNanos;
-  private final Outbox outbox;
+  private final PendingWrites outbox;
   private final Consumer<WriteNote> notes;
   private final Orphans orphans;
   private final RepairBackoff repairs = new RepairBackoff();
@@ -73,13 +73,17 @@ final class Statuses {
    */
   private final Map<String, WriteNote> sweepNotes = new HashMap<>();
 
-  private @Nullable Ownership ownership;
+  private @Nullable ServiceOwners ownership;
   private @Nullable OwnerPod pod;
   private boolean synced;
   private boolean leaving;
 
   Statuses(
-      String self, Protocol protocol, Outbox outbox, Consumer<WriteNote> notes, long nowNanos) {
+      String self,
+      AnnouncingProtocol protocol,
+      PendingWrites outbox,
+      Consumer<WriteNote> notes,
+      long nowNanos) {
     this.self = self;
     this.protocol = protocol;
     this.selfLabel = StatusNames.label(self);
@@ -95,7 +99,7 @@ final class Statuses {
    */
   boolean isInherited(StatusContent content) {
     return inherited.contains(protocol.objectName(content))
-        && (protocol == Protocol.BGP
+        && (protocol == AnnouncingProtocol.BGP
             || seen.values().stream()
                 .filter(status -> status.service().equals(content.service()))
                 .allMatch(status -> status.nodeLabel().equals(selfLabel)));
@@ -110,7 +114,7 @@ final class Statuses {
     }
   }
 
-  void owners(Ownership next, long nowNanos) {
+  void owners(ServiceOwners next, long nowNanos) {
     dropInherited(next);
     ownership = next;
     SortedMap<String, StatusContent> contents = new TreeMap<>();
@@ -136,7 +140,7 @@ final class Statuses {
    * Stops treating the objects of deleted or recreated Services as left by the previous speaker
    * process, so that the first owner of a recreated Service posts an Event.
    */
-  private void dropInherited(Ownership next) {
+  private void dropInherited(ServiceOwners next) {
     if (ownership == null || inherited.isEmpty()) {
       return;
     }
@@ -172,7 +176,7 @@ final class Statuses {
       return;
     }
     if (known == null && seen.size() >= OBJECTS_MAX) {
-      outbox.drop(DropReason.QUEUE_FULL);
+      outbox.drop(WriteDropReason.QUEUE_FULL);
       return;
     }
     accept(status);
@@ -242,7 +246,7 @@ final class Statuses {
   /** Queues the deletion of all status objects of this speaker. */
   void leave(long nowNanos) {
     leaving = true;
-    owners(new Ownership(new TreeMap<>()), nowNanos);
+    owners(new ServiceOwners(new TreeMap<>()), nowNanos);
   }
 
   /** Queues the deletion of the objects of nodes that have been out of the view long enough. */
@@ -281,13 +285,13 @@ final class Statuses {
   /**
    * Handles a result that {@link RetryBackoff} does not retry: a success, conflict or rejection.
    */
-  void answered(Outbox.Entry tried, Outcome outcome, long nowNanos) {
+  void answered(PendingWrites.Entry tried, WriteOutcome outcome, long nowNanos) {
     switch (tried.write()) {
       case Write.ApplyStatus(StatusContent content) -> applied(tried, content, outcome, nowNanos);
       case Write.ApplyBgpStatus(StatusContent content) ->
           applied(tried, content, outcome, nowNanos);
       case Write.DeleteStatus(String name, String uid) -> {
-        if (outcome instanceof Outcome.Refused) {
+        if (outcome instanceof WriteOutcome.Refused) {
           outbox.putBack(tried, Instants.after(nowNanos, REFUSED_MILLIS));
         } else {
           deleted(name, uid, nowNanos);
@@ -297,9 +301,10 @@ final class Statuses {
     }
   }
 
-  private void applied(Outbox.Entry tried, StatusContent content, Outcome outcome, long nowNanos) {
+  private void applied(
+      PendingWrites.Entry tried, StatusContent content, WriteOutcome outcome, long nowNanos) {
     switch (outcome) {
-      case Outcome.Written(String uid, String resourceVersion) -> {
+      case WriteOutcome.Written(String uid, String resourceVersion) -> {
         String name = protocol.objectName(content);
         written.put(name, content);
         deletedUids.remove(name);
@@ -313,7 +318,8 @@ final class Statuses {
         }
         reconcile(name, nowNanos);
       }
-      case Outcome.Refused _ -> outbox.putBack(tried, Instants.after(nowNanos, REFUSED_MILLIS));
+      case WriteOutcome.Refused _ ->
+          outbox.putBack(tried, Instants.after(nowNanos, REFUSED_MILLIS));
       default -> {
         long wait = Instants.doubled(CONFLICT_MILLIS, tried.attempts(), CONFLICT_MILLIS_MAX);
         outbox.putBack(tried, Instants.after(nowNanos, wait));
@@ -357,7 +363,7 @@ final class Statuses {
     } else if (want == null && actual != null && shouldDelete(actual)) {
       outbox.put(new Write.DeleteStatus(name, actual.uid()), deletionNanos(actual, nowNanos));
     } else {
-      outbox.cancel(Write.statusKey(name), DropReason.REVERTED);
+      outbox.cancel(Write.statusKey(name), WriteDropReason.REVERTED);
     }
     if (want == null && actual == null) {
       repairs.forget(name);

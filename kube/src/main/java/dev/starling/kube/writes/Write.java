@@ -24,7 +24,7 @@ public sealed interface Write {
   record ApplyBgpStatus(StatusContent content) implements Write {
     @Override
     public String key() {
-      return statusKey(Protocol.BGP.objectName(content));
+      return statusKey(AnnouncingProtocol.BGP.objectName(content));
     }
 
     @Override

@@ -3,8 +3,8 @@ package dev.starling.kube.assign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.Role;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.ServiceKey;
@@ -39,6 +39,14 @@ class AssignLogTest {
 
   private static AllocatorStatus status(String waitingFor) {
     return new AllocatorStatus(
-        Role.LEADER, waitingFor, false, new TreeMap<>(), new TreeMap<>(), List.of(), 0, 0, 0);
+        AllocatorRole.LEADER,
+        waitingFor,
+        false,
+        new TreeMap<>(),
+        new TreeMap<>(),
+        List.of(),
+        0,
+        0,
+        0);
   }
 }

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.ipam.Role;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
-import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.Usage;
 import dev.starling.kube.ApiConnection;
@@ -97,21 +97,21 @@ class AssignerIT {
   }
 
   private TestSpeaker launch(
-      KubeAccess access, Role role, UnaryOperator<Function<Request, Reply>> decorator)
+      KubeAccess access, AllocatorRole role, UnaryOperator<Function<Request, Reply>> decorator)
       throws IOException {
     var speaker = new TestSpeaker(access, role, decorator);
     speakers.add(speaker);
     return speaker;
   }
 
-  private TestSpeaker start(Role role, UnaryOperator<Function<Request, Reply>> decorator)
+  private TestSpeaker start(AllocatorRole role, UnaryOperator<Function<Request, Reply>> decorator)
       throws IOException {
     grant();
     return launch(cluster.server.access("speaker"), role, decorator);
   }
 
   private TestSpeaker leader() throws IOException {
-    return start(Role.LEADER, UnaryOperator.identity());
+    return start(AllocatorRole.LEADER, UnaryOperator.identity());
   }
 
   private static void staysTrue(long millis, Callable<Boolean> condition) {
@@ -125,7 +125,7 @@ class AssignerIT {
     cluster.createPool("lan", "{'addresses':['192.0.2.10/32']}");
     cluster.createService("first");
     KubeAccess access = cluster.server.access("speaker");
-    TestSpeaker speaker = launch(access, Role.LEADER, UnaryOperator.identity());
+    TestSpeaker speaker = launch(access, AllocatorRole.LEADER, UnaryOperator.identity());
     speaker.awaitWaiting("may not list and watch", "kustomize/components/assign");
 
     Set<String> refused = new TreeSet<>(List.of("list namespaces", "watch namespaces"));
@@ -164,7 +164,7 @@ class AssignerIT {
             new Request.WriteFinalizers(holder, List.of()),
             new Request.ReadPools("shop"),
             new Request.WriteUsage("lan", new Usage(0, 0, 1, 0)),
-            new Request.Post(Notice.about(service, false, "Test", "a test")));
+            new Request.Post(EventNotice.about(service, false, "Test", "a test")));
     assertThat(all).hasSameSizeAs(Request.class.getPermittedSubclasses());
     return all;
   }
@@ -322,17 +322,17 @@ class AssignerIT {
   @Test
   void aStandbyStepsInAndASpeakerWithoutARoleWatchesNothing() throws IOException {
     cluster.createPool("lan", "{'addresses':['192.0.2.10/31']}");
-    TestSpeaker speaker = start(Role.NONE, UnaryOperator.identity());
+    TestSpeaker speaker = start(AllocatorRole.NONE, UnaryOperator.identity());
     cluster.createService("late");
     staysTrue(500, () -> speaker.requests().isEmpty());
 
-    speaker.assigner.setRole(Role.STANDBY);
+    speaker.assigner.setRole(AllocatorRole.STANDBY);
     cluster.awaitIps("late", "192.0.2.10");
     long watching = namespaceWatches();
-    speaker.assigner.setRole(Role.NONE);
+    speaker.assigner.setRole(AllocatorRole.NONE);
     await().until(() -> namespaceWatches() < watching);
 
-    speaker.assigner.setRole(Role.LEADER);
+    speaker.assigner.setRole(AllocatorRole.LEADER);
     cluster.createService("again");
     cluster.awaitIps("again", "192.0.2.11");
   }
@@ -467,7 +467,7 @@ class AssignerIT {
   void racingLeadersGiveNoIpTwice() throws IOException {
     cluster.createPool("small", "{'addresses':['192.0.2.8/30']}");
     for (int i = 0; i < 3; i++) {
-      start(Role.LEADER, AssignerIT::withJitter);
+      start(AllocatorRole.LEADER, AssignerIT::withJitter);
     }
     speakers.forEach(TestSpeaker::awaitActive);
     try (var doubles = new DoubleAssignments(cluster)) {
@@ -510,7 +510,7 @@ class AssignerIT {
     long requests = speaker.requests().values().stream().mapToLong(Long::longValue).sum();
     long watching = namespaceWatches();
     long leading = usedHeap();
-    speaker.assigner.setRole(Role.NONE);
+    speaker.assigner.setRole(AllocatorRole.NONE);
     await().until(() -> namespaceWatches() < watching);
     long bytes = leading - usedHeap();
 
@@ -564,13 +564,13 @@ class AssignerIT {
               "https://127.0.0.1:" + relay.port(),
               cluster.server.certificate(),
               folder.resolve("speaker"));
-      launch(access, Role.LEADER, _ -> pausing).awaitActive();
+      launch(access, AllocatorRole.LEADER, _ -> pausing).awaitActive();
       cluster.createService("early");
       await().until(paused::isDone);
       relay.blackHoleAll();
 
       cluster.createService("rival", "", 80, ",'loadBalancerIP':'192.0.2.10'");
-      start(Role.LEADER, _ -> direct);
+      start(AllocatorRole.LEADER, _ -> direct);
       await().until(() -> !cluster.ips("rival").isEmpty() || !cluster.ips("early").isEmpty());
       resumed.complete(true);
       await().until(answered::isDone);

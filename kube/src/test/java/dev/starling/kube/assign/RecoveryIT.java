@@ -5,10 +5,10 @@ import static dev.starling.kube.assign.AssignCluster.SERVICES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.starling.ipam.Role;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Request;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.ipam.model.Service;
 import dev.starling.kube.ApiHealth;
 import dev.starling.kube.CapturedLog;
@@ -72,7 +72,7 @@ class RecoveryIT {
     speaker =
         new TestSpeaker(
             cluster.server.access("speaker"),
-            Role.LEADER,
+            AllocatorRole.LEADER,
             UnaryOperator.identity(),
             KubeTimes.DEFAULTS);
     speaker.assigner.setSettingsPools(
@@ -91,7 +91,7 @@ class RecoveryIT {
     cluster.awaitIps(name, ip);
   }
 
-  private List<Finding> findings() {
+  private List<AssignmentFinding> findings() {
     return speaker.assigner.status().findings();
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.ipam.Role;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.NodeNetwork;
@@ -35,14 +35,15 @@ final class TestSpeaker implements AutoCloseable {
   private volatile Duration snapshotDelay = Duration.ZERO;
 
   /** Starts one. The assigner has a connection of its own, so that its requests can be counted. */
-  TestSpeaker(KubeAccess access, Role role, UnaryOperator<Function<Request, Reply>> decorator)
+  TestSpeaker(
+      KubeAccess access, AllocatorRole role, UnaryOperator<Function<Request, Reply>> decorator)
       throws IOException {
     this(access, role, decorator, AssignCluster.TIMES);
   }
 
   TestSpeaker(
       KubeAccess access,
-      Role role,
+      AllocatorRole role,
       UnaryOperator<Function<Request, Reply>> decorator,
       KubeTimes times)
       throws IOException {
@@ -84,7 +85,10 @@ final class TestSpeaker implements AutoCloseable {
   }
 
   void awaitActive() {
-    await().until(assigner::status, now -> now.role() != Role.NONE && now.waitingFor().isEmpty());
+    await()
+        .until(
+            assigner::status,
+            now -> now.role() != AllocatorRole.NONE && now.waitingFor().isEmpty());
   }
 
   void awaitWaiting(String... parts) {

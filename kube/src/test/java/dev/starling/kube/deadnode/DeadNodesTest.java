@@ -7,11 +7,11 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.kube.deadnode.rules.Authority;
 import dev.starling.kube.deadnode.rules.Scope;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.membership.MemberId;
@@ -79,7 +79,7 @@ class DeadNodesTest {
     services.put(shop("foreign"), service("foreign", null, null, List.of("198.51.100.1")));
     var snapshot = new Snapshot(services, List.of(), new TreeMap<>(), new TreeMap<>(), null);
     var pool = new OwnPool("pool", List.of("192.0.2.0/24"), List.of(), false);
-    var rules = new Rules("", NodeRules.DEFAULTS, "policy", List.of(pool));
+    var rules = new ModelRules("", NodeRules.DEFAULTS, "policy", List.of(pool));
 
     Scope scope = Scope.ofAll(snapshot, Resolver.resolve(snapshot, rules, "n1").services());
 
@@ -106,7 +106,7 @@ class DeadNodesTest {
   @Test
   void anInternalErrorEndsOnlyTheMarkingAndIsReported() {
     var broken =
-        new HostProber(
+        new DeadNodeProber(
             _ -> {
               throw new IllegalStateException("a defect");
             },

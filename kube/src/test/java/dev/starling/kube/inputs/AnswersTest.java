@@ -86,11 +86,11 @@ class AnswersTest {
   @Test
   void aRefusalIsOneShortLineWhateverItsBody() {
     String status = "{'message':'no\\u0007way','code':7,'details':{'retryAfterSeconds':-1}}";
-    assertThat(ApiStatus.ofBody(Json.factory(), 403, Reading.quoted(status)))
+    assertThat(ApiStatus.ofBody(JsonStream.factory(), 403, Reading.quoted(status)))
         .isEqualTo(new ApiStatus(403, "no way", 0));
-    assertThat(ApiStatus.ofBody(Json.factory(), 404, "404 page not found\n"))
+    assertThat(ApiStatus.ofBody(JsonStream.factory(), 404, "404 page not found\n"))
         .isEqualTo(new ApiStatus(404, "404 page not found", 0));
-    assertThat(ApiStatus.ofBody(Json.factory(), 500, "x".repeat(9_000)).text())
+    assertThat(ApiStatus.ofBody(JsonStream.factory(), 500, "x".repeat(9_000)).text())
         .hasSize(ApiStatus.TEXT_LENGTH);
   }
 

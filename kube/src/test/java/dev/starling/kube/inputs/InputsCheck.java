@@ -6,10 +6,10 @@ import dev.starling.core.step.bgpplan.Rejection;
 import dev.starling.kube.frrk8s.rules.FrrK8sReaders;
 import dev.starling.kube.frrk8s.rules.Observed;
 import dev.starling.kube.model.AddressPool;
-import dev.starling.kube.model.Advertisement;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
@@ -34,7 +34,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** What must hold of whatever an API server sends, and of whatever a cache file has in it. */
 final class InputsCheck {
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   private static final List<ObjectReader<?>> READERS =
       List.of(
@@ -155,7 +155,7 @@ final class InputsCheck {
     SortedMap<String, KubeNode> nodes = new TreeMap<>();
     SortedMap<String, SpeakerPod> pods = new TreeMap<>();
     SortedMap<String, AddressPool> pools = new TreeMap<>();
-    SortedMap<String, Advertisement> advertisements = new TreeMap<>();
+    SortedMap<String, L2Advertisement> advertisements = new TreeMap<>();
     switch (kept) {
       case KubeService service -> services.put(service.name(), service);
       case KubeEndpoints slice -> slices.add(slice);
@@ -164,7 +164,7 @@ final class InputsCheck {
       case KubeNode node -> nodes.put(node.name(), node);
       case SpeakerPod pod -> pods.put(pod.name(), pod);
       case AddressPool pool -> pools.put(pool.name(), pool);
-      case Advertisement ad -> advertisements.put(ad.name(), ad);
+      case L2Advertisement ad -> advertisements.put(ad.name(), ad);
       default -> throw new AssertionError("of no kind that a cache has: " + kept);
     }
     return new Snapshot(services, slices, nodes, pods, new Snapshot.MetalLb(pools, advertisements));

@@ -12,7 +12,7 @@ class JsonTreeTest {
   void theContentOfASecretIsNotKeptButALabelOfTheSameNameIs() throws IOException {
     String text = "{'metadata':{'labels':{'data':'a'},'managedFields':[]},'data':{'key':'b'}}";
     try (JsonParser json =
-        Json.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
+        JsonStream.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
       assertThat(JsonTree.readStrings(json).value()).hasToString("{metadata={labels={data=a}}}");
     }
@@ -21,7 +21,7 @@ class JsonTreeTest {
   @Test
   void whatIsVeryDeepReadsAsMissing() throws IOException {
     String text = "{\"a\":".repeat(10_000) + "0" + ",\"b\":\"c\"}".repeat(10_000);
-    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
+    try (JsonParser json = JsonStream.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       int levels = 0;
       for (JsonTree at = JsonTree.readStrings(json); at.text("b").equals("c"); at = at.at("a")) {

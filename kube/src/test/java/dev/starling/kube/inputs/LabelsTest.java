@@ -61,10 +61,11 @@ class LabelsTest {
   @Test
   void aParserKeepsNoNameOfWhatItHasSkipped() throws IOException {
     try (JsonParser json =
-        Json.factory().createParser(ObjectReadContext.empty(), Reading.quoted("{'long':{}} 7"))) {
+        JsonStream.factory()
+            .createParser(ObjectReadContext.empty(), Reading.quoted("{'long':{}} 7"))) {
       json.nextToken();
       TokenStreamContext level = json.streamReadContext();
-      Json.skip(json);
+      JsonStream.skip(json);
       assertThat(level.currentName()).isEmpty();
       assertThat(json.nextIntValue(0)).isEqualTo(7);
     }

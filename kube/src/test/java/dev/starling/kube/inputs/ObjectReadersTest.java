@@ -7,11 +7,11 @@ import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.ipam.syntax.LabelSelector.Requirement;
 import dev.starling.kube.inputs.SecretReader.KeyValue;
 import dev.starling.kube.model.AddressPool;
-import dev.starling.kube.model.Advertisement;
-import dev.starling.kube.model.Advertisement.Preference;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeEndpoints.Endpoint;
 import dev.starling.kube.model.KubeNode;
+import dev.starling.kube.model.L2Advertisement;
+import dev.starling.kube.model.L2Advertisement.Preference;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.SpeakerPod;
 import java.util.Collections;
@@ -184,7 +184,7 @@ class ObjectReadersTest {
   void anAdvertisementIsReadWithAllItsSelectors() {
     assertThat(Reading.kept(new AdvertisementReader(), ADVERTISEMENT))
         .isEqualTo(
-            new Advertisement(
+            new L2Advertisement(
                 "ad",
                 List.of("main"),
                 List.of(labels("p", "q")),
@@ -203,7 +203,7 @@ class ObjectReadersTest {
     assertThat(
             Reading.kept(new AdvertisementReader(), Reading.quoted("{'metadata':{'name':'ad'}}")))
         .isEqualTo(
-            new Advertisement(
+            new L2Advertisement(
                 "ad", List.of(), List.of(), List.of(), List.of(), List.of(), List.of()));
   }
 
@@ -216,7 +216,7 @@ class ObjectReadersTest {
            {'matchExpressions': {'key': 'zone'}}, {'matchExpressions': ['zone']}]}}
         """;
 
-    Advertisement read = Reading.kept(new AdvertisementReader(), Reading.quoted(text));
+    L2Advertisement read = Reading.kept(new AdvertisementReader(), Reading.quoted(text));
     assertThat(read.nodeSelectors())
         .hasSize(5)
         .allMatch(selector -> selector.fault() == FaultReason.SELECTOR_OPERATOR);

@@ -12,7 +12,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** Reads texts in tests. */
 final class Reading {
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   private Reading() {}
 

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.ipam.syntax.LabelSelector.Requirement;
 import dev.starling.kube.model.AddressPool;
-import dev.starling.kube.model.Advertisement;
-import dev.starling.kube.model.Advertisement.Preference;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeEndpoints.Endpoint;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.L2Advertisement;
+import dev.starling.kube.model.L2Advertisement.Preference;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
@@ -172,8 +172,8 @@ class SnapshotCodecTest {
                 new Requirement("x", "Exists", List.of())));
     AddressPool pool =
         new AddressPool("main", new TreeMap<>(), new TreeMap<>(), List.of("192.0.2.0/24"));
-    Advertisement ad =
-        new Advertisement(
+    L2Advertisement ad =
+        new L2Advertisement(
             "ad",
             List.of("main"),
             List.of(selector),

@@ -22,7 +22,7 @@ class MigrationFuzzTest {
         };
     Migration migration = example.migrate();
     assertThat(Example.load(migration.values()).items("pools")).isNotEmpty();
-    assertThat(migration.outcomes()).noneMatch(it -> it.kind() == Outcome.Kind.CHANGED);
+    assertThat(migration.outcomes()).noneMatch(it -> it.kind() == ServiceOutcome.Kind.CHANGED);
     if (!text.contains("md5")) {
       assertThat(migration.toString()).doesNotContain("lab-md5");
     }

@@ -64,7 +64,7 @@ final class MigrationTest {
         "{key: etcd, operator: Exists, effect: NoExecute}");
     assertThat(outcomes(example)).contains("web SILENT", "classed kept");
     assertThat(example.migrate().outcomes())
-        .extracting(Outcome::detail)
+        .extracting(ServiceOutcome::detail)
         .contains("no speaker runs on n3", "layer 2 from n1");
     assertThat(example.migrate().isSafe()).isFalse();
   }

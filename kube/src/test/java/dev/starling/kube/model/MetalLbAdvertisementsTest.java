@@ -60,7 +60,8 @@ class MetalLbAdvertisementsTest {
     if (advertised.isEmpty()) {
       world.ad(everything("all"));
     }
-    world.rules = new Rules("", new NodeRules(ignore, false, false, false, null), "p", List.of());
+    world.rules =
+        new ModelRules("", new NodeRules(ignore, false, false, false, null), "p", List.of());
     world.service(service("web", policy, map(), map(), IP));
     for (String node : endpoints.split(" ", -1)) {
       world.endpoints.add(

@@ -231,7 +231,7 @@ class MetalLbJourneysTest {
     world.services.set(0, service("web", "Cluster", map(key, value), map(), IP));
   }
 
-  private static World world(Advertisement... ads) {
+  private static World world(L2Advertisement... ads) {
     World world = World.of().ad(ads);
     NODES.forEach(name -> world.set(named(name)));
     return world.service(

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class MetalLbReference {
   private final Snapshot snapshot;
-  private final Rules rules;
+  private final ModelRules rules;
   private final MetalLb objects;
 
-  MetalLbReference(Snapshot snapshot, Rules rules) {
+  MetalLbReference(Snapshot snapshot, ModelRules rules) {
     this.snapshot = snapshot;
     this.rules = rules;
     this.objects = Objects.requireNonNull(snapshot.metalLb());
@@ -50,7 +50,7 @@ final class MetalLbReference {
     if (serving.isEmpty()) {
       return "notOwner";
     }
-    List<Advertisement> ads = adsFor(service);
+    List<L2Advertisement> ads = adsFor(service);
     if (ads.stream().noneMatch(ad -> covers(ad, self))) {
       return "noMatchingAdvertisement";
     }
@@ -111,10 +111,10 @@ final class MetalLbReference {
     return null;
   }
 
-  private List<Advertisement> adsFor(KubeService service) {
+  private List<L2Advertisement> adsFor(KubeService service) {
     AddressPool pool = Objects.requireNonNull(poolOf(service));
-    List<Advertisement> ads = new ArrayList<>();
-    for (Advertisement ad : objects.advertisements().values()) {
+    List<L2Advertisement> ads = new ArrayList<>();
+    for (L2Advertisement ad : objects.advertisements().values()) {
       boolean ofPool =
           (ad.pools().isEmpty() && ad.poolSelectors().isEmpty())
               || ad.pools().contains(pool.name())
@@ -129,7 +129,7 @@ final class MetalLbReference {
     return ads;
   }
 
-  private boolean covers(Advertisement ad, String name) {
+  private boolean covers(L2Advertisement ad, String name) {
     KubeNode node = snapshot.nodes().get(name);
     return node != null
         && (ad.nodeSelectors().isEmpty()
@@ -139,7 +139,7 @@ final class MetalLbReference {
   /** The union of the interfaces of the ads for the Service and the node; null for all. */
   @Nullable SortedSet<String> interfaces(KubeService service, String name) {
     SortedSet<String> union = new TreeSet<>();
-    for (Advertisement ad : adsFor(service)) {
+    for (L2Advertisement ad : adsFor(service)) {
       if (covers(ad, name)) {
         if (ad.interfaces().isEmpty()) {
           return null;
@@ -150,7 +150,7 @@ final class MetalLbReference {
     return union;
   }
 
-  private boolean isBefore(String a, String b, KubeService service, List<Advertisement> ads) {
+  private boolean isBefore(String a, String b, KubeService service, List<L2Advertisement> ads) {
     long scoreOfA = score(a, ads);
     long scoreOfB = score(b, ads);
     String ip = "#" + ServiceIp.of(service.ingress().getFirst()).text();
@@ -159,14 +159,14 @@ final class MetalLbReference {
         : digest(a + ip).compareTo(digest(b + ip)) < 0;
   }
 
-  private long score(String name, List<Advertisement> ads) {
+  private long score(String name, List<L2Advertisement> ads) {
     KubeNode node = Objects.requireNonNull(snapshot.nodes().get(name));
     return ads.stream()
         .filter(ad -> covers(ad, name))
         .flatMap(ad -> ad.preferences().stream())
         .filter(each -> each.weight() >= 1 && each.weight() <= 100)
         .filter(each -> chooses(each.selector(), node.labels()))
-        .mapToLong(Advertisement.Preference::weight)
+        .mapToLong(L2Advertisement.Preference::weight)
         .sum();
   }
 

@@ -170,7 +170,9 @@ class PlacementPlannerTest {
             SnapshotCodec.decode(
                 () -> new ByteArrayInputStream(file.toByteArray()), Integer.MAX_VALUE);
 
-    assertThat(Rules.DEFAULTS.annotations()).as("kept by the watch").contains(PREFER, FAILBACK);
+    assertThat(ModelRules.DEFAULTS.annotations())
+        .as("kept by the watch")
+        .contains(PREFER, FAILBACK);
     assertThat(file.toString(UTF_8)).startsWith("starling-kube 1 ");
     assertThat(plan(read.snapshot(), Preference.NONE)).isEqualTo(plan());
     assertThat(plan().rules().services()).hasSize(1);
@@ -200,7 +202,7 @@ class PlacementPlannerTest {
   private static PlacementPlanner.Result plan(Snapshot snapshot, Preference defaults) {
     Planned planned =
         Planner.plan(
-            Resolver.resolve(snapshot, Rules.DEFAULTS, "observer"), new Self("n1", 16, false));
+            Resolver.resolve(snapshot, ModelRules.DEFAULTS, "observer"), new Self("n1", 16, false));
     return PlacementPlanner.plan(snapshot, planned, defaults, (text, _) -> Duration.parse(text));
   }
 

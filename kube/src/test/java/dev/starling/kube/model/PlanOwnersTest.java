@@ -8,7 +8,7 @@ import dev.starling.election.Election;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.model.Verdict.Announced;
+import dev.starling.kube.model.ServiceVerdict.Announced;
 import dev.starling.kube.plan.Planner;
 import dev.starling.kube.plan.Self;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ class PlanOwnersTest {
 
   private static @Nullable String metalLbs(
       Resolution resolution, String service, SortedMap<String, NodeFacts> facts) {
-    for (Verdict verdict : named(resolution, service)) {
+    for (ServiceVerdict verdict : named(resolution, service)) {
       if (verdict instanceof Announced announced) {
         for (String node : World.order(announced)) {
           if (facts.containsKey(node)) {
@@ -92,7 +92,7 @@ class PlanOwnersTest {
     return null;
   }
 
-  private static List<Verdict> named(Resolution resolution, String service) {
+  private static List<ServiceVerdict> named(Resolution resolution, String service) {
     return resolution.services().entrySet().stream()
         .filter(entry -> entry.getKey().toString().equals(service))
         .map(Map.Entry::getValue)

@@ -39,7 +39,7 @@ final class RandomWorld {
   World make() {
     World world = new World();
     world.rules =
-        new Rules(
+        new ModelRules(
             "",
             new NodeRules(random.nextInt(4) == 0, maybe(), maybe(), maybe(), "drain"),
             "policy",
@@ -97,7 +97,7 @@ final class RandomWorld {
         List.of());
   }
 
-  private Advertisement ad(String name) {
+  private L2Advertisement ad(String name) {
     Ad ad = new Ad(name);
     if (maybe()) {
       ad.pools(maybe() ? "one" : "two", "ghost");

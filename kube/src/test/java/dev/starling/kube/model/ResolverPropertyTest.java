@@ -3,8 +3,8 @@ package dev.starling.kube.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.histories.seeds.Seeded;
-import dev.starling.kube.model.Verdict.Announced;
-import dev.starling.kube.model.Verdict.Withheld;
+import dev.starling.kube.model.ServiceVerdict.Announced;
+import dev.starling.kube.model.ServiceVerdict.Withheld;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -29,7 +29,7 @@ class ResolverPropertyTest {
     SortedSet<String> members = members(world, new Random(seed));
     Resolution resolution = world.resolve();
     for (KubeService service : world.services) {
-      Verdict verdict = Objects.requireNonNull(resolution.services().get(service.name()));
+      ServiceVerdict verdict = Objects.requireNonNull(resolution.services().get(service.name()));
       boolean noInterface = verdict.excluded().containsValue(NodeExclusion.NO_INTERFACE);
       if (noInterface || (verdict instanceof Withheld w && OURS.contains(w.reason()))) {
         continue;
@@ -135,7 +135,7 @@ class ResolverPropertyTest {
               if (verdict instanceof Announced was) {
                 List<String> left = new ArrayList<>(World.order(was));
                 left.remove(gone);
-                Verdict is = after.services().get(name);
+                ServiceVerdict is = after.services().get(name);
                 List<String> order =
                     is instanceof Announced announced ? World.order(announced) : List.of();
                 assertThat(order).as("seed %d: %s without %s", seed, name, gone).isEqualTo(left);
@@ -165,7 +165,7 @@ class ResolverPropertyTest {
     for (long seed = 1; seed <= 300; seed++) {
       Resolution resolution = new RandomWorld(seed).make().resolve();
       shared += resolution.shared().size();
-      for (Verdict verdict : resolution.services().values()) {
+      for (ServiceVerdict verdict : resolution.services().values()) {
         exclusions.addAll(verdict.excluded().values());
         if (verdict instanceof Withheld withheld) {
           reasons.add(withheld.reason());
@@ -197,7 +197,7 @@ class ResolverPropertyTest {
     };
   }
 
-  private static @Nullable String owner(Verdict verdict, SortedSet<String> members) {
+  private static @Nullable String owner(ServiceVerdict verdict, SortedSet<String> members) {
     return verdict instanceof Announced announced
         ? World.order(announced).stream()
             .filter(node -> members.contains(node))
@@ -216,8 +216,8 @@ class ResolverPropertyTest {
     return members;
   }
 
-  private static Advertisement shuffled(Advertisement ad, Random random) {
-    return new Advertisement(
+  private static L2Advertisement shuffled(L2Advertisement ad, Random random) {
+    return new L2Advertisement(
         ad.name(),
         shuffled(ad.pools(), random),
         shuffled(ad.poolSelectors(), random),

@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.syntax.Copies;
 import dev.starling.ipam.syntax.FaultReason;
-import dev.starling.kube.model.Verdict.Withheld;
+import dev.starling.kube.model.ServiceVerdict.Withheld;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,8 @@ class ResolverTest {
   void aClassMustBeTheSpeakersOwn(@Nullable String of, String own, boolean announced) {
     World world = World.of("iris1").ad(everything("all"));
     world.rules =
-        new Rules(Rules.anyOf(List.of(own.split(";", -1))), NodeRules.DEFAULTS, "p", List.of());
+        new ModelRules(
+            ModelRules.anyOf(List.of(own.split(";", -1))), NodeRules.DEFAULTS, "p", List.of());
     world.service(
         new KubeService(WEB, "", "", "LoadBalancer", of, null, map(), map(), List.of(IP)),
         ready("iris1"));
@@ -192,7 +193,7 @@ class ResolverTest {
     assertThat(world.reason("web")).isEqualTo("ipNotAllowed");
     OwnPool all = new OwnPool("all", List.of("10.20.30.0/28"), List.of(), false);
     OwnPool some = new OwnPool("some", List.of("10.20.30.16/28"), List.of("eth1"), true);
-    world.rules = new Rules("", NodeRules.DEFAULTS, "p", List.of(all, some));
+    world.rules = new ModelRules("", NodeRules.DEFAULTS, "p", List.of(all, some));
     world.service(cluster("some", "10.20.30.17"), ready("iris1"));
     assertThat(world.announced("web").candidates())
         .isEqualTo(Map.of("iris1", new Candidate(0, null), "iris2", new Candidate(0, null)));
@@ -257,7 +258,7 @@ class ResolverTest {
     assertThat(own.ownExclusion()).isEqualTo(NodeExclusion.EXCLUDE_LABEL);
     assertThat(own.services().get(new ObjectName("default", "web")))
         .isInstanceOfSatisfying(
-            Verdict.Announced.class,
+            ServiceVerdict.Announced.class,
             web -> assertThat(web.candidates()).containsOnlyKeys("a", "b"));
     assertThat(Resolver.resolve(world.snapshot(), world.rules, "b").ownExclusion()).isNull();
   }

@@ -46,7 +46,7 @@ class SharingTest {
     "starling.dev/origin, kube-vip 10.20.30.1"
   })
   void servicesOfCiliumAndKubeVipShareAsTheyDidThere(String annotation, String value) {
-    assertThat(Rules.DEFAULTS.annotations()).contains(annotation);
+    assertThat(ModelRules.DEFAULTS.annotations()).contains(annotation);
     World world = world();
     for (String name : List.of("web", "aaa")) {
       world.service(

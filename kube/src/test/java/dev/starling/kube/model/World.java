@@ -3,11 +3,11 @@ package dev.starling.kube.model;
 import dev.starling.election.Rendezvous;
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.ipam.syntax.LabelSelector.Requirement;
-import dev.starling.kube.model.Advertisement.Preference;
 import dev.starling.kube.model.KubeEndpoints.Endpoint;
+import dev.starling.kube.model.L2Advertisement.Preference;
+import dev.starling.kube.model.ServiceVerdict.Announced;
+import dev.starling.kube.model.ServiceVerdict.Withheld;
 import dev.starling.kube.model.Snapshot.MetalLb;
-import dev.starling.kube.model.Verdict.Announced;
-import dev.starling.kube.model.Verdict.Withheld;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -27,8 +27,8 @@ final class World {
   final List<KubeNode> nodes = new ArrayList<>();
   final List<SpeakerPod> speakers = new ArrayList<>();
   final List<AddressPool> pools = new ArrayList<>();
-  final List<Advertisement> ads = new ArrayList<>();
-  Rules rules = Rules.DEFAULTS;
+  final List<L2Advertisement> ads = new ArrayList<>();
+  ModelRules rules = ModelRules.DEFAULTS;
   boolean metalLb = true;
 
   /** Nodes without labels, and a pool {@code default} of 10.20.30.0/24 and 1000::/112. */
@@ -41,7 +41,7 @@ final class World {
     return world;
   }
 
-  World ad(Advertisement... more) {
+  World ad(L2Advertisement... more) {
     ads.addAll(Arrays.asList(more));
     return this;
   }
@@ -61,7 +61,7 @@ final class World {
   Snapshot snapshot() {
     MetalLb objects =
         new MetalLb(
-            Snapshot.byName(pools, AddressPool::name), Snapshot.byName(ads, Advertisement::name));
+            Snapshot.byName(pools, AddressPool::name), Snapshot.byName(ads, L2Advertisement::name));
     return new Snapshot(
         Snapshot.byName(services, KubeService::name),
         endpoints,
@@ -74,8 +74,8 @@ final class World {
     return Resolver.resolve(snapshot(), rules, "observer");
   }
 
-  Verdict verdict(String service) {
-    Verdict verdict = resolve().services().get(new ObjectName("default", service));
+  ServiceVerdict verdict(String service) {
+    ServiceVerdict verdict = resolve().services().get(new ObjectName("default", service));
     if (verdict == null) {
       throw new AssertionError("no verdict on " + service);
     }
@@ -176,7 +176,7 @@ final class World {
   }
 
   /** One that has all defaults. */
-  static Advertisement everything(String name) {
+  static L2Advertisement everything(String name) {
     return new Ad(name).build();
   }
 
@@ -260,8 +260,8 @@ final class World {
       return this;
     }
 
-    Advertisement build() {
-      return new Advertisement(
+    L2Advertisement build() {
+      return new L2Advertisement(
           name, pools, poolSelectors, nodes, services, interfaces, preferences);
     }
   }

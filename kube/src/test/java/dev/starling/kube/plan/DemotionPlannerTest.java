@@ -11,11 +11,11 @@ import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeEndpoints.Endpoint;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.kube.plan.ProxyWaits.Answer;
@@ -35,8 +35,8 @@ class DemotionPlannerTest {
   private static final Endpoint ELSEWHERE = new Endpoint("n2", true, true);
   private static final Endpoint READY = new Endpoint("n1", true, true);
   private static final Endpoint TERMINATING = new Endpoint("n1", false, true);
-  private static final Rules RULES =
-      new Rules(
+  private static final ModelRules RULES =
+      new ModelRules(
           "",
           NodeRules.DEFAULTS,
           "starling.dev/policy",

@@ -7,11 +7,11 @@ import dev.starling.core.Plan;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.Candidate;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Verdict;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.writes.OwnedService;
 import dev.starling.kube.writes.Owner;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -24,7 +24,7 @@ class OwnershipRecordTest {
   private static final ObjectName WEB = new ObjectName("default", "web");
   private static final ServiceIp IP = ServiceIp.of("192.0.2.80");
 
-  private final SortedMap<ObjectName, Verdict> verdicts = new TreeMap<>();
+  private final SortedMap<ObjectName, ServiceVerdict> verdicts = new TreeMap<>();
   private final SortedMap<ObjectName, String> uids = new TreeMap<>();
   private final SortedMap<ServiceIp, String> byIp = new TreeMap<>();
   private final SortedSet<ServiceIp> linkless = new TreeSet<>();
@@ -34,7 +34,8 @@ class OwnershipRecordTest {
     SortedMap<String, Candidate> candidates = new TreeMap<>();
     candidates.put("a", new Candidate(0, new TreeSet<>(List.of("eth1"))));
     candidates.put("b", new Candidate(0, null));
-    verdicts.put(WEB, new Verdict.Announced("p", List.of(IP), candidates, new TreeMap<>(), false));
+    verdicts.put(
+        WEB, new ServiceVerdict.Announced("p", List.of(IP), candidates, new TreeMap<>(), false));
   }
 
   @Test
@@ -52,9 +53,9 @@ class OwnershipRecordTest {
   @Test
   void whoOwnedItBeforeIsRemembered() {
     byIp.put(IP, "a");
-    Ownership first = ownership(null);
+    ServiceOwners first = ownership(null);
     byIp.put(IP, "b");
-    Ownership second = ownership(first);
+    ServiceOwners second = ownership(first);
     assertThat(ownerIn(second)).isEqualTo(new Owner.Node("b", "", "a"));
     assertThat(ownerIn(ownership(second))).as("and kept").isEqualTo(ownerIn(second));
   }
@@ -73,7 +74,8 @@ class OwnershipRecordTest {
   @Test
   void aServiceThatIsWithheldHasNobodyAndTheReason() {
     verdicts.put(
-        WEB, new Verdict.Withheld(WithheldReason.IP_NOT_ALLOWED, "192.0.2.80", new TreeMap<>()));
+        WEB,
+        new ServiceVerdict.Withheld(WithheldReason.IP_NOT_ALLOWED, "192.0.2.80", new TreeMap<>()));
     assertThat(web(null).owner()).isEqualTo(new Owner.Nobody("ipNotAllowed (192.0.2.80)", false));
   }
 
@@ -81,7 +83,8 @@ class OwnershipRecordTest {
   void whatSomebodyHasToMendIsAFailure() {
     verdicts.put(
         WEB,
-        new Verdict.Withheld(WithheldReason.UNIQUE_NEEDS_OBSERVERS, "4 of 5", new TreeMap<>()));
+        new ServiceVerdict.Withheld(
+            WithheldReason.UNIQUE_NEEDS_OBSERVERS, "4 of 5", new TreeMap<>()));
     assertThat(web(null).owner())
         .isEqualTo(new Owner.Nobody("uniqueNeedsObservers (4 of 5)", true));
   }
@@ -91,7 +94,8 @@ class OwnershipRecordTest {
     assertThat(OwnershipRecord.having(verdicts, "192.0.2.80")).containsExactly(WEB);
     assertThat(OwnershipRecord.having(verdicts, "192.0.2.8")).isEmpty();
     verdicts.put(
-        WEB, new Verdict.Withheld(WithheldReason.IP_NOT_ALLOWED, "192.0.2.80", new TreeMap<>()));
+        WEB,
+        new ServiceVerdict.Withheld(WithheldReason.IP_NOT_ALLOWED, "192.0.2.80", new TreeMap<>()));
     assertThat(OwnershipRecord.having(verdicts, "192.0.2.80")).isEmpty();
   }
 
@@ -101,7 +105,7 @@ class OwnershipRecordTest {
     assertThat(ownership(null).services()).isEmpty();
   }
 
-  private OwnedService web(@Nullable Ownership before) {
+  private OwnedService web(@Nullable ServiceOwners before) {
     OwnedService web = ownership(before).services().get(WEB);
     if (web == null) {
       throw new AssertionError("no record of the service");
@@ -109,12 +113,12 @@ class OwnershipRecordTest {
     return web;
   }
 
-  private static @Nullable Owner ownerIn(Ownership ownership) {
+  private static @Nullable Owner ownerIn(ServiceOwners ownership) {
     OwnedService web = ownership.services().get(WEB);
     return web == null ? null : web.owner();
   }
 
-  private Ownership ownership(@Nullable Ownership before) {
+  private ServiceOwners ownership(@Nullable ServiceOwners before) {
     var plan = new Plan(new TreeSet<>(List.of("a", "b")), List.of());
     SortedSet<String> nodes = new TreeSet<>(List.of("a", "b"));
     return OwnershipRecord.of(

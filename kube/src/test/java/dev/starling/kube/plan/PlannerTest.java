@@ -8,13 +8,13 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
 import dev.starling.ipam.syntax.FaultReason;
 import dev.starling.kube.model.Candidate;
+import dev.starling.kube.model.ExpectedSpeaker;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.ObjectFault;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Peer;
 import dev.starling.kube.model.Resolution;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.SharedIp;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.model.WithheldReason;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,9 +33,9 @@ class PlannerTest {
   private static final String FOUR = "192.0.2.80";
   private static final String SIX = "2001:db8::80";
 
-  private final SortedMap<ObjectName, Verdict> verdicts = new TreeMap<>();
+  private final SortedMap<ObjectName, ServiceVerdict> verdicts = new TreeMap<>();
   private final List<SharedIp> shared = new ArrayList<>();
-  private final List<Peer> peers = new ArrayList<>();
+  private final List<ExpectedSpeaker> peers = new ArrayList<>();
   private final List<ObjectFault> faults = new ArrayList<>();
   private @Nullable NodeExclusion exclusion;
 
@@ -49,7 +49,7 @@ class PlannerTest {
   void whoeverHasASpeakerIsExpected() {
     peer("b", "192.0.2.2");
     assertThat(plan().plan().expected()).containsExactly("a", "b");
-    assertThat(plan().peers()).extracting(Peer::node).containsExactly("b");
+    assertThat(plan().peers()).extracting(ExpectedSpeaker::node).containsExactly("b");
   }
 
   @Test
@@ -62,17 +62,17 @@ class PlannerTest {
   @Test
   void aPeerThatCannotBeReachedCountsAndIsTold() {
     peer("b", "2001:db8::2");
-    peers.add(new Peer("c", null, null));
-    peers.add(new Peer("d", ServiceIp.of("192.0.2.4"), ServiceIp.of("2001:db8::4")));
+    peers.add(new ExpectedSpeaker("c", null, null));
+    peers.add(new ExpectedSpeaker("d", ServiceIp.of("192.0.2.4"), ServiceIp.of("2001:db8::4")));
     assertThat(plan().plan().expected()).containsExactly("a", "b", "c", "d");
-    assertThat(plan().peers()).extracting(Peer::node).containsExactly("d");
+    assertThat(plan().peers()).extracting(ExpectedSpeaker::node).containsExactly("d");
     assertThat(plan().unplanned())
         .extracting(Unplanned::toString)
         .containsExactly("node b: otherFamily (2001:db8::2)", "node c: noHostAddress");
     Planned sixth =
         Planner.plan(
             new Resolution(verdicts, shared, peers, exclusion, faults), new Self("a", 4, true));
-    assertThat(sixth.peers()).extracting(Peer::node).containsExactly("b", "d");
+    assertThat(sixth.peers()).extracting(ExpectedSpeaker::node).containsExactly("b", "d");
     assertThat(sixth.plan().expected()).containsExactly("a", "b", "c", "d");
   }
 
@@ -139,7 +139,8 @@ class PlannerTest {
     excluded.put("b", NodeExclusion.EXCLUDE_LABEL);
     verdicts.put(
         name("web"),
-        new Verdict.Announced("p", List.of(ServiceIp.of(FOUR)), nodes("a"), excluded, false));
+        new ServiceVerdict.Announced(
+            "p", List.of(ServiceIp.of(FOUR)), nodes("a"), excluded, false));
     assertThat(only().why()).containsExactly(Map.entry("b", "EXCLUDE_LABEL"));
   }
 
@@ -191,7 +192,8 @@ class PlannerTest {
   void aUniqueServiceNeedsThreeObserversOrAllPeers() {
     verdicts.put(
         name("lock"),
-        new Verdict.Announced("p", List.of(ServiceIp.of(FOUR)), nodes("a"), new TreeMap<>(), true));
+        new ServiceVerdict.Announced(
+            "p", List.of(ServiceIp.of(FOUR)), nodes("a"), new TreeMap<>(), true));
     observers = 2;
     for (int i = 0; i < 2; i++) {
       peer("p" + i, "192.0.2." + i);
@@ -199,7 +201,7 @@ class PlannerTest {
     assertThat(only().unique()).isTrue();
     observers = 3;
     for (int i = 2; i < 80; i++) {
-      peers.add(new Peer("p" + i, null, null));
+      peers.add(new ExpectedSpeaker("p" + i, null, null));
     }
     assertThat(only().unique()).isTrue();
     observers = 2;
@@ -209,7 +211,7 @@ class PlannerTest {
         .contains("default/lock: uniqueNeedsObservers (2 observers, 80 peers)");
     assertThat(plan().verdicts().get(name("lock")))
         .isInstanceOfSatisfying(
-            Verdict.Withheld.class, lock -> assertThat(lock.reason().isFault()).isTrue());
+            ServiceVerdict.Withheld.class, lock -> assertThat(lock.reason().isFault()).isTrue());
   }
 
   @Test
@@ -252,11 +254,12 @@ class PlannerTest {
 
   private void announce(String name, SortedMap<String, Candidate> nodes, String... ips) {
     List<ServiceIp> all = Arrays.stream(ips).map(ServiceIp::of).toList();
-    verdicts.put(name(name), new Verdict.Announced("p", all, nodes, new TreeMap<>(), false));
+    verdicts.put(name(name), new ServiceVerdict.Announced("p", all, nodes, new TreeMap<>(), false));
   }
 
   private void withheld(String name, WithheldReason reason, String text) {
-    verdicts.put(name(name), new Verdict.Withheld(reason, text, Collections.emptySortedMap()));
+    verdicts.put(
+        name(name), new ServiceVerdict.Withheld(reason, text, Collections.emptySortedMap()));
   }
 
   private void share(String ip, String... services) {
@@ -266,7 +269,8 @@ class PlannerTest {
 
   private void peer(String node, String host) {
     ServiceIp ip = ServiceIp.of(host);
-    peers.add(ip.isIpv6() ? new Peer(node, null, ip) : new Peer(node, ip, null));
+    peers.add(
+        ip.isIpv6() ? new ExpectedSpeaker(node, null, ip) : new ExpectedSpeaker(node, ip, null));
   }
 
   private Planned plan() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Owners;
 import dev.starling.core.Plan;
-import dev.starling.ipam.Role;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.kube.assign.json.PoolSpec;
@@ -61,15 +61,15 @@ class AssignFeedTest {
 
   @Test
   void onlyTheTwoOldestMembersHaveARole() {
-    assertThat(feed.role()).isEqualTo(Role.NONE);
+    assertThat(feed.role()).isEqualTo(AllocatorRole.NONE);
     assertThat(feed.leaderNode()).isEmpty();
     install(false, "n3", "n2", "n1");
-    assertThat(feed.role()).isEqualTo(Role.NONE);
+    assertThat(feed.role()).isEqualTo(AllocatorRole.NONE);
     assertThat(feed.leaderNode()).isEqualTo("n3");
     install(false, "n2", "n1");
-    assertThat(feed.role()).isEqualTo(Role.STANDBY);
+    assertThat(feed.role()).isEqualTo(AllocatorRole.STANDBY);
     install(true, "n1", "n3");
-    assertThat(feed.role()).isEqualTo(Role.LEADER);
+    assertThat(feed.role()).isEqualTo(AllocatorRole.LEADER);
     assertThat(feed.status().waitingFor()).contains("no connection");
   }
 

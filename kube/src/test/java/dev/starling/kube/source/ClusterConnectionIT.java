@@ -6,7 +6,7 @@ import dev.starling.kube.KubeAccess;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.writes.Conflict;
 import dev.starling.kube.writes.Members;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.settings.Configs;
 import dev.starling.settings.config.SpeakerSettings;
 import java.io.IOException;
@@ -35,7 +35,8 @@ class ClusterConnectionIT {
     ClusterConnection edge = edge();
     edge.close();
     edge.start();
-    edge.owners(new Members(new TreeSet<>(List.of("n1")), true), new Ownership(new TreeMap<>()));
+    edge.owners(
+        new Members(new TreeSet<>(List.of("n1")), true), new ServiceOwners(new TreeMap<>()));
     edge.conflict(
         new ObjectName("default", "web"), new Conflict("192.0.2.1", "eth0", "02:00:00:00:00:09"));
     edge.connect();

@@ -12,8 +12,8 @@ import dev.starling.core.Owners;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.connections.requests.ConnectionRule;
-import dev.starling.core.health.serviceprobe.ProbePlan;
 import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
@@ -32,7 +32,7 @@ import dev.starling.kube.writes.IgnoredAnnotations;
 import dev.starling.kube.writes.Members;
 import dev.starling.kube.writes.OwnedService;
 import dev.starling.kube.writes.Owner;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.membership.Peer;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.SpeakerSettings;
@@ -68,14 +68,14 @@ class ClusterPlannerTest {
   private final List<String> calls = new ArrayList<>();
   private final List<List<Peer>> expected = new ArrayList<>();
   private final List<Event.PlanChanged> changes = new ArrayList<>();
-  private final List<Ownership> written = new ArrayList<>();
+  private final List<ServiceOwners> written = new ArrayList<>();
   private final List<IgnoredAnnotations> ignored = new ArrayList<>();
   private final Set<ObjectName> secrets = new HashSet<>();
   private final List<String> conflicts = new ArrayList<>();
   private final ClusterPlanner.Records records =
       new ClusterPlanner.Records() {
         @Override
-        public void owners(Members members, Ownership ownership) {
+        public void owners(Members members, ServiceOwners ownership) {
           written.add(ownership);
         }
 
@@ -477,14 +477,14 @@ class ClusterPlannerTest {
     planner.accept(annotated(BalanceFacts.PORTS, "udp/53 tcp/443 tcp/80"));
     var port = new ServicePort(ServiceIp.of("192.0.2.130"), 443);
     assertThat(changes.getLast().probes().targets())
-        .isEqualTo(Map.of(port, target(null, ProbePlan.Pods.LOCAL)));
+        .isEqualTo(Map.of(port, target(null, ServiceProbePlan.Pods.LOCAL)));
     for (String fact : List.of(BalanceFacts.SOURCE_RANGES, BalanceFacts.AFFINITY)) {
       planner.accept(annotated("Cluster", Map.of(BalanceFacts.PORTS, "tcp/443", fact, "set")));
       assertThat(changes.getLast().probes().targets())
-          .isEqualTo(Map.of(port, target(Set.of(), ProbePlan.Pods.LOCAL)));
+          .isEqualTo(Map.of(port, target(Set.of(), ServiceProbePlan.Pods.LOCAL)));
     }
     planner.configure(config("serviceProbes: false\n" + POOLS));
-    assertThat(changes.getLast().probes()).isEqualTo(ProbePlan.NONE);
+    assertThat(changes.getLast().probes()).isEqualTo(ServiceProbePlan.NONE);
   }
 
   @Test
@@ -499,13 +499,15 @@ class ClusterPlannerTest {
                 new KubeEndpoints.Endpoint("n1", true, null),
                 new KubeEndpoints.Endpoint("n2", true, null)));
     planner.accept(new Snapshot(web.services(), List.of(pods), web.nodes(), web.speakers(), null));
-    ProbePlan plan = changes.getLast().probes();
-    assertThat(plan.assigned()).isEqualTo(Map.of(ip, new ProbePlan.Pods(true, true, "n2")));
-    assertThat(plan.targets().values()).containsExactly(target(Set.of(), ProbePlan.Pods.LOCAL));
+    ServiceProbePlan plan = changes.getLast().probes();
+    assertThat(plan.assigned()).isEqualTo(Map.of(ip, new ServiceProbePlan.Pods(true, true, "n2")));
+    assertThat(plan.targets().values())
+        .containsExactly(target(Set.of(), ServiceProbePlan.Pods.LOCAL));
   }
 
-  private static ProbePlan.Target target(@Nullable Set<String> nodes, ProbePlan.Pods pods) {
-    return new ProbePlan.Target("default/web", nodes, false, false, pods);
+  private static ServiceProbePlan.Target target(
+      @Nullable Set<String> nodes, ServiceProbePlan.Pods pods) {
+    return new ServiceProbePlan.Target("default/web", nodes, false, false, pods);
   }
 
   private static SpeakerSettings config(String yaml) {

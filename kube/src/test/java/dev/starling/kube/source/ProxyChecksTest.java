@@ -21,7 +21,7 @@ import dev.starling.kube.model.SpeakerPod;
 import dev.starling.kube.writes.Conflict;
 import dev.starling.kube.writes.IgnoredAnnotations;
 import dev.starling.kube.writes.Members;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.membership.threads.GuardedExecutor;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.PlanTargets;
@@ -246,7 +246,7 @@ class ProxyChecksTest {
 
   private static final class NoRecords implements ClusterPlanner.Records {
     @Override
-    public void owners(Members members, Ownership ownership) {}
+    public void owners(Members members, ServiceOwners ownership) {}
 
     @Override
     public void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {}

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.starling.kube.ApiConnection;
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.PodReader;
 import java.io.IOException;
@@ -35,7 +35,7 @@ class CarefulReaderTest {
 
   private static <T> @Nullable ApiObject<T> read(ObjectReader<T> reader, String text)
       throws IOException {
-    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
+    try (JsonParser json = JsonStream.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       return new CarefulReader<>("pods", reader).read(json);
     }

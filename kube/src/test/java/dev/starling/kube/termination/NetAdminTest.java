@@ -2,7 +2,7 @@ package dev.starling.kube.termination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.JsonTree;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class NetAdminTest {
 
   private static JsonTree read(String text) throws IOException {
     try (JsonParser json =
-        Json.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
+        JsonStream.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
       return JsonTree.readStrings(json);
     }

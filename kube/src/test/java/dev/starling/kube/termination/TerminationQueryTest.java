@@ -3,9 +3,9 @@ package dev.starling.kube.termination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.kube.RefusedException;
+import dev.starling.kube.ApiRefusedException;
 import dev.starling.kube.inputs.ApiStatus;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.JsonTree;
 import dev.starling.kube.termination.Watched.Seen;
 import dev.starling.kube.writes.OwnerPod;
@@ -239,7 +239,7 @@ class TerminationQueryTest {
 
   private static TerminationQuery.Server refusing(int code) {
     return _ -> {
-      throw new RefusedException(new ApiStatus(code, "", 0));
+      throw new ApiRefusedException(new ApiStatus(code, "", 0));
     };
   }
 
@@ -254,7 +254,7 @@ class TerminationQueryTest {
 
   private static Seen open(String object) throws IOException {
     try (JsonParser json =
-        Json.factory().createParser(ObjectReadContext.empty(), object.replace('\'', '"'))) {
+        JsonStream.factory().createParser(ObjectReadContext.empty(), object.replace('\'', '"'))) {
       json.nextToken();
       return new Seen(JsonTree.readStrings(json), true);
     }

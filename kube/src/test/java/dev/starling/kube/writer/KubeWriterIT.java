@@ -8,7 +8,7 @@ import dev.starling.kube.writes.Conflict;
 import dev.starling.kube.writes.Members;
 import dev.starling.kube.writes.OwnedService;
 import dev.starling.kube.writes.Owner;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.kube.writes.WriteNote;
 import dev.starling.kube.writes.WriterRules;
 import java.io.IOException;
@@ -90,7 +90,7 @@ class KubeWriterIT {
           new ObjectName("shop", name),
           new OwnedService("s-" + name, List.of("192.0.2.1"), new TreeSet<>(), owner));
     }
-    writer.owners(new Ownership(services));
+    writer.owners(new ServiceOwners(services));
   }
 
   private List<String> methods() {

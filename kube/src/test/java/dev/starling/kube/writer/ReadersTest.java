@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.writes.KeySecret;
@@ -38,7 +38,7 @@ class ReadersTest {
 
   private static <T> @Nullable ApiObject<T> read(ObjectReader<T> reader, String text)
       throws IOException {
-    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
+    try (JsonParser json = JsonStream.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       return reader.read(json);
     }

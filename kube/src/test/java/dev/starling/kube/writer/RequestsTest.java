@@ -3,8 +3,8 @@ package dev.starling.kube.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.writes.AnnouncingProtocol;
 import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.Protocol;
 import dev.starling.kube.writes.ServiceEvent;
 import dev.starling.kube.writes.StatusContent;
 import java.time.Instant;
@@ -17,7 +17,7 @@ class RequestsTest {
   private static final ObjectName SERVICE = new ObjectName("shop", "web");
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00.123456Z");
 
-  private final Requests requests = new Requests("n1", PLACE, Protocol.LAYER2);
+  private final Requests requests = new Requests("n1", PLACE, AnnouncingProtocol.LAYER2);
   private final StatusContent content =
       new StatusContent(
           SERVICE, "n1", new TreeSet<>(List.of("eth1", "eth0")), new OwnerPod("pod-x", "p1"));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.writes.Outcome;
 import dev.starling.kube.writes.ServiceEvent;
 import dev.starling.kube.writes.StatusContent;
 import dev.starling.kube.writes.Write;
+import dev.starling.kube.writes.WriteOutcome;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -73,46 +73,47 @@ class WriteExchangeTest {
     return Stream.of(
         arguments(APPLY, reply(403, no), forbidden("create and patch servicel2statuses")),
         arguments(APPLY, reply(404, "404 page not found\n"), notServed("404 404 page not found")),
-        arguments(APPLY, reply(409, no), new Outcome.Conflicted("409 no")),
-        arguments(APPLY, reply(422, no), new Outcome.Refused("422 no")),
-        arguments(APPLY, reply(400, no), new Outcome.Refused("400 no")),
-        arguments(APPLY, reply(401, no), new Outcome.Unreachable("401 no")),
-        arguments(APPLY, reply(500, no), new Outcome.Unreachable("500 no")),
-        arguments(APPLY, reply(503, "{"), new Outcome.Unreachable("503 {")),
-        arguments(APPLY, new ApiReply(503, "2", no), new Outcome.Throttled(2_000, "503 no")),
-        arguments(APPLY, new ApiReply(429, "7", no), new Outcome.Throttled(7_000, "429 no")),
-        arguments(APPLY, new ApiReply(429, "soon", no), new Outcome.Throttled(0, "429 no")),
-        arguments(DELETE, reply(200, "{}"), new Outcome.Deleted()),
-        arguments(DELETE, reply(404, no), new Outcome.Deleted()),
-        arguments(DELETE, reply(409, no), new Outcome.Conflicted("409 no")),
-        arguments(EVENT, reply(201, OBJECT), new Outcome.Written("u1", "9")),
-        arguments(EVENT, reply(409, "{\"reason\":\"AlreadyExists\"}"), new Outcome.Written("", "")),
-        arguments(EVENT, reply(404, no), new Outcome.Refused("404 no")),
+        arguments(APPLY, reply(409, no), new WriteOutcome.Conflicted("409 no")),
+        arguments(APPLY, reply(422, no), new WriteOutcome.Refused("422 no")),
+        arguments(APPLY, reply(400, no), new WriteOutcome.Refused("400 no")),
+        arguments(APPLY, reply(401, no), new WriteOutcome.Unreachable("401 no")),
+        arguments(APPLY, reply(500, no), new WriteOutcome.Unreachable("500 no")),
+        arguments(APPLY, reply(503, "{"), new WriteOutcome.Unreachable("503 {")),
+        arguments(APPLY, new ApiReply(503, "2", no), new WriteOutcome.Throttled(2_000, "503 no")),
+        arguments(APPLY, new ApiReply(429, "7", no), new WriteOutcome.Throttled(7_000, "429 no")),
+        arguments(APPLY, new ApiReply(429, "soon", no), new WriteOutcome.Throttled(0, "429 no")),
+        arguments(DELETE, reply(200, "{}"), new WriteOutcome.Deleted()),
+        arguments(DELETE, reply(404, no), new WriteOutcome.Deleted()),
+        arguments(DELETE, reply(409, no), new WriteOutcome.Conflicted("409 no")),
+        arguments(EVENT, reply(201, OBJECT), new WriteOutcome.Written("u1", "9")),
+        arguments(
+            EVENT, reply(409, "{\"reason\":\"AlreadyExists\"}"), new WriteOutcome.Written("", "")),
+        arguments(EVENT, reply(404, no), new WriteOutcome.Refused("404 no")),
         arguments(
             EVENT,
             reply(403, TERMINATING),
-            new Outcome.Refused(
+            new WriteOutcome.Refused(
                 "403 web.1 is forbidden: unable to create new content in namespace shop")),
         arguments(
             EVENT,
             reply(403, no),
-            new Outcome.Forbidden("create events in all namespaces (403 no)")),
-        arguments(KEY, reply(200, OBJECT), new Outcome.Written("u1", "9")),
-        arguments(KEY, reply(409, no), new Outcome.Conflicted("409 no")),
-        arguments(KEY, reply(404, no), new Outcome.Refused("404 no")));
+            new WriteOutcome.Forbidden("create events in all namespaces (403 no)")),
+        arguments(KEY, reply(200, OBJECT), new WriteOutcome.Written("u1", "9")),
+        arguments(KEY, reply(409, no), new WriteOutcome.Conflicted("409 no")),
+        arguments(KEY, reply(404, no), new WriteOutcome.Refused("404 no")));
   }
 
-  private static Outcome forbidden(String what) {
-    return new Outcome.Forbidden(what + ".metallb.io in namespace starling-system (403 no)");
+  private static WriteOutcome forbidden(String what) {
+    return new WriteOutcome.Forbidden(what + ".metallb.io in namespace starling-system (403 no)");
   }
 
-  private static Outcome notServed(String why) {
-    return new Outcome.NotServed(why);
+  private static WriteOutcome notServed(String why) {
+    return new WriteOutcome.NotServed(why);
   }
 
   @ParameterizedTest
   @MethodSource("answers")
-  void anAnswerHasItsMeaning(Write write, ApiReply reply, Outcome outcome) {
+  void anAnswerHasItsMeaning(Write write, ApiReply reply, WriteOutcome outcome) {
     replies.add(reply);
     assertThat(exchange.perform(write, 0)).isEqualTo(outcome);
     assertThat(sent).hasSize(1);
@@ -121,14 +122,14 @@ class WriteExchangeTest {
   @Test
   void noAnswerIsNoAnswer() {
     assertThat(exchange.perform(DELETE, 0))
-        .isEqualTo(new Outcome.Unreachable("connection refused"));
+        .isEqualTo(new WriteOutcome.Unreachable("connection refused"));
   }
 
   @Test
   void aStatusIsWrittenInTwoSteps() {
     replies.add(reply(201, OBJECT));
     replies.add(reply(200, OBJECT.replace("9", "10")));
-    assertThat(exchange.perform(APPLY, 0)).isEqualTo(new Outcome.Written("u1", "10"));
+    assertThat(exchange.perform(APPLY, 0)).isEqualTo(new WriteOutcome.Written("u1", "10"));
     assertThat(sent).hasSize(2);
   }
 
@@ -136,7 +137,7 @@ class WriteExchangeTest {
   void anObjectThatVanishesBetweenTheStepsIsWrittenAgain() {
     replies.add(reply(201, OBJECT));
     replies.add(reply(404, status("not found")));
-    assertThat(exchange.perform(APPLY, 0)).isEqualTo(new Outcome.Conflicted("404 not found"));
+    assertThat(exchange.perform(APPLY, 0)).isEqualTo(new WriteOutcome.Conflicted("404 not found"));
   }
 
   @Test
@@ -145,7 +146,7 @@ class WriteExchangeTest {
     replies.add(reply(403, status("no")));
     assertThat(exchange.perform(APPLY, 0))
         .isEqualTo(
-            new Outcome.Forbidden(
+            new WriteOutcome.Forbidden(
                 "patch servicel2statuses.metallb.io/status in namespace starling-system (403 no)"));
   }
 

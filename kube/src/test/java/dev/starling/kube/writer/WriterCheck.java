@@ -3,14 +3,14 @@ package dev.starling.kube.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.ObjectReader;
+import dev.starling.kube.writes.AnnouncingProtocol;
 import dev.starling.kube.writes.KeySecret;
-import dev.starling.kube.writes.Outcome;
-import dev.starling.kube.writes.Protocol;
 import dev.starling.kube.writes.Registrar;
 import dev.starling.kube.writes.SeenStatus;
 import dev.starling.kube.writes.Write;
+import dev.starling.kube.writes.WriteOutcome;
 import dev.starling.kube.writes.WriterRules;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,23 +48,24 @@ final class WriterCheck {
 
   private static Registrar registrar() {
     return new Registrar(
-        new WriterRules("n1", true, true, Duration.ofHours(24)), Protocol.LAYER2, 1, 0);
+        new WriterRules("n1", true, true, Duration.ofHours(24)), AnnouncingProtocol.LAYER2, 1, 0);
   }
 
   private static void answer(int code, String text) {
-    Replies.Meaning meaning = new Replies.Meaning(new Outcome.Deleted(), new Outcome.Refused(""));
-    Outcome outcome = Replies.outcome(new ApiReply(code, text, text), "rule", meaning);
+    WriteReplies.Meaning meaning =
+        new WriteReplies.Meaning(new WriteOutcome.Deleted(), new WriteOutcome.Refused(""));
+    WriteOutcome outcome = WriteReplies.outcome(new ApiReply(code, text, text), "rule", meaning);
     switch (outcome) {
-      case Outcome.Written _ -> assertThat(code).isBetween(200, 299);
-      case Outcome.Deleted _ -> assertThat(code).isEqualTo(404);
-      case Outcome.Forbidden(String rule) -> isOneLine(rule);
-      case Outcome.Refused(String why) -> isOneLine(why);
-      case Outcome.Unreachable(String why) -> isOneLine(why);
-      case Outcome.Throttled(long millis, String why) -> {
+      case WriteOutcome.Written _ -> assertThat(code).isBetween(200, 299);
+      case WriteOutcome.Deleted _ -> assertThat(code).isEqualTo(404);
+      case WriteOutcome.Forbidden(String rule) -> isOneLine(rule);
+      case WriteOutcome.Refused(String why) -> isOneLine(why);
+      case WriteOutcome.Unreachable(String why) -> isOneLine(why);
+      case WriteOutcome.Throttled(long millis, String why) -> {
         assertThat(millis).isBetween(0L, 999_999_000L);
         isOneLine(why);
       }
-      case Outcome.Conflicted _, Outcome.NotServed _ ->
+      case WriteOutcome.Conflicted _, WriteOutcome.NotServed _ ->
           throw new AssertionError("not what 409 or 404 means here: " + outcome);
     }
   }
@@ -75,7 +76,7 @@ final class WriterCheck {
   }
 
   private static <T> @Nullable T object(ObjectReader<T> reader, String text) {
-    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
+    try (JsonParser json = JsonStream.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       ApiObject<T> object = reader.read(json);
       return object == null ? null : object.kept();

@@ -85,7 +85,8 @@ class BgpRegistrarSimTest {
     SimSpeaker speaker = speakers.get(node);
     if (speaker == null) {
       story.add(node + " starts");
-      speakers.put(node, new SimSpeaker(node, Protocol.BGP, server, chance.split(), nowNanos));
+      speakers.put(
+          node, new SimSpeaker(node, AnnouncingProtocol.BGP, server, chance.split(), nowNanos));
       routes.put(node, new TreeMap<>());
       for (int i = 0; i < SERVICES; i++) {
         change(node, i);
@@ -122,7 +123,8 @@ class BgpRegistrarSimTest {
     routes.forEach(
         (node, own) ->
             Objects.requireNonNull(speakers.get(node))
-                .learn(new Members(living, node.equals(living.getFirst())), new Ownership(own)));
+                .learn(
+                    new Members(living, node.equals(living.getFirst())), new ServiceOwners(own)));
   }
 
   private List<SeenStatus.Told> announced() {

@@ -132,7 +132,7 @@ class KeyGenerationSimTest {
     }
 
     private void deliver(Request request, boolean faulty) {
-      Outcome outcome = new Outcome.Unreachable("timed out");
+      WriteOutcome outcome = new WriteOutcome.Unreachable("timed out");
       switch (faulty ? random.nextInt(5) : -1) {
         case 0 -> {} // The request is lost.
         case 1 -> apply(request.version); // The answer is lost.
@@ -143,17 +143,17 @@ class KeyGenerationSimTest {
       request.from.generation.answered(request.version, outcome, now);
     }
 
-    private Outcome apply(String version) {
+    private WriteOutcome apply(String version) {
       String value = secret();
       if (value == null) {
-        return new Outcome.Refused("not found");
+        return new WriteOutcome.Refused("not found");
       }
       if (conditional && !version.equals(Integer.toString(history.size() - 1))) {
-        return new Outcome.Conflicted("modified");
+        return new WriteOutcome.Conflicted("modified");
       }
       overwritten += value.isEmpty() ? 0 : 1;
       history.add("key" + keys++);
-      return new Outcome.Written("uid", Integer.toString(history.size() - 1));
+      return new WriteOutcome.Written("uid", Integer.toString(history.size() - 1));
     }
   }
 }

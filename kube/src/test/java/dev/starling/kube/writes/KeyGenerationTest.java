@@ -30,12 +30,12 @@ class KeyGenerationTest {
   @Test
   void aFailedWriteIsRepeatedOnTheSameVersionWithGrowingPauses() {
     generation.empty("7", 0);
-    generation.answered("7", new Outcome.Unreachable("timed out"), 0);
+    generation.answered("7", new WriteOutcome.Unreachable("timed out"), 0);
     assertThat(generation.deadlineNanos()).isEqualTo(SECOND / 4);
     generation.empty("7", 1);
     assertThat(generation.dueVersion(1)).isNull();
     for (int i = 0; i < 100; i++) {
-      generation.answered("7", new Outcome.Forbidden("patch it"), 0);
+      generation.answered("7", new WriteOutcome.Forbidden("patch it"), 0);
     }
     assertThat(generation.deadlineNanos()).isEqualTo(10 * SECOND);
     assertThat(generation.dueVersion(10 * SECOND)).isEqualTo("7");
@@ -47,18 +47,18 @@ class KeyGenerationTest {
   @Test
   void aServerThatAsksForAPauseGetsAtMostAMinute() {
     generation.empty("7", 0);
-    generation.answered("7", new Outcome.Throttled(3_600_000, "busy"), 0);
+    generation.answered("7", new WriteOutcome.Throttled(3_600_000, "busy"), 0);
     assertThat(generation.deadlineNanos()).isEqualTo(60 * SECOND);
   }
 
   @Test
   void aConflictIsNoFaultAndTheNextEmptyVersionIsWrittenAtOnce() {
     generation.empty("7", 0);
-    generation.answered("7", new Outcome.Conflicted("modified"), 0);
+    generation.answered("7", new WriteOutcome.Conflicted("modified"), 0);
     assertThat(generation.fault()).isNull();
     assertThat(generation.dueVersion(SECOND)).isNull();
     generation.empty("8", SECOND);
-    generation.answered("7", new Outcome.Unreachable("late"), SECOND);
+    generation.answered("7", new WriteOutcome.Unreachable("late"), SECOND);
     assertThat(generation.dueVersion(SECOND)).isEqualTo("8");
   }
 

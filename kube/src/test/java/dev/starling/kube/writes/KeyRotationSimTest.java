@@ -31,7 +31,7 @@ class KeyRotationSimTest {
     chance = new SplittableRandom(seed);
     for (int i = 0; i < SPEAKERS; i++) {
       WriterRules rules = new WriterRules("n" + i, false, false, DAY);
-      speakers.add(new Registrar(rules, Protocol.LAYER2, chance.nextLong(), 0));
+      speakers.add(new Registrar(rules, AnnouncingProtocol.LAYER2, chance.nextLong(), 0));
     }
     for (int step = 0; step < STEPS; step++) {
       step(step);
@@ -68,12 +68,12 @@ class KeyRotationSimTest {
     }
   }
 
-  private Outcome rotate(String of, int step, Instant wall) {
+  private WriteOutcome rotate(String of, int step, Instant wall) {
     if (chance.nextInt(3) == 0) {
-      return new Outcome.Unreachable("away");
+      return new WriteOutcome.Unreachable("away");
     }
     if (!of.equals(Long.toString(version))) {
-      return new Outcome.Conflicted("changed");
+      return new WriteOutcome.Conflicted("changed");
     }
     version++;
     rotations.add(wall);
@@ -81,6 +81,6 @@ class KeyRotationSimTest {
     for (int i = 0; i < SPEAKERS; i++) {
       shownAtStep[i] = step + 1L + chance.nextInt(3);
     }
-    return new Outcome.Written("u", Long.toString(version));
+    return new WriteOutcome.Written("u", Long.toString(version));
   }
 }

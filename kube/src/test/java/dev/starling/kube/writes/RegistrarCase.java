@@ -14,7 +14,8 @@ abstract class RegistrarCase {
   long nowNanos;
 
   static Registrar registrar(boolean status, boolean events, @Nullable Duration period) {
-    return new Registrar(new WriterRules("n1", status, events, period), Protocol.LAYER2, 1, 0);
+    return new Registrar(
+        new WriterRules("n1", status, events, period), AnnouncingProtocol.LAYER2, 1, 0);
   }
 
   void pass(long millis) {
@@ -33,7 +34,7 @@ abstract class RegistrarCase {
     registrar.owners(World.ownership(pairs), nowNanos);
   }
 
-  List<Write> all(Outcome outcome) {
+  List<Write> all(WriteOutcome outcome) {
     List<Write> writes = new ArrayList<>();
     Write write = registrar.next(WALL, nowNanos);
     while (write != null) {
@@ -45,7 +46,7 @@ abstract class RegistrarCase {
   }
 
   List<Write> written() {
-    return all(new Outcome.Written("u", "100"));
+    return all(new WriteOutcome.Written("u", "100"));
   }
 
   static Write.ApplyStatus apply(String service) {

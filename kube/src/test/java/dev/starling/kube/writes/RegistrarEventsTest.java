@@ -125,7 +125,7 @@ class RegistrarEventsTest extends RegistrarCase {
     assertThat(written()).as("told by the life before").isEmpty();
     owners();
     pass(10_000);
-    assertThat(all(new Outcome.Deleted())).hasSize(1);
+    assertThat(all(new WriteOutcome.Deleted())).hasSize(1);
     owners("web", World.owned("n1"));
     pass(1_000);
     assertThat(events(written())).singleElement().asString().startsWith("nodeAssigned: ");

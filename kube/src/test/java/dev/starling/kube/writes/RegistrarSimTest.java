@@ -218,7 +218,7 @@ class RegistrarSimTest {
       }
       services.put(name, World.owned(owner));
     }
-    Ownership ownership = new Ownership(services);
+    ServiceOwners ownership = new ServiceOwners(services);
     speakers.forEach(
         (node, speaker) -> speaker.learn(new Members(living, node.equals(leader)), ownership));
   }

@@ -46,7 +46,7 @@ class RegistrarTest extends RegistrarCase {
     owners("web", World.owned("n2"));
     pass(250);
     String name = apply("web").content().name();
-    assertThat(all(new Outcome.Deleted())).containsExactly(new Write.DeleteStatus(name, "u1"));
+    assertThat(all(new WriteOutcome.Deleted())).containsExactly(new Write.DeleteStatus(name, "u1"));
   }
 
   @Test
@@ -54,10 +54,10 @@ class RegistrarTest extends RegistrarCase {
     begin(World.seen("web", "n1", "u1", 5));
     owners("web", World.owned("n2"));
     pass(250);
-    assertThat(all(new Outcome.Deleted())).hasSize(1);
+    assertThat(all(new WriteOutcome.Deleted())).hasSize(1);
     registrar.statusSeen(World.seen("web", "n1", "u1", 4), nowNanos);
     pass(60_000);
-    assertThat(all(new Outcome.Deleted())).isEmpty();
+    assertThat(all(new WriteOutcome.Deleted())).isEmpty();
   }
 
   @Test
@@ -89,16 +89,16 @@ class RegistrarTest extends RegistrarCase {
     begin(World.seen("web", "n3", "u3", 5), World.seen("dns", "n2", "u2", 6));
     owners("web", World.owned("n2"));
     pass(14_999);
-    assertThat(all(new Outcome.Deleted())).isEmpty();
+    assertThat(all(new WriteOutcome.Deleted())).isEmpty();
     pass(1);
     String name = World.seen("web", "n3", "u3", 5).name();
-    assertThat(all(new Outcome.Deleted())).containsExactly(new Write.DeleteStatus(name, "u3"));
+    assertThat(all(new WriteOutcome.Deleted())).containsExactly(new Write.DeleteStatus(name, "u3"));
     assertThat(registrar.notes()).containsExactly(new WriteNote.OrphansSwept("n3", 1, 15_000));
     registrar.statusSeen(World.seen("web", "n3", "u4", 9), nowNanos);
     pass(599_000);
-    assertThat(all(new Outcome.Deleted())).isEmpty();
+    assertThat(all(new WriteOutcome.Deleted())).isEmpty();
     pass(1_000);
-    assertThat(all(new Outcome.Deleted())).hasSize(1);
+    assertThat(all(new WriteOutcome.Deleted())).hasSize(1);
   }
 
   @Test
@@ -107,14 +107,14 @@ class RegistrarTest extends RegistrarCase {
     registrar.members(World.members(false, "n1", "n2"), nowNanos);
     owners("web", World.owned("n2"));
     pass(314_999);
-    assertThat(all(new Outcome.Deleted())).isEmpty();
+    assertThat(all(new WriteOutcome.Deleted())).isEmpty();
     pass(1);
-    assertThat(all(new Outcome.Unreachable("away"))).hasSize(1);
+    assertThat(all(new WriteOutcome.Unreachable("away"))).hasSize(1);
     pass(299_999);
-    assertThat(all(new Outcome.Deleted())).as("all were away").isEmpty();
+    assertThat(all(new WriteOutcome.Deleted())).as("all were away").isEmpty();
     assertThat(registrar.notes()).isEmpty();
     pass(1);
-    assertThat(all(new Outcome.Deleted())).hasSize(2);
+    assertThat(all(new WriteOutcome.Deleted())).hasSize(2);
     assertThat(registrar.notes()).containsExactly(new WriteNote.OrphansSwept("n3", 2, 615_000));
   }
 
@@ -139,7 +139,7 @@ class RegistrarTest extends RegistrarCase {
     int mended = 0;
     for (int i = 0; i < 1_800; i++) {
       pass(1_000);
-      for (Write write : all(new Outcome.Written("u" + i, "100"))) {
+      for (Write write : all(new WriteOutcome.Written("u" + i, "100"))) {
         if (write instanceof Write.ApplyStatus(StatusContent content)) {
           mended++;
           registrar.statusGone(content.name(), "u" + i, nowNanos);
@@ -167,10 +167,10 @@ class RegistrarTest extends RegistrarCase {
     begin(World.seen("web", "n1", "u1", 5));
     owners("web", World.owned("n2"));
     pass(1_000);
-    assertThat(all(new Outcome.Deleted())).hasSize(1);
+    assertThat(all(new WriteOutcome.Deleted())).hasSize(1);
     owners("web", World.owned("n1"));
     pass(1_000);
-    assertThat(all(new Outcome.Written("u2", "9"))).contains(apply("web"));
+    assertThat(all(new WriteOutcome.Written("u2", "9"))).contains(apply("web"));
     registrar.statusGone(apply("web").content().name(), "u1", nowNanos);
     pass(60_000);
     assertThat(written()).isEmpty();
@@ -196,7 +196,7 @@ class RegistrarTest extends RegistrarCase {
     assertThat(written()).isEmpty();
     registrar.statusesListed(nowNanos);
     pass(60_000);
-    assertThat(all(new Outcome.Written("u1", "80"))).containsExactly(apply("web"));
+    assertThat(all(new WriteOutcome.Written("u1", "80"))).containsExactly(apply("web"));
     registrar.statusSeen(restored, nowNanos);
     registrar.statusSeen(World.seen("web", "n1", "u1", 80), nowNanos);
     registrar.statusesListed(nowNanos);
@@ -209,7 +209,7 @@ class RegistrarTest extends RegistrarCase {
     begin();
     owners("web", World.owned("n1"));
     pass(1_000);
-    assertThat(all(new Outcome.Written("u1", "9"))).contains(apply("web"));
+    assertThat(all(new WriteOutcome.Written("u1", "9"))).contains(apply("web"));
     SeenStatus of = World.seen("web", "n1", "u1", 8);
     SeenStatus.Told nothing = new SeenStatus.Told(World.service("web"), "", World.NONE);
     registrar.statusSeen(
@@ -240,7 +240,7 @@ class RegistrarTest extends RegistrarCase {
     for (int i = 0; i < 100; i++) {
       owners("web", World.owned(nodes[i % 2]), "dns", World.owned(nodes[(i + 1) % 2]));
       pass(60_000);
-      all(new Outcome.Unreachable("away"));
+      all(new WriteOutcome.Unreachable("away"));
     }
     pass(60_000);
     List<Write> writes = written();
@@ -270,7 +270,7 @@ class RegistrarTest extends RegistrarCase {
     pass(1_000);
     written();
     registrar.leave(nowNanos);
-    assertThat(all(new Outcome.Deleted())).hasSize(2);
+    assertThat(all(new WriteOutcome.Deleted())).hasSize(2);
     assertThat(registrar.isIdle()).isTrue();
   }
 
@@ -294,7 +294,7 @@ class RegistrarTest extends RegistrarCase {
 
     registrar.leave(nowNanos);
 
-    assertThat(all(new Outcome.Deleted()))
+    assertThat(all(new WriteOutcome.Deleted()))
         .filteredOn(Write.DeleteStatus.class::isInstance)
         .hasSize(50);
   }

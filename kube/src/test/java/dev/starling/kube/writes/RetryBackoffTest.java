@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class RetryBackoffTest {
   private static final Write STATUS = new Write.DeleteStatus("a", "1");
   private static final Write KEY = new Write.RotateKey("1");
-  private static final Outcome AWAY = new Outcome.Unreachable("away");
-  private static final Outcome DONE = new Outcome.Deleted();
+  private static final WriteOutcome AWAY = new WriteOutcome.Unreachable("away");
+  private static final WriteOutcome DONE = new WriteOutcome.Deleted();
 
   private final RetryBackoff backoff = new RetryBackoff(1);
 
@@ -55,15 +55,15 @@ class RetryBackoffTest {
 
   @Test
   void theServerMayAskForMorePatience() {
-    backoff.record(STATUS, new Outcome.Throttled(7_000, "busy"), 0);
+    backoff.record(STATUS, new WriteOutcome.Throttled(7_000, "busy"), 0);
     assertThat(waitMillis(WriteKind.EVENT, 0)).isEqualTo(7_000);
-    backoff.record(STATUS, new Outcome.Throttled(86_400_000, "busy"), 0);
+    backoff.record(STATUS, new WriteOutcome.Throttled(86_400_000, "busy"), 0);
     assertThat(waitMillis(WriteKind.EVENT, 0)).isEqualTo(300_000);
   }
 
   @Test
   void whatIsForbiddenForAWhileIsToldOnceAndHoldsUpNothingElse() {
-    Outcome forbidden = new Outcome.Forbidden("delete servicel2statuses");
+    WriteOutcome forbidden = new WriteOutcome.Forbidden("delete servicel2statuses");
     List<WriteNote> notes = new ArrayList<>();
     List<Long> waits = new ArrayList<>();
     long nowNanos = 0;
@@ -84,7 +84,7 @@ class RetryBackoffTest {
 
   @Test
   void aServerThatForbidsEverythingWhileItStartsIsNotWorthAWord() {
-    Outcome forbidden = new Outcome.Forbidden("delete servicel2statuses");
+    WriteOutcome forbidden = new WriteOutcome.Forbidden("delete servicel2statuses");
     assertThat(backoff.record(STATUS, forbidden, 0)).isEmpty();
     assertThat(backoff.record(STATUS, forbidden, World.nanos(1_000))).isEmpty();
     assertThat(backoff.record(STATUS, DONE, World.nanos(3_000))).isEmpty();
@@ -92,7 +92,7 @@ class RetryBackoffTest {
 
   @Test
   void aKindThatIsNotServedWaitsAMinuteAtMost() {
-    Outcome missing = new Outcome.NotServed("no CRD");
+    WriteOutcome missing = new WriteOutcome.NotServed("no CRD");
     for (int i = 0; i < 20; i++) {
       backoff.record(STATUS, missing, 0);
     }
@@ -103,7 +103,7 @@ class RetryBackoffTest {
 
   @Test
   void refusalsAreToldOnceAMinute() {
-    Outcome refused = new Outcome.Refused("bad");
+    WriteOutcome refused = new WriteOutcome.Refused("bad");
     assertThat(backoff.record(STATUS, refused, 0)).hasSize(1);
     assertThat(backoff.record(STATUS, refused, World.nanos(59_000))).isEmpty();
     assertThat(backoff.record(STATUS, refused, World.nanos(60_000))).hasSize(1);

@@ -80,48 +80,48 @@ final class ServerModel {
     watchers.remove(watcher);
   }
 
-  Outcome perform(String speaker, Write write) {
+  WriteOutcome perform(String speaker, Write write) {
     if (speaker.equals(unheard)) {
-      return new Outcome.Unreachable("no way");
+      return new WriteOutcome.Unreachable("no way");
     }
     return switch (trouble) {
-      case AWAY -> new Outcome.Unreachable("away");
-      case THROTTLING -> new Outcome.Throttled(chance.nextInt(3) * 1_000L, "too many");
-      case FORBIDDING -> new Outcome.Forbidden("everything");
+      case AWAY -> new WriteOutcome.Unreachable("away");
+      case THROTTLING -> new WriteOutcome.Throttled(chance.nextInt(3) * 1_000L, "too many");
+      case FORBIDDING -> new WriteOutcome.Forbidden("everything");
       case ANSWERS_LOST -> {
         if (chance.nextBoolean()) {
           take(speaker, write);
           lostAnswers++;
         }
-        yield new Outcome.Unreachable("no answer");
+        yield new WriteOutcome.Unreachable("no answer");
       }
       case NONE -> take(speaker, write);
     };
   }
 
-  private Outcome take(String speaker, Write write) {
+  private WriteOutcome take(String speaker, Write write) {
     story.add(speaker + ": " + write);
     return switch (write) {
-      case Write.ApplyStatus(StatusContent content) -> apply(Protocol.LAYER2, content);
-      case Write.ApplyBgpStatus(StatusContent content) -> apply(Protocol.BGP, content);
+      case Write.ApplyStatus(StatusContent content) -> apply(AnnouncingProtocol.LAYER2, content);
+      case Write.ApplyBgpStatus(StatusContent content) -> apply(AnnouncingProtocol.BGP, content);
       case Write.DeleteStatus(String name, String uid) -> delete(speaker, name, uid);
       case Write.PostEvent(_, ServiceEvent event) -> {
         events.putIfAbsent(event.name(), event);
-        yield new Outcome.Written("event", Long.toString(++version));
+        yield new WriteOutcome.Written("event", Long.toString(++version));
       }
       case Write.RotateKey _ -> throw new IllegalStateException("no keys here");
     };
   }
 
-  private Outcome apply(Protocol protocol, StatusContent content) {
+  private WriteOutcome apply(AnnouncingProtocol protocol, StatusContent content) {
     String name = protocol.objectName(content);
     SeenStatus old = objects.get(name);
     if (old != null && content.isIn(old)) {
       idleApplies++;
-      return new Outcome.Written(old.uid(), old.resourceVersion());
+      return new WriteOutcome.Written(old.uid(), old.resourceVersion());
     }
     if (old != null && !old.told().node().isEmpty() && !old.told().node().equals(content.node())) {
-      return new Outcome.Refused("status.node: Value is immutable");
+      return new WriteOutcome.Refused("status.node: Value is immutable");
     }
     String uid = old == null ? "u" + ++uids : old.uid();
     SeenStatus bare = content.asSeen(protocol, uid, Long.toString(++version));
@@ -137,17 +137,17 @@ final class ServerModel {
             bare.podUids()));
     SeenStatus full = content.asSeen(protocol, uid, Long.toString(++version));
     change(name, full);
-    return new Outcome.Written(uid, full.resourceVersion());
+    return new WriteOutcome.Written(uid, full.resourceVersion());
   }
 
-  private Outcome delete(String speaker, String name, String uid) {
+  private WriteOutcome delete(String speaker, String name, String uid) {
     SeenStatus old = objects.get(name);
     if (old == null) {
       idleDeletes++;
-      return new Outcome.Deleted();
+      return new WriteOutcome.Deleted();
     }
     if (!old.uid().equals(uid)) {
-      return new Outcome.Conflicted("another uid");
+      return new WriteOutcome.Conflicted("another uid");
     }
     if (old.nodeLabel().equals(StatusNames.label(speaker))) {
       remove(name);
@@ -155,7 +155,7 @@ final class ServerModel {
       // Who stands in for the leader may be as fast as the leader.
       takeAway(name);
     }
-    return new Outcome.Deleted();
+    return new WriteOutcome.Deleted();
   }
 
   /** Somebody else removes an object. */

@@ -20,17 +20,17 @@ final class SimSpeaker {
   private static final int DELAY_MILLIS_MAX = 3_000;
 
   private final String node;
-  private final Protocol protocol;
+  private final AnnouncingProtocol protocol;
   private final Set<String> shown = new TreeSet<>();
   private final Registrar registrar;
   private final ServerModel server;
   private final SplittableRandom chance;
   private final BiConsumer<String, @Nullable SeenStatus> watcher = this::hear;
   private final Deque<Heard> inbox = new ArrayDeque<>();
-  private @Nullable Outcome answer;
+  private @Nullable WriteOutcome answer;
   private long answerNanos;
   private long nowNanos;
-  private @Nullable Ownership ownership;
+  private @Nullable ServiceOwners ownership;
   private Members members = new Members(World.NONE, false);
 
   private Members watched = members;
@@ -38,11 +38,15 @@ final class SimSpeaker {
   private record Heard(long atNanos, LongConsumer act) {}
 
   SimSpeaker(String node, ServerModel server, SplittableRandom chance, long nowNanos) {
-    this(node, Protocol.LAYER2, server, chance, nowNanos);
+    this(node, AnnouncingProtocol.LAYER2, server, chance, nowNanos);
   }
 
   SimSpeaker(
-      String node, Protocol protocol, ServerModel server, SplittableRandom chance, long nowNanos) {
+      String node,
+      AnnouncingProtocol protocol,
+      ServerModel server,
+      SplittableRandom chance,
+      long nowNanos) {
     this.node = node;
     this.protocol = protocol;
     this.server = server;
@@ -67,7 +71,7 @@ final class SimSpeaker {
     server.unwatch(watcher);
   }
 
-  void learn(Members view, Ownership next) {
+  void learn(Members view, ServiceOwners next) {
     later(
         now -> {
           ownership = next;
@@ -75,7 +79,7 @@ final class SimSpeaker {
           registrar.members(view, now);
           registrar.owners(next, now);
         });
-    if (protocol == Protocol.BGP && !view.equals(watched)) {
+    if (protocol == AnnouncingProtocol.BGP && !view.equals(watched)) {
       watched = view;
       listAgain();
     }
@@ -91,7 +95,7 @@ final class SimSpeaker {
   }
 
   private boolean isWatched(SeenStatus status) {
-    return protocol == Protocol.LAYER2
+    return protocol == AnnouncingProtocol.LAYER2
         || status.nodeLabel().equals(node)
         || (watched.leader() && !watched.nodes().contains(status.nodeLabel()));
   }

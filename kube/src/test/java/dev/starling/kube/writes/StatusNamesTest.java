@@ -42,7 +42,7 @@ class StatusNamesTest {
   void anObjectIsKnownAsOursByItsLabelsAlone() {
     SeenStatus seen =
         new StatusContent(World.service("web"), LONG, World.names("eth0"), null)
-            .asSeen(Protocol.LAYER2, "u", "1");
+            .asSeen(AnnouncingProtocol.LAYER2, "u", "1");
     assertThat(seen.isOurs()).isTrue();
   }
 }

@@ -39,12 +39,12 @@ public final class World {
   }
 
   /** Services by name, alternating with who owns each. */
-  static Ownership ownership(Object... pairs) {
+  static ServiceOwners ownership(Object... pairs) {
     SortedMap<ObjectName, OwnedService> services = new TreeMap<>();
     for (int i = 0; i < pairs.length; i += 2) {
       services.put(service((String) pairs[i]), (OwnedService) pairs[i + 1]);
     }
-    return new Ownership(services);
+    return new ServiceOwners(services);
   }
 
   static Members members(boolean leader, String... nodes) {
@@ -54,6 +54,6 @@ public final class World {
   /** A status as a speaker of {@code node} has written it. */
   static SeenStatus seen(String service, String node, String uid, long version) {
     return new StatusContent(service(service), node, names("eth0"), null)
-        .asSeen(Protocol.LAYER2, uid, Long.toString(version));
+        .asSeen(AnnouncingProtocol.LAYER2, uid, Long.toString(version));
   }
 }

@@ -3,7 +3,7 @@ package dev.starling.speaker.app;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.daemon.GuardOptions;
 import dev.starling.frr.daemon.GuardedDaemons;
-import dev.starling.kube.frrk8s.rules.Target;
+import dev.starling.kube.frrk8s.rules.FrrConfigurationName;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.bgp.FrrSettings;
 import dev.starling.speaker.announce.bgp.BgpBackend;
@@ -32,7 +32,7 @@ final class BgpWiring {
     if (namespace == null) {
       return new BgpWorker(daemons, queue::post, fatalErrors);
     }
-    var target = new Target(namespace, config.node());
+    var target = new FrrConfigurationName(namespace, config.node());
     return new FrrK8sWorker(
         KubernetesPlanSource.access(config),
         target,

@@ -6,8 +6,8 @@ import dev.starling.core.SpeakerStatus;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.deadnode.DeadNodeProber;
 import dev.starling.kube.deadnode.DeadNodes;
-import dev.starling.kube.deadnode.HostProber;
 import dev.starling.kube.deadnode.rules.Authority;
 import dev.starling.kube.deadnode.rules.MarkerStatus;
 import dev.starling.membership.Membership;
@@ -83,7 +83,7 @@ final class DeadNodeWiring {
     if (deadPods == null) {
       return;
     }
-    var prober = new HostProber(ports::solicit, HostProber.KUBELET_PORT);
+    var prober = new DeadNodeProber(ports::solicit, DeadNodeProber.KUBELET_PORT);
     ports.onNeighbourReply(prober::neighbourAnswered);
     plans.supply(deadPods);
     deadPods.prepare(prober, () -> isConnected(loop.status(STATUS_LIMIT)));

@@ -350,7 +350,7 @@ final class RunningSpeaker {
   /** What is not needed to own an IP: reloading, metrics, HTTP. */
   private void observe(
       FileSource source, List<KeyText> keys, KeyStretching stretching, Identity identity) {
-    var refusals = new Refusals();
+    var refusals = new RefusalCounter();
     var targets =
         new ConfigReloader.Targets(
             membership, this::reconfigure, refusals, heap::hint, fatalErrors);
@@ -586,7 +586,7 @@ final class RunningSpeaker {
     deadNodes.stopAvoiding();
     addresses.close(limitNanos);
     if (joined.isDone()) {
-      Departure.clean(inForce, kernel, restart, plans.mustRemoveRules(), limitNanos);
+      ExitCleanup.clean(inForce, kernel, restart, plans.mustRemoveRules(), limitNanos);
     }
   }
 

@@ -27,7 +27,7 @@ import dev.starling.speaker.report.overview.CommandRoute;
 import dev.starling.speaker.report.overview.DrainCheckRoute;
 import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.report.overview.OwnReport;
-import dev.starling.speaker.report.overview.ProbeCheckRoute;
+import dev.starling.speaker.report.overview.ServiceProbeCheckRoute;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
 import dev.starling.speaker.report.why.Answerer;
 import dev.starling.speaker.report.why.Catalog;
@@ -35,8 +35,8 @@ import dev.starling.speaker.report.why.ServiceWarnings;
 import dev.starling.speaker.report.why.Suspects;
 import dev.starling.speaker.report.why.WhyRoute;
 import dev.starling.speaker.serve.http.Health;
+import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.NodePages;
-import dev.starling.speaker.serve.http.Route;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
 import dev.starling.speaker.source.ConfigReloader;
 import dev.starling.speaker.source.PlanSource;
@@ -97,7 +97,7 @@ record StatusWiring(
   }
 
   /** Starts to answer the peers and to warn of Services, and returns the routes under /api. */
-  Map<String, Route> serveCluster(
+  Map<String, HttpRoute> serveCluster(
       PeerExchange peers,
       ServiceWarnings warnings,
       Supplier<List<ServicePlan>> services,
@@ -115,9 +115,9 @@ record StatusWiring(
             settings.get().node(), () -> loop.diagnosis().paths(), checkMove, peers);
     peers.register(DrainCheckRoute.KIND, check::answerPeer);
     var probes =
-        new ProbeCheckRoute(
+        new ServiceProbeCheckRoute(
             () -> loop.diagnosis().probes(), probeServices, overview::invalidate, peers);
-    peers.register(ProbeCheckRoute.KIND, _ -> probes.answerPeer());
+    peers.register(ServiceProbeCheckRoute.KIND, _ -> probes.answerPeer());
     overview.start(settings.get().node(), membership::send);
     var kubernetes = settings.get().kubernetes();
     if (kubernetes != null && kubernetes.events()) {
@@ -126,7 +126,7 @@ record StatusWiring(
           new Suspects(plans::withheldServices, status, bgp::report, overview::unannounced);
       warnings.start(suspects, why, plans::warn);
     }
-    Map<String, Route> routes = new HashMap<>(overview.routes());
+    Map<String, HttpRoute> routes = new HashMap<>(overview.routes());
     routes.put("/api/why", why);
     routes.put("/api/drain-check", check);
     routes.put("/api/probe-check", probes);

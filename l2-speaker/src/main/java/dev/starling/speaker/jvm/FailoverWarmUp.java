@@ -24,7 +24,7 @@ import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.Reruns;
 import dev.starling.core.health.RunHistory;
 import dev.starling.core.health.Thresholds;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
@@ -169,7 +169,7 @@ final class FailoverWarmUp {
             kept,
             HashOrders.NONE,
             List.of(),
-            ProbePlan.NONE));
+            ServiceProbePlan.NONE));
     queue.post(new Event.LinksConfigured());
     setAddress(ADDRESS);
   }

@@ -7,7 +7,7 @@ import dev.starling.core.PeerMessage;
 import dev.starling.core.RestartState;
 import dev.starling.core.absence.primary.edge.PrimaryRequest;
 import dev.starling.core.connections.requests.KernelRequest;
-import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class EffectExecutor {
   private Consumer<Effect.RunChecks> runChecks = _ -> {};
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
   private Consumer<KernelRequest> askKernel = _ -> {};
-  private Consumer<ProbeRound> probeServices = _ -> {};
+  private Consumer<ServiceProbeRound> probeServices = _ -> {};
   private Consumer<Effect.ProbePeer> probePeer = _ -> {};
   private Consumer<Effect.RouteIp> routeIp = _ -> {};
   private Consumer<Effect.PingHost> pingHost = _ -> {};
@@ -105,7 +105,8 @@ public final class EffectExecutor {
   }
 
   /** Sets what hands a round to the service probes. Call it before the loop starts. */
-  public void probeServicesBy(Consumer<ProbeRound> handOver, Consumer<Effect.ProbePeer> ofPeer) {
+  public void probeServicesBy(
+      Consumer<ServiceProbeRound> handOver, Consumer<Effect.ProbePeer> ofPeer) {
     probeServices = handOver;
     probePeer = ofPeer;
   }
@@ -126,7 +127,7 @@ public final class EffectExecutor {
         case Effect.RunChecks request -> runChecks.accept(request);
         case Effect.SetRoutes request -> setRoutes.accept(request);
         case Effect.AskKernel(KernelRequest request) -> askKernel.accept(request);
-        case Effect.ProbeServices(ProbeRound round) -> probeServices.accept(round);
+        case Effect.ProbeServices(ServiceProbeRound round) -> probeServices.accept(round);
         case Effect.ProbePeer request -> probePeer.accept(request);
         case Effect.RouteIp request -> routeIp.accept(request);
         case Effect.PingHost request -> pingHost.accept(request);

@@ -5,8 +5,8 @@ import dev.starling.kube.writer.ApiReply;
 import dev.starling.kube.writer.ApiRequest;
 import dev.starling.kube.writer.WriteExchange;
 import dev.starling.kube.writer.WriterPlace;
+import dev.starling.kube.writes.AnnouncingProtocol;
 import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.Protocol;
 import dev.starling.kube.writes.ServiceEvent;
 import dev.starling.kube.writes.StatusContent;
 import dev.starling.kube.writes.Write;
@@ -109,7 +109,9 @@ class KubernetesSurfaceTest {
         new WriteExchange(
             "n1",
             new WriterPlace("starling-system", "memberlist", "secretkey"),
-            write instanceof Write.ApplyBgpStatus ? Protocol.BGP : Protocol.LAYER2,
+            write instanceof Write.ApplyBgpStatus
+                ? AnnouncingProtocol.BGP
+                : AnnouncingProtocol.LAYER2,
             request -> {
               sent.add(request);
               return new ApiReply(

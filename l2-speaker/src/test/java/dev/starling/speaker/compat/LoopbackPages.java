@@ -3,8 +3,8 @@ package dev.starling.speaker.compat;
 import dev.starling.speaker.serve.http.Health;
 import dev.starling.speaker.serve.http.HostGuard;
 import dev.starling.speaker.serve.http.HttpEndpoint;
+import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.NodePages;
-import dev.starling.speaker.serve.http.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -28,7 +28,7 @@ final class LoopbackPages implements AutoCloseable {
     this(healthy, Map.of());
   }
 
-  LoopbackPages(boolean healthy, Map<String, Route> routes) {
+  LoopbackPages(boolean healthy, Map<String, HttpRoute> routes) {
     Health health = Health.of(healthy ? List.of() : List.of("a reason"));
     endpoint =
         HttpEndpoint.start(

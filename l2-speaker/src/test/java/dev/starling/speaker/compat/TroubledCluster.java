@@ -9,7 +9,7 @@ import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.health.linkcheck.LinkEvidence;
 import dev.starling.core.health.linkcheck.Reach;
-import dev.starling.core.health.serviceprobe.ProbeStatus;
+import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.problems.Problem;
@@ -34,7 +34,7 @@ import dev.starling.speaker.report.overview.OwnReport;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
 import dev.starling.speaker.report.why.WhyRoute;
 import dev.starling.speaker.report.why.WhySamples;
-import dev.starling.speaker.serve.http.Route;
+import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.status.cluster.LargeCluster;
 import dev.starling.status.node.ApplicationStatus;
@@ -117,7 +117,7 @@ final class TroubledCluster implements AutoCloseable {
     overview.start("n1", this::mirror);
 
     peers.onNote(new Note.Failover(Samples.FLIGHT));
-    Map<String, Route> routes = new HashMap<>(overview.routes());
+    Map<String, HttpRoute> routes = new HashMap<>(overview.routes());
     routes.put("/api/why", why);
     pages = new LoopbackPages(true, routes);
   }
@@ -194,7 +194,7 @@ final class TroubledCluster implements AutoCloseable {
                 List.of(),
                 PathStatus.NONE,
                 Map.of(),
-                ProbeStatus.NONE,
+                ServiceProbeStatus.NONE,
                 List.of()))
         .warnings(List.of(new Problem("address", "", "It is odd.", "Look.")))
         .applications(kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing())

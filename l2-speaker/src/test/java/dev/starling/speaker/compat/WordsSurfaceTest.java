@@ -13,11 +13,11 @@ import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.ObjectFault;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.plan.Absence;
-import dev.starling.kube.writes.DropReason;
 import dev.starling.kube.writes.KeyRotation;
-import dev.starling.kube.writes.Outcome;
 import dev.starling.kube.writes.ServiceEvent;
+import dev.starling.kube.writes.WriteDropReason;
 import dev.starling.kube.writes.WriteKind;
+import dev.starling.kube.writes.WriteOutcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ class WordsSurfaceTest {
     names("cause", FlightRecord.Cause.values());
     names("excluded", Exclusion.values());
     names("excluded-by-kubernetes", NodeExclusion.values());
-    names("frame-dropped", dev.starling.arpndp.responder.DropReason.values());
+    names("frame-dropped", dev.starling.arpndp.responder.FrameDropReason.values());
     names("datagram-dropped", dev.starling.membership.DropReason.values());
     names("kind-state", KindStatus.State.values());
     names("faulty-object", ObjectFault.Kind.values());
@@ -47,19 +47,19 @@ class WordsSurfaceTest {
     words("doctor-check", Topic.values(), Topic::word);
     names("doctor-level", Finding.Level.values());
     words("write-kind", WriteKind.values(), WriteKind::text);
-    words("write-dropped", DropReason.values(), DropReason::text);
+    words("write-dropped", WriteDropReason.values(), WriteDropReason::text);
     words("rotation", KeyRotation.Verdict.values(), KeyRotation.Verdict::text);
     words("event-reason", ServiceEvent.Reason.values(), each -> each.text() + " " + each.type());
-    for (Outcome outcome :
+    for (WriteOutcome outcome :
         List.of(
-            new Outcome.Written("", ""),
-            new Outcome.Deleted(),
-            new Outcome.Unreachable(""),
-            new Outcome.Throttled(1, ""),
-            new Outcome.Forbidden(""),
-            new Outcome.NotServed(""),
-            new Outcome.Conflicted(""),
-            new Outcome.Refused(""))) {
+            new WriteOutcome.Written("", ""),
+            new WriteOutcome.Deleted(),
+            new WriteOutcome.Unreachable(""),
+            new WriteOutcome.Throttled(1, ""),
+            new WriteOutcome.Forbidden(""),
+            new WriteOutcome.NotServed(""),
+            new WriteOutcome.Conflicted(""),
+            new WriteOutcome.Refused(""))) {
       lines.add("write-result " + outcome.getClass().getSimpleName() + " is " + outcome.text());
     }
     Baseline.assertKept("words.txt", lines);

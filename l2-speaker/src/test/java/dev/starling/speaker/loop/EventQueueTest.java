@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
 import dev.starling.core.Plan;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
@@ -170,7 +170,7 @@ class EventQueueTest {
             Map.of(),
             HashOrders.NONE,
             List.of(),
-            ProbePlan.NONE);
+            ServiceProbePlan.NONE);
 
     queue.post(change);
 

@@ -27,7 +27,7 @@ public final class CutRehearsal {
   private static final List<MemberId> SURVIVORS = List.of(new MemberId(1, 1), new MemberId(2, 1));
   private static final List<MemberId> ALL = List.of(SURVIVORS.get(0), SURVIVORS.get(1), CUT);
 
-  private record Pending(MemberId of, Effect effect) {}
+  private record Pending(MemberId of, DetectorEffect effect) {}
 
   private final SortedMap<MemberId, Detector> running = new TreeMap<>();
   private final Deque<Pending> pending = new ArrayDeque<>();
@@ -79,7 +79,7 @@ public final class CutRehearsal {
     }
   }
 
-  private void queue(MemberId of, List<Effect> effects) {
+  private void queue(MemberId of, List<DetectorEffect> effects) {
     effects.forEach(effect -> pending.add(new Pending(of, effect)));
   }
 
@@ -92,23 +92,23 @@ public final class CutRehearsal {
     }
   }
 
-  private void perform(MemberId self, Detector own, Effect effect) {
+  private void perform(MemberId self, Detector own, DetectorEffect effect) {
     switch (effect) {
-      case Effect.Send(MemberId to, Signal signal) ->
+      case DetectorEffect.Send(MemberId to, Signal signal) ->
           deliver(to, peer -> peer.received(self, signal, nowNanos));
-      case Effect.SendRoutine(MemberId to, Signal signal) ->
+      case DetectorEffect.SendRoutine(MemberId to, Signal signal) ->
           deliver(to, peer -> peer.receivedRoutine(self, signal, nowNanos, nowNanos));
-      case Effect.ProbeHost(MemberId host, long number) when running.containsKey(host) ->
+      case DetectorEffect.ProbeHost(MemberId host, long number) when running.containsKey(host) ->
           own.hostReplied(number, nowNanos);
-      case Effect.StallChanged(Stall stall) when !running.containsKey(stall.member()) ->
+      case DetectorEffect.StallChanged(Stall stall) when !running.containsKey(stall.member()) ->
           own.judgeStall(stall.member(), Stall.Finding.LINKS_SILENT, nowNanos);
-      case Effect.Suspect suspect when suspect.silent() && suspect.member().equals(CUT) ->
+      case DetectorEffect.Suspect suspect when suspect.silent() && suspect.member().equals(CUT) ->
           suspecting.add(self);
       default -> {}
     }
   }
 
-  private void deliver(MemberId to, Function<Detector, List<Effect>> input) {
+  private void deliver(MemberId to, Function<Detector, List<DetectorEffect>> input) {
     Detector peer = running.get(to);
     if (peer != null) {
       queue(to, input.apply(peer));

@@ -64,7 +64,7 @@ public final class Detector {
    * Installs a view. It lists the members oldest first, and must contain this member. Quorum leases
    * need the sequence number.
    */
-  public List<Effect> viewInstalled(
+  public List<DetectorEffect> viewInstalled(
       List<MemberId> view, long sequence, boolean merge, long nowNanos) {
     if (!view.contains(self)) {
       throw new IllegalStateException("a view without " + self + ": " + view);
@@ -75,7 +75,8 @@ public final class Detector {
     boolean wasRelayed = quorum.isRelayed();
     int limit = new Observers(settings.observers()).limit(members);
     quorum.viewInstalled(members, sequence, limit, leaseUntilNanos(), nowNanos);
-    List<Effect> dropped = wasRelayed ? quorum.reportDropped(subjects, nowNanos) : List.of();
+    List<DetectorEffect> dropped =
+        wasRelayed ? quorum.reportDropped(subjects, nowNanos) : List.of();
     observers = ObserverRings.of(members, limit);
     SortedSet<MemberId> ours = new TreeSet<>();
     observers.forEach(
@@ -96,7 +97,7 @@ public final class Detector {
       subjects.outage.start(nowNanos);
     }
     updateLeaseEnd(nowNanos);
-    List<Effect> effects = new ArrayList<>(tick(nowNanos));
+    List<DetectorEffect> effects = new ArrayList<>(tick(nowNanos));
     effects.addAll(dropped);
     stalls.report(nowNanos, effects);
     return effects;
@@ -121,12 +122,13 @@ public final class Detector {
   }
 
   /** Handles a signal. A heartbeat is acknowledged even if {@code from} is not a member. */
-  public List<Effect> received(MemberId from, Signal signal, long nowNanos) {
+  public List<DetectorEffect> received(MemberId from, Signal signal, long nowNanos) {
     return received(from, signal, nowNanos, nowNanos);
   }
 
-  private List<Effect> received(MemberId from, Signal signal, long arrivedNanos, long nowNanos) {
-    List<Effect> effects = new ArrayList<>();
+  private List<DetectorEffect> received(
+      MemberId from, Signal signal, long arrivedNanos, long nowNanos) {
+    List<DetectorEffect> effects = new ArrayList<>();
     subjects.outage.heard(arrivedNanos, nowNanos);
     switch (signal) {
       case Signal.Probe probe -> {
@@ -139,7 +141,7 @@ public final class Detector {
       }
       case Signal.Ack(long number) -> {
         ackReceived(from, number, arrivedNanos, nowNanos, effects);
-        Subject subject = subjects.get(from);
+        ObservedMember subject = subjects.get(from);
         if (subject != null && subject.batched != null) {
           subject.batched.acknowledgedAlone();
         }
@@ -149,7 +151,7 @@ public final class Detector {
         return received(from, heartbeat, arrivedNanos, nowNanos);
       }
       case Signal.Dropped(MemberId subject, long view, long silentNanos) ->
-          effects.add(new Effect.Dropped(subject, from, view, nowNanos - silentNanos));
+          effects.add(new DetectorEffect.Dropped(subject, from, view, nowNanos - silentNanos));
       case Signal.Alert(MemberId subject) -> verdicts.alerted(subject, from, nowNanos, effects);
       case Signal.Clear(MemberId subject) -> verdicts.cleared(subject, from, nowNanos, effects);
       case Signal.Hint(MemberId subject) -> verdicts.hinted(subject, from, nowNanos, effects);
@@ -162,22 +164,22 @@ public final class Detector {
    * passes the waiting ones to {@link #receivedRoutine} before each other input.
    */
   public void batchWith(MemberId peer, long nowNanos) {
-    Subject subject = subjects.get(peer);
+    ObservedMember subject = subjects.get(peer);
     if (subject != null) {
       subject.beginBatches(nowNanos);
     }
   }
 
   /**
-   * Handles an {@link Effect.SendRoutine}. One of a member that is not observed may be very old,
-   * and is ignored; its sender repeats it urgently.
+   * Handles an {@link DetectorEffect.SendRoutine}. One of a member that is not observed may be very
+   * old, and is ignored; its sender repeats it urgently.
    *
    * @param arrivedNanos no earlier than its true arrival
    */
-  public List<Effect> receivedRoutine(
+  public List<DetectorEffect> receivedRoutine(
       MemberId from, Signal signal, long arrivedNanos, long nowNanos) {
     batchWith(from, nowNanos);
-    Subject subject = subjects.get(from);
+    ObservedMember subject = subjects.get(from);
     if (subject == null || subject.batched == null) {
       return List.of();
     }
@@ -210,7 +212,7 @@ public final class Detector {
     subjects.leaving(member);
   }
 
-  /** A kernel has replied to the {@link Effect.ProbeHost} with this number. */
+  /** A kernel has replied to the {@link DetectorEffect.ProbeHost} with this number. */
   public void hostReplied(long number, long nowNanos) {
     subjects.outage.heard(nowNanos);
     stalls.replied(number);
@@ -227,8 +229,8 @@ public final class Detector {
   }
 
   /** Handles a crash hint: the host of {@code subject} has reported its cluster port closed. */
-  public List<Effect> portUnreachable(MemberId subject, long nowNanos) {
-    List<Effect> effects = new ArrayList<>();
+  public List<DetectorEffect> portUnreachable(MemberId subject, long nowNanos) {
+    List<DetectorEffect> effects = new ArrayList<>();
     verdicts.portClosed(subject, nowNanos, effects);
     return effects;
   }
@@ -241,11 +243,11 @@ public final class Detector {
   }
 
   /** Runs the timers. Call it at {@link #nextDeadlineNanos}; other calls are harmless. */
-  public List<Effect> tick(long nowNanos) {
+  public List<DetectorEffect> tick(long nowNanos) {
     if (members.size() == 1) {
       return List.of();
     }
-    List<Effect> effects = new ArrayList<>();
+    List<DetectorEffect> effects = new ArrayList<>();
     // Measures how late this tick is. A delayed port probe does not count: it misses no timeout.
     subjects.ticked(nextRoundNanos, nowNanos);
     verdicts.ticked(nowNanos - nextRoundNanos, nowNanos);
@@ -259,7 +261,7 @@ public final class Detector {
       heartbeats.beginRound(members.size(), nowNanos);
     }
     stalls.probe(nowNanos, effects);
-    for (Subject subject : subjects.all()) {
+    for (ObservedMember subject : subjects.all()) {
       checkSubject(subject.member, subject, round, nowNanos, effects);
       verdicts.continueVerification(subject.member, subject, nowNanos, effects);
     }
@@ -269,7 +271,7 @@ public final class Detector {
       acksAwaited = subjects.isAnyUnanswered();
     } else if (acksAwaited && nowNanos - acksLateNanos >= 0) {
       acksAwaited = false;
-      subjects.unanswered().forEach(id -> effects.add(new Effect.Knock(id)));
+      subjects.unanswered().forEach(id -> effects.add(new DetectorEffect.Knock(id)));
     }
     verdicts.review(nowNanos, effects);
     stalls.report(nowNanos, effects);
@@ -334,7 +336,11 @@ public final class Detector {
   }
 
   private void checkSubject(
-      MemberId id, Subject subject, boolean round, long nowNanos, List<Effect> effects) {
+      MemberId id,
+      ObservedMember subject,
+      boolean round,
+      long nowNanos,
+      List<DetectorEffect> effects) {
     boolean waiting = subjects.outage.isWaiting();
     if (round) {
       subject.roundPassed();
@@ -343,7 +349,7 @@ public final class Detector {
       subject.markSilentIfTimedOut(nowNanos, subjects.timeoutNanos(subject));
     }
     if (subject.takeOverdue(nowNanos)) {
-      effects.add(new Effect.Knock(id));
+      effects.add(new DetectorEffect.Knock(id));
       heartbeats.sendUrgent(id, subject, nowNanos, effects);
     } else if (round && subject.isDue(nowNanos, settings)) {
       heartbeats.sendInRound(id, subject, nowNanos, effects);
@@ -354,8 +360,8 @@ public final class Detector {
   }
 
   private void ackReceived(
-      MemberId from, long number, long arrivedNanos, long nowNanos, List<Effect> effects) {
-    Subject subject = subjects.get(from);
+      MemberId from, long number, long arrivedNanos, long nowNanos, List<DetectorEffect> effects) {
+    ObservedMember subject = subjects.get(from);
     if (subject == null || number <= subject.lastAck || number > subject.lastProbe) {
       return;
     }

@@ -37,8 +37,9 @@ final class Heartbeats {
   }
 
   /** Sends a heartbeat that the member {@code id} must acknowledge at once. */
-  void sendUrgent(MemberId id, Subject subject, long nowNanos, List<Effect> effects) {
-    effects.add(new Effect.Send(id, next(id, subject, false, nowNanos)));
+  void sendUrgent(
+      MemberId id, ObservedMember subject, long nowNanos, List<DetectorEffect> effects) {
+    effects.add(new DetectorEffect.Send(id, next(id, subject, false, nowNanos)));
   }
 
   /** Decides which of this round's heartbeats are routine, in a view of so many members. */
@@ -47,7 +48,7 @@ final class Heartbeats {
     boolean crowded = members > SMALL_VIEW && subjects.isStrained();
     subjects.crowded(crowded);
     overloaded = crowded && (overloaded || lease.untilNanos(nowNanos) - nowNanos <= 0);
-    for (Subject subject : subjects.all()) {
+    for (ObservedMember subject : subjects.all()) {
       if (subject.batched != null
           && overloaded
           && isMerelyLate(subject, subject.batched, nowNanos)) {
@@ -63,7 +64,7 @@ final class Heartbeats {
   }
 
   /* Only under a stall grace, whose timeout does not run before the kernel has been probed. */
-  private boolean isMerelyLate(Subject subject, BatchedExchange batched, long nowNanos) {
+  private boolean isMerelyLate(ObservedMember subject, BatchedExchange batched, long nowNanos) {
     long limitNanos = StarvationDetector.TIMEOUTS * settings.timeoutNanos();
     return subjects.hasGrace(subject)
         && subject.lastAck > 0
@@ -73,15 +74,16 @@ final class Heartbeats {
   }
 
   /** Sends the heartbeat of this round. */
-  void sendInRound(MemberId id, Subject subject, long nowNanos, List<Effect> effects) {
+  void sendInRound(
+      MemberId id, ObservedMember subject, long nowNanos, List<DetectorEffect> effects) {
     BatchedExchange batched = subject.batched;
     boolean late = subject.kernel != null || (batched != null && batched.isMissed());
     if (late && subjects.needsPortProbes(subject)) {
       // The port probe goes first: a heartbeat would use up the peer's rate-limited ICMP error.
-      effects.add(new Effect.Knock(id));
+      effects.add(new DetectorEffect.Knock(id));
     }
     if (subject.isRoutine()) {
-      effects.add(new Effect.SendRoutine(id, next(id, subject, true, nowNanos)));
+      effects.add(new DetectorEffect.SendRoutine(id, next(id, subject, true, nowNanos)));
     } else {
       sendUrgent(id, subject, nowNanos, effects);
     }
@@ -91,8 +93,8 @@ final class Heartbeats {
   }
 
   /** Acknowledges a heartbeat: with an Ack, with an immediate heartbeat, or with our next one. */
-  void acknowledge(MemberId from, Signal.Probe probe, long nowNanos, List<Effect> effects) {
-    Subject subject = subjects.get(from);
+  void acknowledge(MemberId from, Signal.Probe probe, long nowNanos, List<DetectorEffect> effects) {
+    ObservedMember subject = subjects.get(from);
     if (subject != null && !probe.patient()) {
       subject.heartbeatArrived(settings.intervalNanos() / 2, nowNanos);
     }
@@ -100,7 +102,7 @@ final class Heartbeats {
         || subject.temporary
         || !(probe.patient() || subject.batched != null || mayFollow(from, subject, nowNanos))) {
       lease.acknowledged(from, probe.number(), nowNanos);
-      effects.add(new Effect.Send(from, new Signal.Ack(probe.number())));
+      effects.add(new DetectorEffect.Send(from, new Signal.Ack(probe.number())));
       return;
     }
     subject.deferAck(probe.number());
@@ -112,16 +114,16 @@ final class Heartbeats {
     } else {
       subject.batched.arrivedNanos = nowNanos;
     }
-    effects.add(new Effect.Send(from, next(from, subject, true, nowNanos)));
+    effects.add(new DetectorEffect.Send(from, next(from, subject, true, nowNanos)));
   }
 
-  private Signal.Probe next(MemberId to, Subject subject, boolean patient, long nowNanos) {
+  private Signal.Probe next(MemberId to, ObservedMember subject, boolean patient, long nowNanos) {
     Signal.Probe probe = subjects.nextProbe(subject, patient, nowNanos);
     lease.acknowledged(to, probe.answered(), nowNanos);
     return probe;
   }
 
-  private boolean mayFollow(MemberId from, Subject subject, long nowNanos) {
+  private boolean mayFollow(MemberId from, ObservedMember subject, long nowNanos) {
     return !leads(from) && subject.isReliable(nowNanos);
   }
 

@@ -115,16 +115,16 @@ final class QuorumLease {
    * Notifies all members of when we last heard each subject that the new view lacks. Any member may
    * take over a unique IP from that subject, and must wait until the lease that we renewed ends.
    */
-  List<Effect> reportDropped(Subjects subjects, long nowNanos) {
-    List<Effect> effects = new ArrayList<>();
+  List<DetectorEffect> reportDropped(Subjects subjects, long nowNanos) {
+    List<DetectorEffect> effects = new ArrayList<>();
     for (MemberId subject : subjects.observed()) {
       if (!members.contains(subject)) {
         long heardNanos = subjects.lastHeardNanos(subject);
-        effects.add(new Effect.Dropped(subject, self, sequence, heardNanos));
+        effects.add(new DetectorEffect.Dropped(subject, self, sequence, heardNanos));
         var signal = new Signal.Dropped(subject, sequence, nowNanos - heardNanos);
         members.stream()
             .filter(member -> !member.equals(self) && Observers.relays(member))
-            .forEach(member -> effects.add(new Effect.Send(member, signal)));
+            .forEach(member -> effects.add(new DetectorEffect.Send(member, signal)));
       }
     }
     return effects;
@@ -177,18 +177,20 @@ final class QuorumLease {
   }
 
   /** Adds the sightings to the heartbeats among {@code effects}, and returns that list. */
-  List<Effect> attach(List<Effect> effects, long nowNanos) {
+  List<DetectorEffect> attach(List<DetectorEffect> effects, long nowNanos) {
     if (!supported || !(sparse || isDemanded() || !stamps.isEmpty())) {
       return effects;
     }
     for (int i = 0; i < effects.size(); i++) {
-      if (effects.get(i) instanceof Effect.Send(MemberId to, Signal signal)
+      if (effects.get(i) instanceof DetectorEffect.Send(MemberId to, Signal signal)
           && (signal instanceof Signal.Probe || signal instanceof Signal.Ack)
           && positions.containsKey(to)) {
-        effects.set(i, new Effect.Send(to, new Signal.Relay(signal, sightings(to, nowNanos))));
-      } else if (effects.get(i) instanceof Effect.SendRoutine(MemberId to, Signal signal)) {
         effects.set(
-            i, new Effect.SendRoutine(to, new Signal.Relay(signal, sightings(to, nowNanos))));
+            i, new DetectorEffect.Send(to, new Signal.Relay(signal, sightings(to, nowNanos))));
+      } else if (effects.get(i) instanceof DetectorEffect.SendRoutine(MemberId to, Signal signal)) {
+        effects.set(
+            i,
+            new DetectorEffect.SendRoutine(to, new Signal.Relay(signal, sightings(to, nowNanos))));
       }
     }
     return effects;

@@ -22,10 +22,10 @@ final class RoundPhase {
   }
 
   /** Returns the time of the round after the one that was due at {@code dueNanos}. */
-  long next(Subject[] subjects, long dueNanos, long nowNanos) {
+  long next(ObservedMember[] subjects, long dueNanos, long nowNanos) {
     long aheadNanos = Long.MAX_VALUE;
     long behindNanos = Long.MAX_VALUE;
-    for (Subject subject : subjects) {
+    for (ObservedMember subject : subjects) {
       BatchedExchange batched = subject.batched;
       if (batched != null && nowNanos - batched.arrivedNanos < 2 * intervalNanos) {
         long offsetNanos = Math.floorMod(batched.arrivedNanos - dueNanos, intervalNanos);

@@ -27,7 +27,11 @@ final class StallProbes {
   private static final int TESTS_BEFORE_REPORT = 3;
 
   private record Sent(
-      MemberId member, Subject subject, @Nullable KernelWatch watch, int index, long nanos) {}
+      MemberId member,
+      ObservedMember subject,
+      @Nullable KernelWatch watch,
+      int index,
+      long nanos) {}
 
   private final DetectorSettings settings;
   private final Subjects subjects;
@@ -58,12 +62,12 @@ final class StallProbes {
   }
 
   /** Sends the probes that are due. */
-  void probe(long nowNanos, List<Effect> effects) {
+  void probe(long nowNanos, List<DetectorEffect> effects) {
     if (subjects.outage.isCutOff(nowNanos)) {
       watches.values().forEach(watch -> watch.cutOff = true);
     }
     awaitsReplies &= nowNanos - lastSentNanos < settings.timeoutNanos();
-    for (Subject subject : subjects.all()) {
+    for (ObservedMember subject : subjects.all()) {
       if (subjects.hasGrace(subject)) {
         probe(subject.member, subject, nowNanos, effects);
       }
@@ -74,7 +78,7 @@ final class StallProbes {
     }
   }
 
-  private void reportEchoTests(List<Effect> effects) {
+  private void reportEchoTests(List<DetectorEffect> effects) {
     Set<MemberId> found = new TreeSet<>();
     subjects.forEach(
         (member, subject) -> {
@@ -84,11 +88,12 @@ final class StallProbes {
         });
     if (!found.equals(withoutEcho)) {
       withoutEcho = found;
-      effects.add(new Effect.EchoUnanswered(Set.copyOf(found)));
+      effects.add(new DetectorEffect.EchoUnanswered(Set.copyOf(found)));
     }
   }
 
-  private void probe(MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
+  private void probe(
+      MemberId member, ObservedMember subject, long nowNanos, List<DetectorEffect> effects) {
     if (!subject.isRoutine() && nowNanos - dueNanos(subject) >= 0) {
       KernelWatch watch = watchOf(member, subject);
       watch.dueNanos = nowNanos + settings.intervalNanos() / 2;
@@ -101,7 +106,7 @@ final class StallProbes {
     }
   }
 
-  private KernelWatch watchOf(MemberId member, Subject subject) {
+  private KernelWatch watchOf(MemberId member, ObservedMember subject) {
     KernelWatch watch = subject.kernel;
     if (watch == null) {
       watch = new KernelWatch(subject.lastAckNanos, dueNanos(subject));
@@ -111,14 +116,14 @@ final class StallProbes {
     return watch;
   }
 
-  private long dueNanos(Subject subject) {
+  private long dueNanos(ObservedMember subject) {
     KernelWatch watch = subject.kernel;
     return watch == null ? subject.lastAckNanos + 3 * settings.intervalNanos() / 2 : watch.dueNanos;
   }
 
-  private void send(Sent probe, List<Effect> effects) {
+  private void send(Sent probe, List<DetectorEffect> effects) {
     sent[(int) (nextNumber % REMEMBERED)] = probe;
-    effects.add(new Effect.ProbeHost(probe.member, nextNumber++));
+    effects.add(new DetectorEffect.ProbeHost(probe.member, nextNumber++));
     lastSentNanos = probe.nanos;
     awaitsReplies = true;
   }
@@ -141,7 +146,7 @@ final class StallProbes {
    */
   void repliedOnLink(MemberId member, long nowNanos) {
     subjects.outage.heard(nowNanos);
-    Subject subject = subjects.get(member);
+    ObservedMember subject = subjects.get(member);
     KernelWatch watch = watches.get(member);
     if (subject == null || watch == null || (subject.echoes && !hasGrace)) {
       return;
@@ -157,7 +162,7 @@ final class StallProbes {
 
   private void kernelReplied(MemberId member, KernelWatch watch, int index, long sentNanos) {
     watch.replied(index, sentNanos);
-    Subject subject = subjects.get(member);
+    ObservedMember subject = subjects.get(member);
     // A joiner that has never heard this speaker grants it no grace in return.
     if (watch.provesStall() && subject != null && subject.lastAck > 0) {
       lease.kernelAnswered(member, watch.heardNanos());
@@ -185,7 +190,7 @@ final class StallProbes {
    */
   boolean abstains(MemberId observer, MemberId member) {
     KernelWatch watch = watches.get(observer);
-    Subject subject = subjects.get(member);
+    ObservedMember subject = subjects.get(member);
     KernelWatch other = subject == null ? null : subject.kernel;
     return watch != null
         && watch.reportedPhase == Stall.Phase.STALLED
@@ -193,25 +198,27 @@ final class StallProbes {
   }
 
   /** Reports each late member whose {@link Stall.Phase} has changed, and drops ended watches. */
-  void report(long nowNanos, List<Effect> effects) {
+  void report(long nowNanos, List<DetectorEffect> effects) {
     if (!watches.isEmpty()) {
       watches.entrySet().removeIf(it -> report(it.getKey(), it.getValue(), nowNanos, effects));
     }
   }
 
   /** Reports a changed phase of {@code member}. Returns true if it is neither late nor stalled. */
-  private boolean report(MemberId member, KernelWatch watch, long nowNanos, List<Effect> effects) {
-    Subject subject = subjects.get(member);
+  private boolean report(
+      MemberId member, KernelWatch watch, long nowNanos, List<DetectorEffect> effects) {
+    ObservedMember subject = subjects.get(member);
     Stall.Phase phase = subject == null ? endOf(watch, nowNanos) : phase(subject, watch, nowNanos);
     boolean over = phase != Stall.Phase.LATE && phase != Stall.Phase.STALLED;
     if (phase != watch.reportedPhase && !(over && watch.reportedPhase == null)) {
       watch.reportedPhase = phase;
-      effects.add(new Effect.StallChanged(new Stall(member, phase, nowNanos - watch.sinceNanos)));
+      effects.add(
+          new DetectorEffect.StallChanged(new Stall(member, phase, nowNanos - watch.sinceNanos)));
     }
     return over;
   }
 
-  private Stall.Phase phase(Subject subject, KernelWatch watch, long nowNanos) {
+  private Stall.Phase phase(ObservedMember subject, KernelWatch watch, long nowNanos) {
     if (!watch.equals(subject.kernel)) {
       return Stall.Phase.RESUMED;
     }
@@ -239,7 +246,7 @@ final class StallProbes {
   /** The earlier of {@code elseNanos} and the next moment at which a probe is due. */
   long nextNanos(long elseNanos) {
     long next = elseNanos;
-    for (Subject subject : subjects.all()) {
+    for (ObservedMember subject : subjects.all()) {
       if (!subject.isRoutine() && subjects.hasGrace(subject) && dueNanos(subject) - next < 0) {
         next = dueNanos(subject);
       }

@@ -37,13 +37,13 @@ final class Subjects {
   private boolean pauseAhead;
   private long graceNanos;
   private boolean crowded;
-  private final SortedMap<MemberId, Subject> probed = new TreeMap<>();
+  private final SortedMap<MemberId, ObservedMember> probed = new TreeMap<>();
 
   /**
    * The values of {@link #probed}, in its order. Each round walks them a dozen times, and a map's
    * iterators would take a tenth of the detector's CPU time.
    */
-  private Subject[] all = {};
+  private ObservedMember[] all = {};
 
   private long highestProbe;
   private long tickedNanos;
@@ -86,11 +86,11 @@ final class Subjects {
           }
         });
     for (MemberId member : ours) {
-      Subject known = probed.get(member);
+      ObservedMember known = probed.get(member);
       if (known == null || known.temporary) {
         // The timeout starts again: the member's lease assumes that a new observer has not been
         // counting its silence before the view.
-        Subject fresh = newSubject(member, nowNanos);
+        ObservedMember fresh = newSubject(member, nowNanos);
         fresh.verification = known == null ? null : known.verification;
         probed.put(member, fresh);
       }
@@ -99,7 +99,7 @@ final class Subjects {
   }
 
   private void probedChanged() {
-    all = probed.values().toArray(Subject[]::new);
+    all = probed.values().toArray(ObservedMember[]::new);
   }
 
   /**
@@ -144,7 +144,7 @@ final class Subjects {
 
   /** Starts or prolongs temporary probes of {@code member}, unless the limit is reached. */
   void probeTemporarily(MemberId member, long nowNanos) {
-    Subject known = probed.get(member);
+    ObservedMember known = probed.get(member);
     if (known == null) {
       if (probed.values().stream().filter(s -> s.temporary).count() >= TEMPORARY_MAX) {
         return;
@@ -157,13 +157,13 @@ final class Subjects {
     known.temporaryUntilNanos = nowNanos + TEMPORARY_TIMEOUTS * timeoutNanos;
   }
 
-  private Subject newSubject(MemberId member, long nowNanos) {
-    return new Subject(
+  private ObservedMember newSubject(MemberId member, long nowNanos) {
+    return new ObservedMember(
         member, highestProbe, new RoundTrips(settings, highestProbe + 1, keepingUp), nowNanos);
   }
 
   /** {@code subject} has acknowledged the heartbeat {@code number}. */
-  void answered(Subject subject, long number, long arrivedNanos) {
+  void answered(ObservedMember subject, long number, long arrivedNanos) {
     subject.answered(number, arrivedNanos);
     keepingUp =
         subject.roundTrips.isPrompt()
@@ -190,7 +190,7 @@ final class Subjects {
   long delayNanos() {
     long[] delays = new long[probed.size()];
     int answering = 0;
-    for (Subject subject : all) {
+    for (ObservedMember subject : all) {
       if (!subject.silent) {
         delays[answering++] = subject.roundTrips.delayNanos();
       }
@@ -201,7 +201,7 @@ final class Subjects {
   }
 
   void endTemporaryProbes(long nowNanos) {
-    for (Subject it : all) {
+    for (ObservedMember it : all) {
       if (it.temporary && !it.isBeingVerified() && nowNanos - it.temporaryUntilNanos > 0) {
         probed.remove(it.member);
         probedChanged();
@@ -209,16 +209,16 @@ final class Subjects {
     }
   }
 
-  @Nullable Subject get(MemberId member) {
+  @Nullable ObservedMember get(MemberId member) {
     return probed.get(member);
   }
 
-  void forEach(BiConsumer<MemberId, Subject> action) {
+  void forEach(BiConsumer<MemberId, ObservedMember> action) {
     probed.forEach(action);
   }
 
   /** Returns the next heartbeat for {@code subject}, and records it as sent. */
-  Signal.Probe nextProbe(Subject subject, boolean patient, long nowNanos) {
+  Signal.Probe nextProbe(ObservedMember subject, boolean patient, long nowNanos) {
     Signal.Probe next = subject.nextProbe(patient, pauseAhead || starvation.isStarved(), nowNanos);
     highestProbe = Math.max(highestProbe, next.number());
     return next;
@@ -241,11 +241,11 @@ final class Subjects {
    * most heartbeats are late, and each probe wakes a peer that is probably starved too. A member
    * that reads in batches finds a crash without them, when the host refuses a heartbeat.
    */
-  boolean needsPortProbes(Subject subject) {
+  boolean needsPortProbes(ObservedMember subject) {
     return subject.batched == null || !isStrained();
   }
 
-  private boolean owesReply(Subject subject) {
+  private boolean owesReply(ObservedMember subject) {
     return !subject.temporary
         && subject.lastAck < subject.lastUrgentProbe
         && needsPortProbes(subject);
@@ -265,7 +265,7 @@ final class Subjects {
 
   /** Whether {@link #unanswered} is not empty. Builds no set, because it runs in each round. */
   boolean isAnyUnanswered() {
-    for (Subject subject : all) {
+    for (ObservedMember subject : all) {
       if (owesReply(subject)) {
         return true;
       }
@@ -275,7 +275,7 @@ final class Subjects {
 
   /** Whether every subject has answered promptly, and this member has not been late itself. */
   boolean areAtRest() {
-    for (Subject subject : all) {
+    for (ObservedMember subject : all) {
       boolean prompt = subject.lastAck >= subject.lastUrgentProbe && subject.roundTrips.isPrompt();
       if (!prompt || subject.silent || subject.temporary || subject.kernel != null) {
         return false;
@@ -285,7 +285,7 @@ final class Subjects {
   }
 
   boolean isSilent(MemberId member) {
-    Subject subject = probed.get(member);
+    ObservedMember subject = probed.get(member);
     return subject != null && subject.silent;
   }
 
@@ -293,7 +293,7 @@ final class Subjects {
    * How long {@code subject} may be silent before an alert. Under a stall grace, the timeout counts
    * from its kernel's last reply, up to the end of the grace.
    */
-  long timeoutNanos(Subject subject) {
+  long timeoutNanos(ObservedMember subject) {
     long plainNanos = plainTimeoutNanos(subject);
     if (!hasGrace(subject)) {
       return plainNanos;
@@ -338,7 +338,7 @@ final class Subjects {
    * Whether the stall grace applies. Before its first reply only a join gives it, or each view of a
    * partition would start a new grace.
    */
-  boolean hasGrace(Subject subject) {
+  boolean hasGrace(ObservedMember subject) {
     return graceNanos > 0
         && (subject.lastAck > 0 || subject.joining || subject.elder)
         && !subject.temporary
@@ -352,7 +352,7 @@ final class Subjects {
   }
 
   void leaving(MemberId member) {
-    Subject subject = probed.get(member);
+    ObservedMember subject = probed.get(member);
     if (subject != null) {
       subject.leaving = true;
       shortened.add(member);
@@ -360,7 +360,7 @@ final class Subjects {
   }
 
   /** Returns all members that are probed. The caller must not change the array. */
-  Subject[] all() {
+  ObservedMember[] all() {
     return all;
   }
 
@@ -368,7 +368,7 @@ final class Subjects {
    * The timeout without a stall grace. Congestion and starvation extend it only if the member's
    * kernel cannot be probed instead.
    */
-  private long plainTimeoutNanos(Subject subject) {
+  private long plainTimeoutNanos(ObservedMember subject) {
     if (subject.echoes && subject.lastAck > 0 && graceNanos > 0) {
       return timeoutNanos;
     }
@@ -393,7 +393,7 @@ final class Subjects {
     if (!strained && !starvation.isAnyPeerStarved()) {
       return;
     }
-    Subject subject = probed.get(member);
+    ObservedMember subject = probed.get(member);
     long beforeNanos = subject == null ? 0 : timeoutNanos(subject);
     starvation.heard(member, strained, nowNanos);
     if (subject != null && timeoutNanos(subject) < beforeNanos) {
@@ -425,11 +425,11 @@ final class Subjects {
    * timeout is too little evidence on a lossy network.
    */
   boolean isLongSilent(MemberId member, long nowNanos) {
-    Subject subject = probed.get(member);
+    ObservedMember subject = probed.get(member);
     return subject != null && subject.silent && nowNanos - longSilentNanos(subject) >= 0;
   }
 
-  private long longSilentNanos(Subject subject) {
+  private long longSilentNanos(ObservedMember subject) {
     long nanos = subject.lastAckNanos + 2 * timeoutNanos(subject);
     long probedNanos = subject.silentSinceNanos + timeoutNanos;
     return subject.kernel != null && probedNanos - nanos > 0 ? probedNanos : nanos;
@@ -438,7 +438,7 @@ final class Subjects {
   /** The earlier of {@code elseNanos} and the next moment that {@link #isLongSilent} awaits. */
   long nextLongSilenceNanos(long elseNanos) {
     long next = elseNanos;
-    for (Subject subject : all) {
+    for (ObservedMember subject : all) {
       long nanos = subject.silent ? longSilentNanos(subject) : next;
       next = nanos - tickedNanos > 0 && nanos - next < 0 ? nanos : next;
     }
@@ -447,7 +447,7 @@ final class Subjects {
 
   /** When {@code member} last answered; 0 where it is not observed. */
   long lastHeardNanos(MemberId member) {
-    Subject subject = probed.get(member);
+    ObservedMember subject = probed.get(member);
     return subject == null || subject.temporary ? 0 : subject.lastAckNanos;
   }
 
@@ -458,7 +458,7 @@ final class Subjects {
 
   private long nextTimeoutNanos(long elseNanos, Set<MemberId> without) {
     long next = elseNanos;
-    for (Subject subject : all) {
+    for (ObservedMember subject : all) {
       long timeout = outage.postpone(subject.lastAckNanos + timeoutNanos(subject));
       if (!subject.silent && timeout - next < 0 && !without.contains(subject.member)) {
         next = timeout;
@@ -470,7 +470,7 @@ final class Subjects {
   /** The earlier of {@code elseNanos} and the next time by which a peer must start an exchange. */
   long nextOverdueNanos(long elseNanos) {
     long next = elseNanos;
-    for (Subject subject : all) {
+    for (ObservedMember subject : all) {
       next = subject.nextOverdueNanos(next);
     }
     return next;
@@ -479,7 +479,7 @@ final class Subjects {
   /** The earlier of {@code elseNanos} and the next step of a verification. */
   long nextVerificationNanos(long elseNanos) {
     long next = elseNanos;
-    for (Subject subject : all) {
+    for (ObservedMember subject : all) {
       Verification running = subject.verification;
       if (running != null && running.nextNanos() - next < 0) {
         next = running.nextNanos();

@@ -79,7 +79,7 @@ final class Suspicions {
         .orElse(0);
   }
 
-  /** See {@link Effect.Suspect#silent}. */
+  /** See {@link DetectorEffect.Suspect#silent}. */
   boolean isSilent(MemberId member) {
     Suspicion suspicion = current.get(member);
     return suspicion != null && suspicion.silent();

@@ -70,7 +70,7 @@ final class Verdicts {
   }
 
   /** Runs the timers of the alerts and suspicions. */
-  void review(long nowNanos, List<Effect> effects) {
+  void review(long nowNanos, List<DetectorEffect> effects) {
     if (isIdle()) {
       return;
     }
@@ -82,7 +82,7 @@ final class Verdicts {
   }
 
   /** Raises or repeats this observer's alert about a silent subject. */
-  void alert(MemberId id, Subject subject, long nowNanos, List<Effect> effects) {
+  void alert(MemberId id, ObservedMember subject, long nowNanos, List<DetectorEffect> effects) {
     subject.hasAlerted = true;
     alerts.add(id, self, nowNanos);
     if (subject.alertDue && !subjects.outage.isWaiting()) {
@@ -92,7 +92,7 @@ final class Verdicts {
     }
   }
 
-  void alerted(MemberId subject, MemberId from, long nowNanos, List<Effect> effects) {
+  void alerted(MemberId subject, MemberId from, long nowNanos, List<DetectorEffect> effects) {
     boolean fresh = backlogEndNanos == null || nowNanos - backlogEndNanos >= 0;
     if (fresh && !subject.equals(self) && members.containsAll(List.of(from, subject))) {
       alerts.add(subject, from, nowNanos);
@@ -100,18 +100,18 @@ final class Verdicts {
     }
   }
 
-  void cleared(MemberId subject, MemberId from, long nowNanos, List<Effect> effects) {
+  void cleared(MemberId subject, MemberId from, long nowNanos, List<DetectorEffect> effects) {
     alerts.withdraw(subject, from);
     unsuspectIfAlertsEnded(subject, nowNanos, effects);
   }
 
-  void hinted(MemberId subject, MemberId from, long nowNanos, List<Effect> effects) {
+  void hinted(MemberId subject, MemberId from, long nowNanos, List<DetectorEffect> effects) {
     if (members.containsAll(List.of(from, subject)) && isAlertRecipient(subject)) {
       beginVerification(subject, nowNanos, effects);
     }
   }
 
-  void portClosed(MemberId subject, long nowNanos, List<Effect> effects) {
+  void portClosed(MemberId subject, long nowNanos, List<DetectorEffect> effects) {
     if (members.contains(subject) && beginVerification(subject, nowNanos, effects)) {
       // Every member gets the hint: any may take over an IP, and treats a crash unlike a dead host.
       sendToOldest(subject, new Signal.Hint(subject), Integer.MAX_VALUE, effects);
@@ -119,14 +119,19 @@ final class Verdicts {
   }
 
   /** A heartbeat of {@code from} has arrived. */
-  void heard(MemberId from, List<Effect> effects) {
+  void heard(MemberId from, List<DetectorEffect> effects) {
     if (suspicions.removeIfWithoutView(from)) {
-      effects.add(new Effect.Unsuspect(from));
+      effects.add(new DetectorEffect.Unsuspect(from));
     }
   }
 
   /** Withdraws everything against a member that has acknowledged the heartbeat {@code number}. */
-  void answered(MemberId from, Subject subject, long number, long nowNanos, List<Effect> effects) {
+  void answered(
+      MemberId from,
+      ObservedMember subject,
+      long number,
+      long nowNanos,
+      List<DetectorEffect> effects) {
     Verification running = subject.verification;
     if (running != null && running.isAnsweredBy(number)) {
       subject.verification = null;
@@ -141,22 +146,23 @@ final class Verdicts {
       // Withdraws the alert at silent members too: they may read it from their socket later.
       members.stream()
           .filter(member -> !member.equals(self) && !member.equals(from))
-          .forEach(member -> effects.add(new Effect.Send(member, new Signal.Clear(from))));
+          .forEach(member -> effects.add(new DetectorEffect.Send(member, new Signal.Clear(from))));
     }
     if (suspicions.remove(from)) {
-      effects.add(new Effect.Unsuspect(from));
+      effects.add(new DetectorEffect.Unsuspect(from));
     }
   }
 
   /* Sends to the oldest reachable members except the subject. The limit includes this member. */
-  private void sendToOldest(MemberId subject, Signal signal, int limit, List<Effect> effects) {
+  private void sendToOldest(
+      MemberId subject, Signal signal, int limit, List<DetectorEffect> effects) {
     int count = 0;
     for (MemberId member : members) {
       if (member.equals(subject) || isUnreachable(member)) {
         continue;
       }
       if (!member.equals(self)) {
-        effects.add(new Effect.Send(member, signal));
+        effects.add(new DetectorEffect.Send(member, signal));
       }
       count++;
       if (count == limit) {
@@ -176,7 +182,7 @@ final class Verdicts {
     return suspicions.contains(member) || subjects.isSilent(member);
   }
 
-  private void evaluateAlerts(MemberId subject, long nowNanos, List<Effect> effects) {
+  private void evaluateAlerts(MemberId subject, long nowNanos, List<DetectorEffect> effects) {
     if (!subjects.outage.isWaiting() && hasEnoughAlerts(subject, nowNanos)) {
       suspect(subject, Suspicions.Ground.ALERTS, nowNanos, effects);
     } else {
@@ -208,27 +214,29 @@ final class Verdicts {
     }
   }
 
-  private void unsuspectIfAlertsEnded(MemberId subject, long nowNanos, List<Effect> effects) {
+  private void unsuspectIfAlertsEnded(
+      MemberId subject, long nowNanos, List<DetectorEffect> effects) {
     if (suspicions.restsOnAlerts(subject)
         && !hasEnoughAlerts(subject, nowNanos)
         && suspicions.remove(subject)) {
-      effects.add(new Effect.Unsuspect(subject));
+      effects.add(new DetectorEffect.Unsuspect(subject));
     }
   }
 
   private void suspect(
-      MemberId member, Suspicions.Ground ground, long nowNanos, List<Effect> effects) {
+      MemberId member, Suspicions.Ground ground, long nowNanos, List<DetectorEffect> effects) {
     SortedSet<MemberId> observing = observersOf.apply(member);
     boolean silent =
         ground == Suspicions.Ground.ALERTS
             && alerts.countReceived(member, observing, nowNanos)
                 >= ObserverRings.quorum(observing.size());
     if (suspicions.add(member, ground, silent, nowNanos)) {
-      effects.add(new Effect.Suspect(member, subjects.lastHeardNanos(member), silent, true));
+      effects.add(
+          new DetectorEffect.Suspect(member, subjects.lastHeardNanos(member), silent, true));
     }
   }
 
-  private void probeCoordinatorIfViewIsLate(long nowNanos, List<Effect> effects) {
+  private void probeCoordinatorIfViewIsLate(long nowNanos, List<DetectorEffect> effects) {
     if (suspicions.overdueTimeouts(nowNanos) == 0 || subjects.outage.isWaiting()) {
       return;
     }
@@ -248,27 +256,28 @@ final class Verdicts {
     }
   }
 
-  private void reviewSuspicions(long nowNanos, List<Effect> effects) {
+  private void reviewSuspicions(long nowNanos, List<DetectorEffect> effects) {
     for (MemberId member : suspicions.members()) {
       unsuspectIfAlertsEnded(member, nowNanos, effects);
       if (suspicions.hasExpired(member, nowNanos)) {
         suspicions.remove(member);
-        effects.add(new Effect.Unsuspect(member));
+        effects.add(new DetectorEffect.Unsuspect(member));
       } else if (suspicions.takeRepetition(member, nowNanos)) {
         boolean silent = suspicions.isSilent(member);
-        effects.add(new Effect.Suspect(member, subjects.lastHeardNanos(member), silent, false));
+        effects.add(
+            new DetectorEffect.Suspect(member, subjects.lastHeardNanos(member), silent, false));
       }
     }
   }
 
-  private boolean beginVerification(MemberId member, long nowNanos, List<Effect> effects) {
+  private boolean beginVerification(MemberId member, long nowNanos, List<DetectorEffect> effects) {
     if (member.equals(self)
         || suspicions.contains(member)
         || refutedHints.isIgnored(member, nowNanos)) {
       return false;
     }
     probeTemporarily(member, nowNanos);
-    Subject subject = subjects.get(member);
+    ObservedMember subject = subjects.get(member);
     if (subject == null || subject.verification != null) {
       return false;
     }
@@ -277,7 +286,8 @@ final class Verdicts {
     return true;
   }
 
-  void continueVerification(MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
+  void continueVerification(
+      MemberId member, ObservedMember subject, long nowNanos, List<DetectorEffect> effects) {
     Verification running = subject.verification;
     if (running == null) {
       return;

@@ -15,8 +15,8 @@
  * <p>An observer may always alert later than the timeout, and does so for a stalled speaker ({@link
  * StallProbes}), after its own outage ({@link OwnOutage}), under congestion ({@link RoundTrips})
  * and under CPU starvation ({@link StarvationDetector}). Only a crash hint ({@link Verification})
- * is faster than the timeout, and does not wait for the lease. {@link Effect.Suspect#silent} tells
- * the caller whether the lease is known to have ended.
+ * is faster than the timeout, and does not wait for the lease. {@link
+ * DetectorEffect.Suspect#silent} tells the caller whether the lease is known to have ended.
  */
 @NullMarked
 package dev.starling.membership.detect;

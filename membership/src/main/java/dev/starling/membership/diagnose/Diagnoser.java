@@ -62,7 +62,7 @@ public final class Diagnoser {
   private final Peer self;
   private final ClusterNotice notice;
   private final Messages messages;
-  private final Evidence evidence;
+  private final HeardSenders evidence;
   private Map<List<String>, Long> causeSinceNanos = Map.of();
   private Map<InetSocketAddress, Long> troubledSinceNanos = Map.of();
   private int turn;
@@ -84,7 +84,7 @@ public final class Diagnoser {
       List<InetSocketAddress> notices) {}
 
   /** Diagnoses for the speaker {@code self} of {@code cluster}. */
-  public Diagnoser(Peer self, String cluster, Evidence evidence) {
+  public Diagnoser(Peer self, String cluster, HeardSenders evidence) {
     this.self = self;
     this.evidence = evidence;
     notice = ClusterNotice.of(self.address().getPort(), cluster);

@@ -2,7 +2,7 @@ package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.detect.Detector;
-import dev.starling.membership.detect.Effect;
+import dev.starling.membership.detect.DetectorEffect;
 import dev.starling.membership.detect.Signal;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,7 +25,7 @@ final class Batches {
   private final Detector detector;
   private final HeartbeatSocket.Reader reader = this::received;
   private volatile @Nullable HeartbeatSocket socket;
-  private List<Effect> effects = List.of();
+  private List<DetectorEffect> effects = List.of();
   private boolean decided;
 
   Batches(SealedTransport transport, Detector detector) {
@@ -50,7 +50,7 @@ final class Batches {
   }
 
   /** The caller has the detector's lock. */
-  List<Effect> read() {
+  List<DetectorEffect> read() {
     effects = new ArrayList<>();
     HeartbeatSocket open = socket;
     if (open != null) {
@@ -68,11 +68,11 @@ final class Batches {
   }
 
   /** Sends the routine heartbeats among {@code all} with one system call. */
-  synchronized void send(List<Effect> all) {
+  synchronized void send(List<DetectorEffect> all) {
     HeartbeatSocket open = socket;
     if (open != null) {
-      for (Effect each : all) {
-        if (each instanceof Effect.SendRoutine(MemberId to, Signal signal)) {
+      for (DetectorEffect each : all) {
+        if (each instanceof DetectorEffect.SendRoutine(MemberId to, Signal signal)) {
           transport.sendSignal(to, SignalHeader.of(signal, true), open);
         }
       }

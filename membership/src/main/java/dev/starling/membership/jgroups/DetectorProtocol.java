@@ -8,9 +8,9 @@ import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Detector;
-import dev.starling.membership.detect.Effect;
+import dev.starling.membership.detect.DetectorEffect;
 import dev.starling.membership.detect.Signal;
-import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -101,7 +101,7 @@ final class DetectorProtocol extends Protocol {
     }
     running = true;
     lease.watch(alarms.get(), onLeaseChange);
-    LongFunction<List<Effect>> tick = this::tick;
+    LongFunction<List<DetectorEffect>> tick = this::tick;
     timer.start("detector", alarms.get(), () -> step(tick));
   }
 
@@ -136,7 +136,7 @@ final class DetectorProtocol extends Protocol {
   }
 
   /** Reads the kernels' replies, and runs the detector's timers. The caller has the lock. */
-  private List<Effect> tick(long now) {
+  private List<DetectorEffect> tick(long now) {
     if (!running) {
       return List.of();
     }
@@ -144,7 +144,7 @@ final class DetectorProtocol extends Protocol {
       // The socket is read after the clock, so no reply that came before now is missed.
       prober.read(number -> detector.hostReplied(number, now));
     }
-    List<Effect> effects = detector.tick(now);
+    List<DetectorEffect> effects = detector.tick(now);
     if (detector.isStrained()) {
       onTrouble.run();
     }
@@ -157,8 +157,8 @@ final class DetectorProtocol extends Protocol {
   }
 
   /** Runs {@code input} under the lock, and carries out its effects. */
-  void step(LongFunction<List<Effect>> input) {
-    List<Effect> effects;
+  void step(LongFunction<List<DetectorEffect>> input) {
+    List<DetectorEffect> effects;
     long now;
     boolean shortened;
     boolean regained;
@@ -188,51 +188,56 @@ final class DetectorProtocol extends Protocol {
    * Applies the effects that must stay in order with the detector's state, including the calls to
    * the listener. The caller has the lock.
    */
-  private void applyInOrder(List<Effect> effects, long now) {
-    for (Effect effect : effects) {
+  private void applyInOrder(List<DetectorEffect> effects, long now) {
+    for (DetectorEffect effect : effects) {
       if (isTrouble(effect)) {
         onTrouble.run();
       }
-      if (effect instanceof Effect.Suspect suspect) {
+      if (effect instanceof DetectorEffect.Suspect suspect) {
         suspected.add(suspect.member());
         if (suspect.first()) {
           suspicions.increment();
           listener.suspected(suspect.member(), suspect.lastHeardNanos(), suspect.silent(), now);
         }
-      } else if (effect instanceof Effect.Unsuspect(MemberId member)) {
+      } else if (effect instanceof DetectorEffect.Unsuspect(MemberId member)) {
         suspected.remove(member);
         withdrawn.increment();
         listener.unsuspected(member, now);
-      } else if (effect instanceof Effect.StallChanged changed) {
+      } else if (effect instanceof DetectorEffect.StallChanged changed) {
         listener.stallChanged(changed.stall());
-      } else if (effect instanceof Effect.EchoUnanswered unanswered) {
+      } else if (effect instanceof DetectorEffect.EchoUnanswered unanswered) {
         listener.echoUnanswered(unanswered.members());
       }
     }
   }
 
   /** Whether {@code effect} shows a silent peer. Each silence causes one within the timeout. */
-  private static boolean isTrouble(Effect effect) {
-    return effect instanceof Effect.Send send
+  private static boolean isTrouble(DetectorEffect effect) {
+    return effect instanceof DetectorEffect.Send send
         ? send.signal() instanceof Signal.Alert
-        : effect instanceof Effect.Suspect || effect instanceof Effect.StallChanged;
+        : effect instanceof DetectorEffect.Suspect || effect instanceof DetectorEffect.StallChanged;
   }
 
-  private void perform(List<Effect> effects) {
+  private void perform(List<DetectorEffect> effects) {
     List<Address> suspects = new ArrayList<>();
     boolean routine = false;
-    for (Effect effect : effects) {
+    for (DetectorEffect effect : effects) {
       switch (effect) {
-        case Effect.SendRoutine _ -> routine = true;
-        case Effect.Send(MemberId to, Signal signal) ->
+        case DetectorEffect.SendRoutine _ -> routine = true;
+        case DetectorEffect.Send(MemberId to, Signal signal) ->
             send(to, SignalHeader.of(signal, batches.isOpen()));
-        case Effect.Suspect suspect -> suspects.add(Addresses.address(suspect.member()));
-        case Effect.Unsuspect(MemberId member) ->
-            up_prot.up(new Event(Event.UNSUSPECT, Addresses.address(member)));
-        case Effect.StallChanged _, Effect.EchoUnanswered _ -> {}
-        case Effect.Knock(MemberId member) -> probePort(member);
-        case Effect.ProbeHost(MemberId member, long number) -> probeHost(member, number);
-        case Effect.Dropped(MemberId subject, MemberId observer, long view, long heardNanos) ->
+        case DetectorEffect.Suspect suspect ->
+            suspects.add(JGroupsAddresses.address(suspect.member()));
+        case DetectorEffect.Unsuspect(MemberId member) ->
+            up_prot.up(new Event(Event.UNSUSPECT, JGroupsAddresses.address(member)));
+        case DetectorEffect.StallChanged _, DetectorEffect.EchoUnanswered _ -> {}
+        case DetectorEffect.Knock(MemberId member) -> probePort(member);
+        case DetectorEffect.ProbeHost(MemberId member, long number) -> probeHost(member, number);
+        case DetectorEffect.Dropped(
+                MemberId subject,
+                MemberId observer,
+                long view,
+                long heardNanos) ->
             listener.dropped(subject, observer, view, heardNanos);
       }
     }
@@ -259,13 +264,14 @@ final class DetectorProtocol extends Protocol {
   }
 
   private boolean isSuspected(Address address) {
-    return locked(() -> Addresses.member(address).filter(suspected::contains).isPresent());
+    return locked(() -> JGroupsAddresses.member(address).filter(suspected::contains).isPresent());
   }
 
   private void passUp(List<Address> suspects) {
     lock.lock();
     try {
-      suspects.removeIf(suspect -> Addresses.member(suspect).filter(suspected::contains).isEmpty());
+      suspects.removeIf(
+          suspect -> JGroupsAddresses.member(suspect).filter(suspected::contains).isEmpty());
     } finally {
       lock.unlock();
     }
@@ -297,7 +303,7 @@ final class DetectorProtocol extends Protocol {
    * restart, the kernel may never report the port closed.
    */
   private void noticeReplacement(Address sender) {
-    Addresses.member(sender)
+    JGroupsAddresses.member(sender)
         .flatMap(from -> locked(() -> detector.replacedBy(from)))
         .ifPresent(this::crashed);
   }
@@ -320,7 +326,7 @@ final class DetectorProtocol extends Protocol {
   }
 
   private void viewInstalled(View view) {
-    List<MemberId> next = Addresses.members(view.getMembers().stream());
+    List<MemberId> next = JGroupsAddresses.members(view.getMembers().stream());
     step(
         now -> {
           members = next;
@@ -367,7 +373,8 @@ final class DetectorProtocol extends Protocol {
     try {
       for (MemberId subject : detector.subjects()) {
         Object address =
-            down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, Addresses.address(subject)));
+            down_prot.down(
+                new Event(Event.GET_PHYSICAL_ADDRESS, JGroupsAddresses.address(subject)));
         if (!leaving.contains(subject) && address instanceof IpAddress ip) {
           targets.put(subject, new InetSocketAddress(ip.getIpAddress(), ip.getPort()));
         }
@@ -401,7 +408,7 @@ final class DetectorProtocol extends Protocol {
 
   private void sendToOthers(SignalHeader header) {
     for (MemberId member : locked(() -> members)) {
-      if (!Addresses.address(member).equals(local_addr)) {
+      if (!JGroupsAddresses.address(member).equals(local_addr)) {
         send(member, header);
       }
     }
@@ -414,7 +421,7 @@ final class DetectorProtocol extends Protocol {
       noticeReplacement(message.getSrc());
       return up_prot.up(message);
     }
-    Addresses.member(message.getSrc()).ifPresent(from -> received(from, header));
+    JGroupsAddresses.member(message.getSrc()).ifPresent(from -> received(from, header));
     return true;
   }
 
@@ -474,7 +481,7 @@ final class DetectorProtocol extends Protocol {
   /** The address of {@code member}, or null if it is unknown. */
   @Nullable PhysicalAddress physical(MemberId member) {
     return (PhysicalAddress)
-        down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, Addresses.address(member)));
+        down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, JGroupsAddresses.address(member)));
   }
 
   /** The members that this speaker exchanges heartbeats with. */
@@ -488,8 +495,8 @@ final class DetectorProtocol extends Protocol {
   }
 
   /** See {@link Detector#delayNanos}. */
-  Pace pace() {
-    return locked(() -> new Pace(detector.delayNanos() / 1_000_000));
+  ProtocolTimers pace() {
+    return locked(() -> new ProtocolTimers(detector.delayNanos() / 1_000_000));
   }
 
   /** See {@link Detector#announcePause}. */

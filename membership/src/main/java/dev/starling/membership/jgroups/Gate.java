@@ -7,14 +7,14 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Rotation;
 import dev.starling.membership.Rotation.Heard;
 import dev.starling.membership.diagnose.ClusterNotice;
-import dev.starling.membership.diagnose.Evidence;
+import dev.starling.membership.diagnose.HeardSenders;
 import dev.starling.membership.diagnose.Inquiry;
-import dev.starling.membership.jgroups.peers.Addresses;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import dev.starling.membership.seal.FrameHeader;
+import dev.starling.membership.seal.FrameRoute;
 import dev.starling.membership.seal.Opened;
 import dev.starling.membership.seal.Opener;
-import dev.starling.membership.seal.Route;
 import dev.starling.membership.seal.Sealer;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -46,13 +46,13 @@ final class Gate {
 
   private final Sealer sealer;
   private final Opener opener;
-  private final Hosts hosts;
+  private final ExpectedHosts hosts;
   private final IpAddress self;
   private final boolean onlyExpected;
   private final Runnable onChange;
   private final Map<PhysicalAddress, Sender> sources = new ConcurrentHashMap<>();
   private final Map<DropReason, LongAdder> drops = new ConcurrentHashMap<>();
-  private final Evidence evidence = new Evidence();
+  private final HeardSenders evidence = new HeardSenders();
   private final LongAdder sealed = new LongAdder();
   private final LongAdder opened = new LongAdder();
   private final LongAdder portProbes = new LongAdder();
@@ -66,8 +66,8 @@ final class Gate {
 
   /** An address from which an authentic datagram has come, with what each further one needs. */
   private static final class Sender {
-    final Route inbound;
-    final Route outbound;
+    final FrameRoute inbound;
+    final FrameRoute outbound;
     volatile Source last;
 
     Sender(IpAddress address, IpAddress self, Source first) {
@@ -81,7 +81,7 @@ final class Gate {
    * Creates a gate. It calls {@code onChange} after each event that may need a diagnosis or
    * maintenance, such as a refused datagram, a new sender or a change of keys.
    */
-  Gate(Config config, Hosts hosts, long session, Runnable onChange) {
+  Gate(Config config, ExpectedHosts hosts, long session, Runnable onChange) {
     this.onChange = onChange;
     sealer = new Sealer(session, config.cluster());
     opener = new Opener(session, config.cluster());
@@ -99,7 +99,7 @@ final class Gate {
    */
   List<byte[]> seal(IpAddress destination, byte[] data, int offset, int length) {
     Sender known = sources.get(destination);
-    Route route = known == null ? route(self, destination) : known.outbound;
+    FrameRoute route = known == null ? route(self, destination) : known.outbound;
     return seal(route, destination, data, offset, length);
   }
 
@@ -109,7 +109,7 @@ final class Gate {
   }
 
   private List<byte[]> seal(
-      Route route, IpAddress destination, byte[] data, int offset, int length) {
+      FrameRoute route, IpAddress destination, byte[] data, int offset, int length) {
     List<MasterKey> keys = keysFor(destination);
     int newest = ring.newest().id();
     long seconds = System.currentTimeMillis() / 1000;
@@ -122,8 +122,8 @@ final class Gate {
         .toList();
   }
 
-  private static Route route(IpAddress from, IpAddress to) {
-    return Route.of(from.getIpAddress(), from.getPort(), to.getIpAddress(), to.getPort());
+  private static FrameRoute route(IpAddress from, IpAddress to) {
+    return FrameRoute.of(from.getIpAddress(), from.getPort(), to.getIpAddress(), to.getPort());
   }
 
   private List<MasterKey> keysFor(PhysicalAddress destination) {
@@ -154,14 +154,14 @@ final class Gate {
     }
     long seconds = System.currentTimeMillis() / 1000;
     Sender known = sources.get(source);
-    Route route = known == null ? route(source, self) : known.inbound;
+    FrameRoute route = known == null ? route(source, self) : known.inbound;
     return switch (opener.open(ring, route, datagram, offset, length, seconds, nowNanos)) {
       case Opened.Dropped(DropReason reason) -> {
         int ahead =
             FrameHeader.peek(datagram, offset, length)
                 .map(header -> header.secondsAheadOf(seconds))
                 .orElse(0);
-        evidence.refused(Addresses.socket(source), reason, ahead, nowNanos);
+        evidence.refused(JGroupsAddresses.socket(source), reason, ahead, nowNanos);
         yield drop(reason);
       }
       case Opened.Frame(FrameHeader header, byte[] data) -> {
@@ -207,8 +207,8 @@ final class Gate {
    * name. A member with a known name stays, because the list may be ahead of an address change.
    */
   boolean isMisnamed(Address sender, IpAddress source, @Nullable View view) {
-    Hosts.Host listed = onlyExpected ? hosts.at(source).orElse(null) : null;
-    MemberId member = listed == null ? null : Addresses.member(sender).orElse(null);
+    ExpectedHosts.Host listed = onlyExpected ? hosts.at(source).orElse(null) : null;
+    MemberId member = listed == null ? null : JGroupsAddresses.member(sender).orElse(null);
     if (listed == null || member == null || member.node() == listed.node()) {
       return false;
     }
@@ -219,7 +219,7 @@ final class Gate {
     if (hosts.isKnown(member.node()) && view != null && view.containsMember(sender)) {
       return false;
     }
-    evidence.refused(Addresses.socket(source), DropReason.OTHER_NAME, 0, System.nanoTime());
+    evidence.refused(JGroupsAddresses.socket(source), DropReason.OTHER_NAME, 0, System.nanoTime());
     drop(DropReason.OTHER_NAME);
     return true;
   }
@@ -300,7 +300,7 @@ final class Gate {
 
   private synchronized void admit() {
     Set<InetAddress> next = new HashSet<>(memberAddresses);
-    for (Hosts.Host host : hosts.list()) {
+    for (ExpectedHosts.Host host : hosts.list()) {
       if (host.address() instanceof IpAddress ip) {
         next.add(ip.getIpAddress());
       }
@@ -314,7 +314,7 @@ final class Gate {
     return Optional.ofNullable(sources.get(address)).map(known -> known.last);
   }
 
-  Evidence evidence() {
+  HeardSenders evidence() {
     return evidence;
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.membership.jgroups;
 
-import dev.starling.membership.jgroups.peers.Addresses;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import dev.starling.membership.jgroups.peers.JoinBatches;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -41,14 +41,14 @@ final class HostDiscovery extends Discovery {
   /** With its last attempt, a join must end within the speaker's progress deadline of 45 s. */
   private static final long STARVED_JOIN_NANOS_MAX = 30_000_000_000L;
 
-  private final Hosts hosts;
+  private final ExpectedHosts hosts;
   private @Nullable Responses joinResponses;
   private volatile long joinBeganNanos;
   private int requestsSent;
   private volatile long timeoutNanos;
   private long lastRequestNanos;
 
-  HostDiscovery(Hosts hosts) {
+  HostDiscovery(ExpectedHosts hosts) {
     this.hosts = hosts;
     setId(WireIds.DISCOVERY);
     num_discovery_runs = REQUESTS;
@@ -169,7 +169,8 @@ final class HostDiscovery extends Discovery {
   private void endIfComplete(Responses responses) {
     Set<Long> responded = new HashSet<>();
     for (PingData response : responses) {
-      Addresses.member(response.getAddress()).ifPresent(member -> responded.add(member.node()));
+      JGroupsAddresses.member(response.getAddress())
+          .ifPresent(member -> responded.add(member.node()));
     }
     if (hosts.list().stream().allMatch(host -> responded.contains(host.node()))) {
       responses.done();

@@ -18,8 +18,8 @@ import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.diagnose.Diagnoser;
 import dev.starling.membership.diagnose.PodRemedies;
-import dev.starling.membership.jgroups.peers.Addresses;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.net.DatagramSocket;
 import java.net.SocketException;
 import java.time.Duration;
@@ -63,9 +63,9 @@ public final class JGroupsMembership implements Membership {
 
   private final Config config;
   private final SerialListener listener;
-  private final BiFunction<Gate, Hosts, SealedTransport> transports;
+  private final BiFunction<Gate, ExpectedHosts, SealedTransport> transports;
   private final MemberId self;
-  private final Hosts hosts;
+  private final ExpectedHosts hosts;
   private final Gate gate;
   private final DropWatch dropWatch = new DropWatch();
   private final KeyWatch keyWatch = new KeyWatch();
@@ -101,14 +101,14 @@ public final class JGroupsMembership implements Membership {
       Config config,
       Listener listener,
       boolean fewerObservers,
-      BiFunction<Gate, Hosts, SealedTransport> transports) {
+      BiFunction<Gate, ExpectedHosts, SealedTransport> transports) {
     this.config = config;
     this.listener = new SerialListener(listener);
     this.transports = transports;
     self =
         MemberId.of(
             config.node(), Observers.incarnation(config.random().nextLong(), fewerObservers));
-    hosts = new Hosts(self.node());
+    hosts = new ExpectedHosts(self.node());
     hosts.expect(config.peers(), System.nanoTime());
     gate = new Gate(config, hosts, config.random().nextLong(), keeper::wake);
     diagnostics = new PeerDiagnostics(config, gate, hosts);
@@ -282,7 +282,7 @@ public final class JGroupsMembership implements Membership {
 
   @Override
   public void send(MemberId to, byte[] payload) {
-    send(message(Addresses.address(to), payload));
+    send(message(JGroupsAddresses.address(to), payload));
   }
 
   private static Message message(@Nullable Address to, byte[] payload) {
@@ -434,7 +434,7 @@ public final class JGroupsMembership implements Membership {
     ProtocolStack current = stack;
     View view = current == null ? null : current.transport().view();
     if (current != null && view != null) {
-      for (MemberId member : Addresses.members(view.getMembers().stream())) {
+      for (MemberId member : JGroupsAddresses.members(view.getMembers().stream())) {
         if (!member.equals(self)) {
           others.put(member, Optional.ofNullable(current.detector().physical(member)));
         }

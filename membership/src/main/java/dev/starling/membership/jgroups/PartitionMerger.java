@@ -1,12 +1,12 @@
 package dev.starling.membership.jgroups;
 
 import dev.starling.membership.Membership;
-import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.CoordinatorHandover;
 import dev.starling.membership.jgroups.peers.ExclusionDetector;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
 import dev.starling.membership.jgroups.peers.HandoverRequests;
 import dev.starling.membership.jgroups.peers.HelloTargets;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import dev.starling.membership.jgroups.peers.NeighbourRefresh;
 import dev.starling.membership.jgroups.peers.OutsiderState;
 import dev.starling.membership.jgroups.peers.Slowdown;
@@ -70,7 +70,7 @@ final class PartitionMerger extends MERGE3 {
   /** MERGE3's check interval. Each check for a merge waits a tenth of it for the other views. */
   private static final long CHECK_MILLIS = 1000;
 
-  private static final int OUTSIDERS_MAX = 2 * Hosts.PEERS_MAX;
+  private static final int OUTSIDERS_MAX = 2 * ExpectedHosts.PEERS_MAX;
 
   /** The body of a hello that asks its receiver to take over as coordinator. */
   private static final byte HANDOVER = 1;
@@ -81,10 +81,10 @@ final class PartitionMerger extends MERGE3 {
   /** The body of a reply to a reply. It gets none, or late speakers would never stop replying. */
   private static final byte LAST_REPLY = 3;
 
-  private final Hosts hosts;
+  private final ExpectedHosts hosts;
   private final Membership.Listener listener;
   private final NeighbourRefresh neighbours;
-  private final Supplier<Pace> pace;
+  private final Supplier<ProtocolTimers> pace;
   private final Map<Address, OutsiderState> outsiders = new HashMap<>();
   private final AtomicBoolean armed = new AtomicBoolean();
   private @Nullable Future<?> hellos;
@@ -104,7 +104,10 @@ final class PartitionMerger extends MERGE3 {
   private final long numberOffset = ThreadLocalRandom.current().nextLong();
 
   PartitionMerger(
-      Hosts hosts, Membership.Listener listener, Membership.Seeker seeker, Supplier<Pace> pace) {
+      ExpectedHosts hosts,
+      Membership.Listener listener,
+      Membership.Seeker seeker,
+      Supplier<ProtocolTimers> pace) {
     this.pace = pace;
     this.hosts = hosts;
     this.listener = listener;
@@ -163,7 +166,7 @@ final class PartitionMerger extends MERGE3 {
     check_interval = CHECK_MILLIS + 3 * lateMillis;
   }
 
-  private List<Hosts.Host> absent(Set<Long> present) {
+  private List<ExpectedHosts.Host> absent(Set<Long> present) {
     return hosts.list().stream().filter(host -> !present.contains(host.node())).toList();
   }
 
@@ -177,13 +180,13 @@ final class PartitionMerger extends MERGE3 {
     public long nextInterval() {
       if (!begun) {
         begun = true;
-        return due(Util.random(Pace.USUAL.helloMillis() * stretch()));
+        return due(Util.random(ProtocolTimers.USUAL.helloMillis() * stretch()));
       }
       // JGroups ends a task whose interval is 0.
       ended = !hellosNeeded;
       return ended
           ? 0
-          : due(Math.max(pace.get().helloMillis(), Pace.USUAL.helloMillis() * stretch()));
+          : due(Math.max(pace.get().helloMillis(), ProtocolTimers.USUAL.helloMillis() * stretch()));
     }
 
     private long due(long millis) {
@@ -234,19 +237,20 @@ final class PartitionMerger extends MERGE3 {
     timer.execute(() -> sendHellos(targets::all));
   }
 
-  private void sendHellos(Function<List<Hosts.Host>, Set<Hosts.Host>> choice) {
+  private void sendHellos(Function<List<ExpectedHosts.Host>, Set<ExpectedHosts.Host>> choice) {
     View current = view;
     if (current == null) {
       return;
     }
     neighbours.round();
     Set<Long> present = NeighbourRefresh.nodes(current);
-    List<Hosts.Host> absent = absent(present);
+    List<ExpectedHosts.Host> absent = absent(present);
     hellosNeeded = !absent.isEmpty() || neighbours.isUnderWay();
     // The ARP or NDP request goes first: the kernel queues the hello until the address is resolved.
-    Set<Hosts.Host> greeted = new LinkedHashSet<>(neighbours.roundForAbsent(present, absent));
+    Set<ExpectedHosts.Host> greeted =
+        new LinkedHashSet<>(neighbours.roundForAbsent(present, absent));
     greeted.addAll(choice.apply(absent));
-    for (Hosts.Host host : greeted) {
+    for (ExpectedHosts.Host host : greeted) {
       send(new EmptyMessage(host.address()), current, heardAt(host.address()));
     }
   }
@@ -264,7 +268,7 @@ final class PartitionMerger extends MERGE3 {
     synchronized (outsiders) {
       outsiders.values().stream()
           .filter(outside -> outside.isProven(now))
-          .flatMap(outside -> Addresses.member(outside.view.getCreator()).stream())
+          .flatMap(outside -> JGroupsAddresses.member(outside.view.getCreator()).stream())
           .forEach(creator -> creators.add(creator.node()));
     }
     return creators;
@@ -396,7 +400,9 @@ final class PartitionMerger extends MERGE3 {
     Address coordinator = hello.view().getCreator();
     if (!current.getCreator().equals(local_addr)
         || current.containsMember(coordinator)
-        || Addresses.member(coordinator).flatMap(member -> hosts.of(member.node())).isEmpty()) {
+        || JGroupsAddresses.member(coordinator)
+            .flatMap(member -> hosts.of(member.node()))
+            .isEmpty()) {
       return false;
     }
     synchronized (outsiders) {
@@ -438,10 +444,10 @@ final class PartitionMerger extends MERGE3 {
 
   private void reportOutsider(Address sender, HelloHeader.Hello hello, View current, long now) {
     if (!current.containsMember(sender)) {
-      Addresses.member(sender)
+      JGroupsAddresses.member(sender)
           .ifPresent(
               member ->
-                  Addresses.viewId(hello.view())
+                  JGroupsAddresses.viewId(hello.view())
                       .ifPresent(
                           id ->
                               listener.outsiderHeard(

@@ -6,8 +6,8 @@ import dev.starling.membership.PeerProblem;
 import dev.starling.membership.diagnose.Diagnoser;
 import dev.starling.membership.diagnose.PeerFacts;
 import dev.starling.membership.diagnose.Seen;
-import dev.starling.membership.jgroups.peers.Addresses;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,13 +21,13 @@ final class PeerDiagnostics implements AutoCloseable {
   private final Peer self;
   private final long selfNode;
   private final Gate gate;
-  private final Hosts hosts;
+  private final ExpectedHosts hosts;
   private final Diagnoser diagnoser;
   private final InquirySocket socket;
   private volatile List<PeerProblem> problems = List.of();
   private boolean closed;
 
-  PeerDiagnostics(Config config, Gate gate, Hosts hosts) {
+  PeerDiagnostics(Config config, Gate gate, ExpectedHosts hosts) {
     this.gate = gate;
     this.hosts = hosts;
     self = new Peer(config.node(), config.bind());
@@ -52,15 +52,16 @@ final class PeerDiagnostics implements AutoCloseable {
       return true;
     }
     View view = stack.transport().view();
-    List<MemberId> ids = view == null ? List.of() : Addresses.members(view.getMembers().stream());
+    List<MemberId> ids =
+        view == null ? List.of() : JGroupsAddresses.members(view.getMembers().stream());
     Set<MemberId> observed = stack.detector().observed();
     List<Peer> members = new ArrayList<>();
     Map<Long, PeerFacts> present = new HashMap<>();
     for (MemberId member : ids) {
       PhysicalAddress address = stack.detector().physical(member);
-      Hosts.Host host = hosts.of(member.node()).orElse(null);
+      ExpectedHosts.Host host = hosts.of(member.node()).orElse(null);
       if (address != null && member.node() == selfNode) {
-        members.add(new Peer(self.node(), Addresses.socket(address)));
+        members.add(new Peer(self.node(), JGroupsAddresses.socket(address)));
       } else if (address != null && host != null) {
         var role = observed.contains(member) ? PeerFacts.Role.OBSERVED : PeerFacts.Role.MEMBER;
         PeerFacts facts = facts(host.name(), address, role);
@@ -72,7 +73,7 @@ final class PeerDiagnostics implements AutoCloseable {
     Map<PhysicalAddress, Integer> listings = new HashMap<>();
     hosts.list().forEach(host -> listings.merge(host.address(), 1, Integer::sum));
     List<PeerFacts> peers = new ArrayList<>();
-    for (Hosts.Host host : hosts.expected()) {
+    for (ExpectedHosts.Host host : hosts.expected()) {
       PeerFacts member = present.get(host.node());
       if (member != null) {
         peers.add(member);
@@ -92,7 +93,7 @@ final class PeerDiagnostics implements AutoCloseable {
         gate.source(address)
             .map(source -> new Seen<>(source.aheadSeconds(), source.lastNanos()))
             .orElse(null);
-    return new PeerFacts(new Peer(name, Addresses.socket(address)), role, heard);
+    return new PeerFacts(new Peer(name, JGroupsAddresses.socket(address)), role, heard);
   }
 
   @Override

@@ -2,8 +2,8 @@ package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
-import dev.starling.membership.jgroups.peers.Addresses;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import dev.starling.membership.jgroups.peers.RelayingGms;
 import java.util.List;
 import org.jgroups.Address;
@@ -45,7 +45,7 @@ record ProtocolStack(
   static ProtocolStack of(
       SealedTransport transport,
       DetectorProtocol detector,
-      Hosts hosts,
+      ExpectedHosts hosts,
       Membership.Listener listener,
       Membership.Seeker seeker) {
     var merger = new PartitionMerger(hosts, listener, seeker, detector::pace);
@@ -57,7 +57,7 @@ record ProtocolStack(
     JChannel created = new JChannel(protocols(config));
     created.setName(config.node());
     created.setDiscardOwnMessages(true);
-    created.addAddressGenerator(() -> Addresses.address(self));
+    created.addAddressGenerator(() -> JGroupsAddresses.address(self));
     created.setReceiver(new Inbox(listener));
     return created;
   }
@@ -127,7 +127,7 @@ record ProtocolStack(
   private GMS views() {
     GMS views = new RelayingGms(() -> detector.pace().retransmitMillis(), detector::isStrained);
     views.setLeaveTimeout(LEAVE_MILLIS);
-    views.setMergeTimeout(Pace.USUAL.mergeMillis());
+    views.setMergeTimeout(ProtocolTimers.USUAL.mergeMillis());
     views.setViewAckCollectionTimeout(VIEW_ACK_MILLIS);
     views.setValue("all_clients_retry_timeout", ALL_JOINING_RETRY_MILLIS);
     // No limit on join attempts: one takes from 50 ms to seconds, so HostDiscovery limits the time.
@@ -143,7 +143,7 @@ record ProtocolStack(
     @Override
     public void viewAccepted(View view) {
       long now = System.nanoTime();
-      Addresses.view(view).ifPresent(installed -> listener.viewInstalled(installed, now));
+      JGroupsAddresses.view(view).ifPresent(installed -> listener.viewInstalled(installed, now));
     }
 
     @Override
@@ -151,7 +151,8 @@ record ProtocolStack(
       long now = System.nanoTime();
       Address source = message.getSrc();
       byte[] payload = payload(message);
-      Addresses.member(source).ifPresent(from -> listener.messageReceived(from, payload, now));
+      JGroupsAddresses.member(source)
+          .ifPresent(from -> listener.messageReceived(from, payload, now));
     }
 
     private static byte[] payload(Message message) {

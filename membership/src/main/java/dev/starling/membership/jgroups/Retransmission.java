@@ -22,7 +22,7 @@ import org.jgroups.util.SeqnoList;
  * queue twenty more times. The timer stops while nothing is in flight.
  */
 final class Retransmission {
-  private static final long TICK_MILLIS = Pace.USUAL.retransmitMillis();
+  private static final long TICK_MILLIS = ProtocolTimers.USUAL.retransmitMillis();
 
   /**
    * How many ticks the timer runs after a message: enough to acknowledge it, and to repeat the last

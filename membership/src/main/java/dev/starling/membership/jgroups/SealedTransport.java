@@ -2,8 +2,8 @@ package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.diagnose.Inquiry;
-import dev.starling.membership.jgroups.peers.Addresses;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import dev.starling.membership.seal.FrameHeader;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -34,7 +34,7 @@ class SealedTransport extends UDP {
   private static final long HEARD_NANOS = 2_000_000_000L;
 
   private final Gate gate;
-  private final Hosts hosts;
+  private final ExpectedHosts hosts;
   private final LongAdder sendFailures = new LongAdder();
 
   /**
@@ -49,7 +49,7 @@ class SealedTransport extends UDP {
   private volatile @Nullable SignalEnvelope envelope;
 
   @SuppressWarnings("NullAway")
-  SealedTransport(Gate gate, Hosts hosts) {
+  SealedTransport(Gate gate, ExpectedHosts hosts) {
     this.gate = gate;
     this.hosts = hosts;
     setId(WireIds.TRANSPORT);
@@ -91,7 +91,7 @@ class SealedTransport extends UDP {
   boolean sendSignal(MemberId to, SignalHeader signal, @Nullable HeartbeatSocket batch) {
     SignalEnvelope known = envelope;
     if (known == null
-        || !(getPhysicalAddressFromCache(Addresses.address(to)) instanceof IpAddress ip)) {
+        || !(getPhysicalAddressFromCache(JGroupsAddresses.address(to)) instanceof IpAddress ip)) {
       return false;
     }
     byte[] data = known.write(to, signal);
@@ -112,7 +112,7 @@ class SealedTransport extends UDP {
     SignalEnvelope known = envelope;
     byte[] data = open(source, datagram, 0, length).orElse(null);
     SignalEnvelope.Received signal = known == null || data == null ? null : known.read(data);
-    return signal == null || gate.isMisnamed(Addresses.address(signal.from()), source, view)
+    return signal == null || gate.isMisnamed(JGroupsAddresses.address(signal.from()), source, view)
         ? null
         : signal;
   }
@@ -129,7 +129,7 @@ class SealedTransport extends UDP {
     if (signal == null || !(up_prot instanceof DetectorProtocol detector)) {
       return false;
     }
-    if (!gate.isMisnamed(Addresses.address(signal.from()), source, view)) {
+    if (!gate.isMisnamed(JGroupsAddresses.address(signal.from()), source, view)) {
       detector.received(signal.from(), signal.header());
     }
     return true;
@@ -179,9 +179,9 @@ class SealedTransport extends UDP {
 
   /** Records for the diagnosis that {@code member} has sent its goodbye. */
   void goodbyeHeard(MemberId member) {
-    PhysicalAddress address = getPhysicalAddressFromCache(Addresses.address(member));
+    PhysicalAddress address = getPhysicalAddressFromCache(JGroupsAddresses.address(member));
     if (address != null) {
-      gate.evidence().left(Addresses.socket(address), System.nanoTime());
+      gate.evidence().left(JGroupsAddresses.socket(address), System.nanoTime());
     }
   }
 
@@ -202,10 +202,10 @@ class SealedTransport extends UDP {
 
   @SuppressWarnings("NullAway") // JGroups' way to say that it is not known
   private PhysicalAddress hostOf(Address member) {
-    return Addresses.member(member)
+    return JGroupsAddresses.member(member)
         .map(MemberId::node)
         .flatMap(hosts::of)
-        .map(Hosts.Host::address)
+        .map(ExpectedHosts.Host::address)
         .orElse(null);
   }
 
@@ -227,7 +227,7 @@ class SealedTransport extends UDP {
       Header cluster = header;
       if (envelope == null && cluster != null) {
         envelope =
-            Addresses.member(local_addr)
+            JGroupsAddresses.member(local_addr)
                 .map(self -> new SignalEnvelope(self, cluster))
                 .orElse(null);
       }

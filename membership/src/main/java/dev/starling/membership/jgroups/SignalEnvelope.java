@@ -1,7 +1,7 @@
 package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
-import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -47,7 +47,7 @@ final class SignalEnvelope {
 
   /** The message that carries a header through JGroups. */
   static Message message(MemberId to, SignalHeader header) {
-    return new EmptyMessage(Addresses.address(to))
+    return new EmptyMessage(JGroupsAddresses.address(to))
         .putHeader(WireIds.DETECTOR, header)
         .setFlag(Message.Flag.OOB, Message.Flag.DONT_BUNDLE)
         .setFlag(Message.TransientFlag.DONT_LOOPBACK, Message.TransientFlag.DONT_BLOCK);
@@ -55,7 +55,9 @@ final class SignalEnvelope {
 
   private static byte[] serialize(MemberId from, MemberId to, SignalHeader header, Header cluster) {
     Message message =
-        message(to, header).setSrc(Addresses.address(from)).putHeader(WireIds.TRANSPORT, cluster);
+        message(to, header)
+            .setSrc(JGroupsAddresses.address(from))
+            .putHeader(WireIds.TRANSPORT, cluster);
     var out = new ByteArrayDataOutputStream();
     try {
       Util.writeMessage(message, out, false);

@@ -5,7 +5,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.MembershipStatus.PeerState;
 import dev.starling.membership.Rotation;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ final class StatusReport {
   static final int NOT_HEARD = 0;
 
   private final Gate gate;
-  private final Hosts hosts;
+  private final ExpectedHosts hosts;
   private final NavigableMap<MemberId, Optional<PhysicalAddress>> others;
   private final long nowNanos;
 
@@ -30,7 +30,7 @@ final class StatusReport {
    */
   StatusReport(
       Gate gate,
-      Hosts hosts,
+      ExpectedHosts hosts,
       NavigableMap<MemberId, Optional<PhysicalAddress>> others,
       long nowNanos) {
     this.gate = gate;
@@ -73,7 +73,7 @@ final class StatusReport {
 
   List<PeerState> peers() {
     NavigableMap<String, PeerState> peers = new TreeMap<>();
-    for (Hosts.Host host : hosts.list()) {
+    for (ExpectedHosts.Host host : hosts.list()) {
       Optional<MemberId> member =
           others.keySet().stream().filter(other -> other.node() == host.node()).findFirst();
       PhysicalAddress address = member.flatMap(this::addressOf).orElse(host.address());
@@ -106,7 +106,7 @@ final class StatusReport {
   }
 
   private String nodeName(MemberId member) {
-    return hosts.of(member.node()).map(Hosts.Host::name).orElse(member.toString());
+    return hosts.of(member.node()).map(ExpectedHosts.Host::name).orElse(member.toString());
   }
 
   /* A datagram may arrive while the report is made, and a negative age would mean "never". */

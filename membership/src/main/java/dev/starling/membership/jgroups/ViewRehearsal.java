@@ -6,11 +6,11 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import dev.starling.membership.detect.Detector;
+import dev.starling.membership.detect.DetectorEffect;
 import dev.starling.membership.detect.DetectorSettings;
-import dev.starling.membership.detect.Effect;
 import dev.starling.membership.detect.Signal;
-import dev.starling.membership.jgroups.peers.Addresses;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -97,13 +97,17 @@ public final class ViewRehearsal {
       for (int i = 0; i < all.size(); i++) {
         node.stack
             .transport()
-            .addPhysicalAddressToCache(Addresses.address(all.get(i)), new IpAddress(at(i + 1)));
+            .addPhysicalAddressToCache(
+                JGroupsAddresses.address(all.get(i)), new IpAddress(at(i + 1)));
       }
       node.install(all);
     }
-    var alert = new Effect.Send(coordinator.self, new Signal.Alert(absent));
+    var alert = new DetectorEffect.Send(coordinator.self, new Signal.Alert(absent));
     other.stack.detector().step(_ -> List.of(alert));
-    coordinator.stack.detector().step(_ -> List.of(new Effect.Suspect(absent, 0, true, true)));
+    coordinator
+        .stack
+        .detector()
+        .step(_ -> List.of(new DetectorEffect.Suspect(absent, 0, true, true)));
     while (coordinator.view <= views || other.view <= views || !inbox.isEmpty()) {
       Runnable next = inbox.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
       if (next == null) {
@@ -141,7 +145,7 @@ public final class ViewRehearsal {
               List.of(),
               new Config.Policy(Duration.ZERO, /* onlyExpected= */ false),
               new SplittableRandom(number));
-      var hosts = new Hosts(self.node());
+      var hosts = new ExpectedHosts(self.node());
       var listener = new SerialListener(this);
       var wire = new Wire(new Gate(config, hosts, number, () -> {}), hosts, config.bind());
       var detector =
@@ -158,7 +162,7 @@ public final class ViewRehearsal {
     }
 
     void install(List<MemberId> members) {
-      List<Address> addresses = members.stream().<Address>map(Addresses::address).toList();
+      List<Address> addresses = members.stream().<Address>map(JGroupsAddresses::address).toList();
       GMS gms = channel.getProtocolStack().findProtocol(GMS.class);
       gms.installView(new org.jgroups.View(addresses.getFirst(), views, addresses));
     }
@@ -191,7 +195,7 @@ public final class ViewRehearsal {
   private final class Wire extends SealedTransport {
     private final IpAddress own;
 
-    Wire(Gate gate, Hosts hosts, InetSocketAddress own) {
+    Wire(Gate gate, ExpectedHosts hosts, InetSocketAddress own) {
       super(gate, hosts);
       this.own = new IpAddress(own);
     }

@@ -7,7 +7,7 @@ import javax.crypto.spec.GCMParameterSpec;
 /**
  * The unencrypted start of a frame, {@value #LENGTH} bytes, big-endian: version (1), key id (4),
  * session (8), time (4), counter (8), newest key id (4). The tag covers the header, then the
- * cluster's name, then the {@link Route}.
+ * cluster's name, then the {@link FrameRoute}.
  *
  * @param keyId the key that sealed the frame
  * @param session a random number that the sender's process draws at its start

@@ -58,7 +58,7 @@ public final class Opener {
    */
   public Opened open(
       Keyring ring,
-      Route route,
+      FrameRoute route,
       byte[] datagram,
       int offset,
       int length,
@@ -154,7 +154,7 @@ public final class Opener {
   private Optional<byte[]> decrypt(
       Sessions.Session session,
       FrameHeader header,
-      Route route,
+      FrameRoute route,
       byte[] datagram,
       int offset,
       int length) {

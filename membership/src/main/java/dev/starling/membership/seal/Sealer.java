@@ -49,7 +49,7 @@ public final class Sealer {
       MasterKey key,
       int newestId,
       long unixSeconds,
-      Route route,
+      FrameRoute route,
       byte[] data,
       int offset,
       int length) {

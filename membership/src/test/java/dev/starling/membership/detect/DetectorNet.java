@@ -258,22 +258,24 @@ final class DetectorNet {
     }
   }
 
-  private void run(MemberId by, List<Effect> effects) {
-    for (Effect effect : effects) {
+  private void run(MemberId by, List<DetectorEffect> effects) {
+    for (DetectorEffect effect : effects) {
       switch (effect) {
-        case Effect.Send(MemberId to, Signal signal) -> send(by, to, signal);
-        case Effect.SendRoutine(MemberId to, Signal signal) -> sendRoutine(by, to, signal);
-        case Effect.Suspect(MemberId of, _, boolean silent, _) ->
+        case DetectorEffect.Send(MemberId to, Signal signal) -> send(by, to, signal);
+        case DetectorEffect.SendRoutine(MemberId to, Signal signal) -> sendRoutine(by, to, signal);
+        case DetectorEffect.Suspect(MemberId of, _, boolean silent, _) ->
             suspicions.add(new Suspicion(by, of, nowNanos, leaseHeld(of), isFaultless(by), silent));
-        case Effect.Unsuspect _, Effect.Dropped _, Effect.EchoUnanswered _ -> {}
-        case Effect.Knock knock -> knocks.add(knock.member());
-        case Effect.StallChanged(Stall stall) -> {
+        case DetectorEffect.Unsuspect _,
+            DetectorEffect.Dropped _,
+            DetectorEffect.EchoUnanswered _ -> {}
+        case DetectorEffect.Knock knock -> knocks.add(knock.member());
+        case DetectorEffect.StallChanged(Stall stall) -> {
           phases.put(List.of(by, stall.member()), stall.phase());
           if (stall.phase() == Stall.Phase.LATE) {
             at(1000 * US, () -> probeLink(by, stall.member()));
           }
         }
-        case Effect.ProbeHost(MemberId to, long number) -> probeHost(by, to, number);
+        case DetectorEffect.ProbeHost(MemberId to, long number) -> probeHost(by, to, number);
       }
     }
   }

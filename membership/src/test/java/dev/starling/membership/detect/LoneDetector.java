@@ -45,7 +45,7 @@ final class LoneDetector {
 
   /** A kernel says that nobody listens at {@code subject}; says whether that was heard. */
   boolean hint(MemberId subject) {
-    List<Effect> effects = detector.portUnreachable(subject, nowNanos);
+    List<DetectorEffect> effects = detector.portUnreachable(subject, nowNanos);
     perform(effects);
     return !effects.isEmpty();
   }
@@ -101,19 +101,20 @@ final class LoneDetector {
     perform(detector.received(answer.from(), new Signal.Ack(answer.number()), nowNanos));
   }
 
-  private void perform(List<Effect> effects) {
-    for (Effect effect : effects) {
-      if (effect instanceof Effect.Unsuspect(MemberId of)) {
+  private void perform(List<DetectorEffect> effects) {
+    for (DetectorEffect effect : effects) {
+      if (effect instanceof DetectorEffect.Unsuspect(MemberId of)) {
         takenBack.add(of);
       }
-      if (effect instanceof Effect.Send(MemberId to, Signal.Probe _)) {
+      if (effect instanceof DetectorEffect.Send(MemberId to, Signal.Probe _)) {
         probed.add(to);
       }
-      if (effect instanceof Effect.Send(MemberId to, Signal.Probe probe) && !dead.contains(to)) {
+      if (effect instanceof DetectorEffect.Send(MemberId to, Signal.Probe probe)
+          && !dead.contains(to)) {
         answers.add(new Answer(nowNanos + answerNanos, to, probe.number()));
-      } else if (effect instanceof Effect.Suspect suspect && suspect.first()) {
+      } else if (effect instanceof DetectorEffect.Suspect suspect && suspect.first()) {
         suspected.add(suspect.member());
-      } else if (effect instanceof Effect.Send(_, Signal.Alert(MemberId silent))) {
+      } else if (effect instanceof DetectorEffect.Send(_, Signal.Alert(MemberId silent))) {
         alerted.add(silent);
       }
     }

@@ -29,7 +29,7 @@ class OverloadTest {
   void aLargeViewKeepsItsHeartbeatsRoutineAndStillFindsDeadPeers() {
     start(6);
 
-    assertThat(run(20, true)).isNotEmpty().allMatch(it -> it instanceof Effect.SendRoutine);
+    assertThat(run(20, true)).isNotEmpty().allMatch(it -> it instanceof DetectorEffect.SendRoutine);
     assertThat(run(20, false)).anyMatch(OverloadTest::isAlert);
   }
 
@@ -44,22 +44,22 @@ class OverloadTest {
     assertThat(run(2_000 / ROUND_MILLIS, false)).anyMatch(OverloadTest::isAlert);
   }
 
-  private static boolean isAlert(Effect effect) {
-    return effect instanceof Effect.Send send && send.signal() instanceof Signal.Alert;
+  private static boolean isAlert(DetectorEffect effect) {
+    return effect instanceof DetectorEffect.Send send && send.signal() instanceof Signal.Alert;
   }
 
   @Test
   void aSmallViewProbesItsLatePeersUrgently() {
     start(5);
 
-    assertThat(run(20, true)).anyMatch(it -> it instanceof Effect.Send);
+    assertThat(run(20, true)).anyMatch(it -> it instanceof DetectorEffect.Send);
   }
 
   @Test
   void aStarvedMemberNeitherProbesThePortsOfLatePeersNorWakesForThat() {
     start(3);
 
-    assertThat(run(20, true)).isNotEmpty().noneMatch(it -> it instanceof Effect.Knock);
+    assertThat(run(20, true)).isNotEmpty().noneMatch(it -> it instanceof DetectorEffect.Knock);
     assertThat(detector.nextDeadlineNanos() - nowNanos)
         .isGreaterThan(DetectorSettings.standard().lateNanos());
   }
@@ -82,8 +82,8 @@ class OverloadTest {
     var _ = run(20, true);
   }
 
-  private List<Effect> run(int rounds, boolean peersLive) {
-    List<Effect> all = new ArrayList<>();
+  private List<DetectorEffect> run(int rounds, boolean peersLive) {
+    List<DetectorEffect> all = new ArrayList<>();
     for (int round = 0; round < rounds; round++) {
       nowNanos += ROUND_MILLIS * MS;
       for (MemberId peer : peersLive ? detector.subjects() : List.<MemberId>of()) {
@@ -92,11 +92,11 @@ class OverloadTest {
         var probe = new Signal.Probe(++number, 0, false, answered, true, true);
         var _ = detector.receivedRoutine(peer, probe, nowNanos, nowNanos);
       }
-      for (Effect effect : detector.tick(nowNanos)) {
+      for (DetectorEffect effect : detector.tick(nowNanos)) {
         switch (effect) {
-          case Effect.SendRoutine(MemberId to, Signal.Probe probe) -> sent(to, probe);
-          case Effect.Send(MemberId to, Signal.Probe probe) -> sent(to, probe);
-          case Effect.ProbeHost(_, long echo) when peersLive || kernelsLive ->
+          case DetectorEffect.SendRoutine(MemberId to, Signal.Probe probe) -> sent(to, probe);
+          case DetectorEffect.Send(MemberId to, Signal.Probe probe) -> sent(to, probe);
+          case DetectorEffect.ProbeHost(_, long echo) when peersLive || kernelsLive ->
               detector.hostReplied(echo, nowNanos);
           default -> {}
         }

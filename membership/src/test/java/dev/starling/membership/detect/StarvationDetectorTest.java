@@ -89,7 +89,7 @@ class StarvationDetectorTest {
     var subjects = new Subjects(DetectorSettings.standard());
     subjects.observe(new TreeSet<>(Set.of(busy)), net.members, 0);
     subjects.heardOfStarvation(busy, true, 0);
-    Subject subject = requireNonNull(subjects.get(busy));
+    ObservedMember subject = requireNonNull(subjects.get(busy));
     subject.markSilentIfTimedOut(800 * MS, subjects.timeoutNanos(subject));
 
     assertThat(subjects.isSilent(busy)).isTrue();

@@ -25,7 +25,7 @@ final class DiagnoserTest {
   private static final Peer N3 = peer(3);
   private static final long ROUND_NANOS = Diagnoser.ROUND_MILLIS * 1_000_000;
 
-  private final Evidence evidence = new Evidence();
+  private final HeardSenders evidence = new HeardSenders();
   private final Diagnoser diagnoser = new Diagnoser(N1, "blue", evidence);
   private final List<Diagnoser.Round> rounds = new ArrayList<>();
   private Role role = Role.ABSENT;
@@ -160,7 +160,7 @@ final class DiagnoserTest {
     role = Role.MEMBER;
     Runnable flood =
         () -> IntStream.range(10, 250).forEach(i -> evidence.foreignHostSeen(ip(peer(i)), now));
-    assertThat(run(4, flood)).hasSize(Evidence.FOREIGN_HOSTS_MAX);
+    assertThat(run(4, flood)).hasSize(HeardSenders.FOREIGN_HOSTS_MAX);
     assertThat(run(2, () -> {})).isEmpty();
   }
 

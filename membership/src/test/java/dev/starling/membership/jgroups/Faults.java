@@ -1,7 +1,7 @@
 package dev.starling.membership.jgroups;
 
 import dev.starling.membership.diagnose.Inquiry;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Set;
@@ -82,7 +82,7 @@ final class Faults {
 
   /** A transport under these faults. */
   final class Transport extends SealedTransport {
-    Transport(Gate gate, Hosts hosts) {
+    Transport(Gate gate, ExpectedHosts hosts) {
       super(gate, hosts);
     }
 

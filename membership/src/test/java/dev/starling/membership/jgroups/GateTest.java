@@ -8,7 +8,7 @@ import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Peer;
 import dev.starling.membership.detect.DetectorSettings;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -39,7 +39,7 @@ final class GateTest {
 
   @Test
   void aPeerThatIsHeardDuringAReportHasNoNegativeAge() {
-    Hosts hosts = new Hosts(MemberId.hash("self"));
+    ExpectedHosts hosts = new ExpectedHosts(MemberId.hash("self"));
     hosts.expect(List.of(peer("a", A)), 0);
     assertThat(exchange(gateA, A, gateB, B)).isEqualTo(1);
     long beforeNanos = gateB.source(A).orElseThrow().lastNanos() - 1_000_000;
@@ -132,7 +132,7 @@ final class GateTest {
             List.of(),
             Config.Policy.standard(),
             new Random(session));
-    Hosts hosts = new Hosts(MemberId.hash("self"));
+    ExpectedHosts hosts = new ExpectedHosts(MemberId.hash("self"));
     hosts.expect(List.of(peer("a", A), peer("b", B)), 0);
     return new Gate(config, hosts, session, () -> {});
   }

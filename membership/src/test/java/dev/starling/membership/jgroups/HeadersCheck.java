@@ -1,6 +1,6 @@
 package dev.starling.membership.jgroups;
 
-import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -67,7 +67,7 @@ final class HeadersCheck {
         .ifPresent(
             hello -> {
               boolean complete =
-                  Addresses.viewId(hello.view()).isPresent()
+                  JGroupsAddresses.viewId(hello.view()).isPresent()
                       && hello.viewSize() > 0
                       && hello.address() instanceof IpAddress ip
                       && ip.getIpAddress() != null;

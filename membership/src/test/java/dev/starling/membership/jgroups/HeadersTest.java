@@ -7,7 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.detect.Sightings;
 import dev.starling.membership.detect.Signal;
-import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -66,7 +66,7 @@ final class HeadersTest {
 
   private static final HelloHeader.Hello HELLO =
       new HelloHeader.Hello(
-          new ViewId(Addresses.address(MEMBER), 12),
+          new ViewId(JGroupsAddresses.address(MEMBER), 12),
           5,
           new IpAddress(InetAddress.ofLiteral("192.0.2.7"), 7946),
           -3,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.detect.Signal;
-import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -99,7 +99,7 @@ class SignalEnvelopeTest {
 
   private static byte[] serialize(MemberId from, MemberId to, SignalHeader header)
       throws IOException {
-    Message message = SignalEnvelope.message(to, header).setSrc(Addresses.address(from));
+    Message message = SignalEnvelope.message(to, header).setSrc(JGroupsAddresses.address(from));
     var out = new ByteArrayDataOutputStream();
     Util.writeMessage(message.putHeader(WireIds.TRANSPORT, new TpHeader("lab")), out, false);
     return Arrays.copyOf(out.buffer(), out.position());

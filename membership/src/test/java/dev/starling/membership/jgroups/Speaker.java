@@ -6,8 +6,8 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Peer;
 import dev.starling.membership.View;
-import dev.starling.membership.jgroups.peers.Addresses;
-import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.ExpectedHosts;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -54,7 +54,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
     membership.start(sought::add);
   }
 
-  private SealedTransport newTransport(Gate gate, Hosts hosts) {
+  private SealedTransport newTransport(Gate gate, ExpectedHosts hosts) {
     Faults.Transport made = faults.new Transport(gate, hosts);
     transport = made;
     return made;
@@ -79,7 +79,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
 
   /** Has the next view made without {@code other}, as if it were silent. */
   void suspect(Speaker other) {
-    Address address = Addresses.address(other.membership.self());
+    Address address = JGroupsAddresses.address(other.membership.self());
     protocol(GMS.class).up(new Event(Event.SUSPECT, List.of(address)));
   }
 
@@ -97,7 +97,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
   }
 
   PhysicalAddress physical() {
-    return Addresses.physical(config.bind());
+    return JGroupsAddresses.physical(config.bind());
   }
 
   InetAddress address() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.membership.detect.DetectorSettings;
-import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.JGroupsAddresses;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -72,7 +72,7 @@ class ViewRelayIT {
       Speaker away =
           Collections.max(
               cluster.speakers,
-              Comparator.comparing(it -> Addresses.address(it.membership.self())));
+              Comparator.comparing(it -> JGroupsAddresses.address(it.membership.self())));
       List<Speaker> others = cluster.without(away);
       away.faults.part(others);
       cluster.awaitViewOf(others);
@@ -92,7 +92,7 @@ class ViewRelayIT {
   void aCoordinatorThatDiesInAMergeIsReplacedBeforeThatTimesOut() {
     try (Cluster cluster = Cluster.of("dies-merging", 3, PATIENT)) {
       Speaker coordinator = cluster.speakers.getFirst();
-      MergeId merge = MergeId.create(Addresses.address(coordinator.membership.self()));
+      MergeId merge = MergeId.create(JGroupsAddresses.address(coordinator.membership.self()));
       for (Speaker member : cluster.without(coordinator)) {
         GMS gms = member.protocol(GMS.class);
         gms.setMergeTimeout(Duration.ofHours(1).toMillis());

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class FrameTest {
   static final long NOW = 1_800_000_000L;
-  static final Route ROUTE = route("192.0.2.1", 7946, "192.0.2.2", 7946);
+  static final FrameRoute ROUTE = route("192.0.2.1", 7946, "192.0.2.2", 7946);
   private static final MasterKey KEY = key(1);
   private static final Keyring RING = new Keyring(List.of(KEY));
   private static final byte[] DATA = "who is there".getBytes(UTF_8);
@@ -348,14 +348,14 @@ final class FrameTest {
   })
   void opensOnItsOwnRouteOnly(String from, int fromPort, String to, int toPort) {
     byte[] frame = seal();
-    Route other = route(from, fromPort, to, toPort);
+    FrameRoute other = route(from, fromPort, to, toPort);
     assertThat(opener.open(RING, other, frame, 0, frame.length, NOW, 0))
         .isEqualTo(new Opened.Dropped(DropReason.BAD_TAG));
     assertThat(open(frame)).isInstanceOf(Opened.Frame.class);
   }
 
-  private static Route route(String from, int fromPort, String to, int toPort) {
-    return Route.of(InetAddress.ofLiteral(from), fromPort, InetAddress.ofLiteral(to), toPort);
+  private static FrameRoute route(String from, int fromPort, String to, int toPort) {
+    return FrameRoute.of(InetAddress.ofLiteral(from), fromPort, InetAddress.ofLiteral(to), toPort);
   }
 
   static MasterKey key(int seed) {

@@ -1,11 +1,11 @@
 package dev.starling.netfilter.wake;
 
-import static dev.starling.arpndp.netlink.Reply.BODY;
+import static dev.starling.arpndp.netlink.NetlinkReplyReader.BODY;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
+import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.netlink.NetlinkSocket;
-import dev.starling.arpndp.netlink.Reply;
-import dev.starling.arpndp.netlink.Request;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
@@ -52,26 +52,28 @@ public final class NextHops implements AutoCloseable {
 
   /** A route. Its {@code gateway} may be of the other IP version, and is null on the link. */
   record Route(boolean local, int link, @Nullable ServiceIp gateway) {
-    static Route of(Reply in) throws IOException {
+    static Route of(NetlinkReplyReader in) throws IOException {
       int via = in.findAfter(ENTRY_BYTES, RTA_VIA);
-      int gateway = via == Reply.ABSENT ? in.findAfter(ENTRY_BYTES, RTA_GATEWAY) : via;
+      int gateway = via == NetlinkReplyReader.ABSENT ? in.findAfter(ENTRY_BYTES, RTA_GATEWAY) : via;
       // In RTA_VIA, the family precedes the address.
-      int offset = via == Reply.ABSENT ? 0 : 2;
+      int offset = via == NetlinkReplyReader.ABSENT ? 0 : 2;
       int width = in.length(gateway) - offset == 4 ? 4 : 16;
       return new Route(
           in.u8(BODY, 7) == RTN_LOCAL,
           in.hostIntOr(in.findAfter(ENTRY_BYTES, RTA_OIF), 0),
-          gateway == Reply.ABSENT ? null : ServiceIp.ofBytes(in.bytes(gateway, offset, width)));
+          gateway == NetlinkReplyReader.ABSENT
+              ? null
+              : ServiceIp.ofBytes(in.bytes(gateway, offset, width)));
     }
   }
 
   /** A neighbour, whose hardware {@code address} is null until it is resolved. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Neighbour(byte @Nullable [] address, int state) {
-    static Neighbour of(Reply in) throws IOException {
+    static Neighbour of(NetlinkReplyReader in) throws IOException {
       int address = in.findAfter(ENTRY_BYTES, NDA_LLADDR);
       return new Neighbour(
-          address == Reply.ABSENT ? null : in.bytes(address), in.hostShort(BODY, 8));
+          address == NetlinkReplyReader.ABSENT ? null : in.bytes(address), in.hostShort(BODY, 8));
     }
   }
 
@@ -135,7 +137,9 @@ public final class NextHops implements AutoCloseable {
       throws IOException {
     Map<ServiceIp, Neighbour> found = new LinkedHashMap<>();
     kernel.attempt(
-        new Request().message(RTM_GETNEIGH, Request.DUMP, Request.struct(ENTRY_BYTES)),
+        new NetlinkRequestWriter()
+            .message(
+                RTM_GETNEIGH, NetlinkRequestWriter.DUMP, NetlinkRequestWriter.struct(ENTRY_BYTES)),
         in -> {
           ServiceIp ip = ipOf(in);
           Neighbour each = Neighbour.of(in);
@@ -151,9 +155,9 @@ public final class NextHops implements AutoCloseable {
   }
 
   /** Returns the IP address of a neighbour, or null if the entry has none. */
-  static @Nullable ServiceIp ipOf(Reply in) throws IOException {
+  static @Nullable ServiceIp ipOf(NetlinkReplyReader in) throws IOException {
     int ip = in.findAfter(ENTRY_BYTES, DESTINATION);
-    return ip == Reply.ABSENT
+    return ip == NetlinkReplyReader.ABSENT
         ? null
         : ServiceIp.ofBytes(in.bytes(ip, 0, in.length(ip) == 4 ? 4 : 16));
   }
@@ -171,7 +175,9 @@ public final class NextHops implements AutoCloseable {
     List<Neighbour> found = lookUp(link, hop);
     byte[] address = found.isEmpty() ? null : found.getFirst().address();
     if (address == null || found.getFirst().state() == NUD_STALE) {
-      kernel.attempt(request(RTM_NEWNEIGH, Request.CREATE, entry.put(10, NTF_USE), hop), _ -> true);
+      kernel.attempt(
+          request(RTM_NEWNEIGH, NetlinkRequestWriter.CREATE, entry.put(10, NTF_USE), hop),
+          _ -> true);
     }
     return address == null ? null : new NextHop(link, address);
   }
@@ -182,11 +188,11 @@ public final class NextHops implements AutoCloseable {
    * address, so this adds and deletes a route there, which the table {@code local} hides.
    */
   void expireCachedRoutes(ServiceIp local) throws IOException {
-    kernel.attempt(hiddenRoute(RTM_NEWROUTE, Request.CREATE, local), _ -> true);
+    kernel.attempt(hiddenRoute(RTM_NEWROUTE, NetlinkRequestWriter.CREATE, local), _ -> true);
     kernel.attempt(hiddenRoute(RTM_DELROUTE, 0, local), _ -> true);
   }
 
-  private static Request hiddenRoute(int type, int flags, ServiceIp local) {
+  private static NetlinkRequestWriter hiddenRoute(int type, int flags, ServiceIp local) {
     ByteBuffer entry = entry(local).put((byte) 128).put(4, RT_TABLE_MAIN).put(7, RTN_THROW);
     return request(type, flags, entry, local)
         .hostInt(RTA_PRIORITY, Integer.MAX_VALUE)
@@ -197,7 +203,7 @@ public final class NextHops implements AutoCloseable {
   private @Nullable Route route(@Nullable ServiceIp from, ServiceIp to) throws IOException {
     byte bits = (byte) (to.isIpv6() ? 128 : 32);
     ByteBuffer entry = entry(to).put(bits).put(from == null ? 0 : bits);
-    Request request = request(RTM_GETROUTE, 0, entry, to);
+    NetlinkRequestWriter request = request(RTM_GETROUTE, 0, entry, to);
     if (from != null) {
       request.address(SOURCE, from.address());
     }
@@ -207,11 +213,14 @@ public final class NextHops implements AutoCloseable {
   }
 
   private static ByteBuffer entry(ServiceIp ip) {
-    return Request.struct(ENTRY_BYTES).put(Request.family(ip.isIpv6()));
+    return NetlinkRequestWriter.struct(ENTRY_BYTES).put(NetlinkRequestWriter.family(ip.isIpv6()));
   }
 
-  private static Request request(int type, int flags, ByteBuffer entry, ServiceIp destination) {
-    return new Request().message(type, flags, entry).address(DESTINATION, destination.address());
+  private static NetlinkRequestWriter request(
+      int type, int flags, ByteBuffer entry, ServiceIp destination) {
+    return new NetlinkRequestWriter()
+        .message(type, flags, entry)
+        .address(DESTINATION, destination.address());
   }
 
   @Override

@@ -3,14 +3,14 @@ package dev.starling.netfilter.wake;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.arpndp.netlink.Reply;
+import dev.starling.arpndp.netlink.NetlinkReplyReader;
 import dev.starling.election.ServiceIp;
 
 /** Readers that check that each address of a route or a neighbour comes from the datagram. */
 public final class NextHopsCheck {
   private NextHopsCheck() {}
 
-  public static Reply.Reader route(String datagram) {
+  public static NetlinkReplyReader.Reader route(String datagram) {
     return message -> {
       ServiceIp gateway = NextHops.Route.of(message).gateway();
       if (gateway != null) {
@@ -20,7 +20,7 @@ public final class NextHopsCheck {
     };
   }
 
-  public static Reply.Reader neighbour(String datagram) {
+  public static NetlinkReplyReader.Reader neighbour(String datagram) {
     return message -> {
       ServiceIp ip = NextHops.ipOf(message);
       if (ip != null) {

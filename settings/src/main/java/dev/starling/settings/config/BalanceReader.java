@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class BalanceReader {
   private static final int PORTS_MAX = 64;
 
-  private static final Table ROWS = new Table("services[].");
+  private static final SettingsTable ROWS = new SettingsTable("services[].");
 
   static final Setting BALANCE =
       ROWS.row("balance", Kind.FLAG_OR_SECTION)

@@ -20,7 +20,7 @@ public final class CommandValues {
 
   /** An address; or null, after {@code refusal} has got the problem and the remedy. */
   public static @Nullable ServiceIp address(String text, Consumer<String> refusal) {
-    return read(text, Settings.IP_ADDRESS, Addresses::any, refusal);
+    return read(text, Settings.IP_ADDRESS, AddressReader::any, refusal);
   }
 
   /** A value of {@code gateway}; or null, after {@code refusal} has got the problem. */

@@ -198,7 +198,7 @@ final class ConfigReader {
   private @Nullable InetAddress bind(Section file, String node) {
     Value value = file.get(Settings.BIND);
     if (value.isPresent()) {
-      return Addresses.ofSpeaker(value);
+      return AddressReader.ofSpeaker(value);
     }
     String text = host.bind();
     String remedy = "give the address that the others reach this node at";
@@ -218,7 +218,7 @@ final class ConfigReader {
       return listed;
     }
     Value given = Value.of(text, Settings.BIND, new Faults());
-    InetAddress bind = Addresses.ofSpeaker(given);
+    InetAddress bind = AddressReader.ofSpeaker(given);
     if (bind == null) {
       String problem =
           "is missing, and STARLING_BIND " + given.what() + " is not a valid substitute";
@@ -257,7 +257,7 @@ final class ConfigReader {
       Section file, Map<InetAddress, String> hosts, List<ServiceSettings> services) {
     Set<InetAddress> witness = new LinkedHashSet<>();
     for (Value item : file.get(Settings.WITNESS).items()) {
-      ServiceIp ip = Addresses.onSegment(item);
+      ServiceIp ip = AddressReader.onSegment(item);
       if (ip != null && !witness.add(ip.address())) {
         item.fault(ip + " is given twice", "keep one of them");
       } else if (ip != null) {
@@ -340,7 +340,8 @@ final class ConfigReader {
 
   private SpeakerSettings.Http http(Section section) {
     InetAddress address =
-        Addresses.toListen(section.get(Settings.HTTP_ADDRESS, variables, Variables.HTTP_ADDRESS));
+        AddressReader.toListen(
+            section.get(Settings.HTTP_ADDRESS, variables, Variables.HTTP_ADDRESS));
     if (address == null) {
       address = InetAddress.ofLiteral(Section.defaultOf(Settings.HTTP_ADDRESS));
     }

@@ -69,7 +69,7 @@ final class GatewayReader {
     }
     Map<String, ServiceIp> byFamily = new TreeMap<>();
     for (Value item : list.unnumberedItems()) {
-      ServiceIp gateway = Addresses.onSegment(item);
+      ServiceIp gateway = AddressReader.onSegment(item);
       if (gateway != null && byFamily.putIfAbsent(familyOf(gateway), gateway) != null) {
         item.refuse("is a second " + familyOf(gateway) + " gateway", "give one for each family");
       }

@@ -24,7 +24,7 @@ final class KubernetesSettings {
           "^nodelocaldns",
           "^lxc");
 
-  private static final Table ROWS = new Table(Settings.KUBERNETES + ".");
+  private static final SettingsTable ROWS = new SettingsTable(Settings.KUBERNETES + ".");
 
   static final Setting NAMESPACE =
       ROWS.row("namespace", Kind.TEXT, 1, 63)

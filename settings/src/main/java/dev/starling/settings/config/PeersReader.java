@@ -35,7 +35,7 @@ final class PeersReader {
     return lookAhead(file)
         .filter(entry -> node.equals(entry.get(Settings.PEER_NAME).name()))
         .findFirst()
-        .map(entry -> Addresses.ofSpeaker(entry.get(Settings.PEER_ADDRESS)))
+        .map(entry -> AddressReader.ofSpeaker(entry.get(Settings.PEER_ADDRESS)))
         .orElse(null);
   }
 
@@ -144,7 +144,7 @@ final class PeersReader {
   }
 
   private @Nullable InetAddress address(Value value) {
-    InetAddress address = Addresses.ofSpeaker(value);
+    InetAddress address = AddressReader.ofSpeaker(value);
     InetAddress bind = self.bind;
     if (address != null && bind != null && !address.getClass().equals(bind.getClass())) {
       String family = bind.getAddress().length == 4 ? "IPv4" : "IPv6";

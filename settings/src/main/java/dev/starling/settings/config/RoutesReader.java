@@ -17,7 +17,7 @@ final class RoutesReader {
   private static final long U32_MAX = 0xffff_ffffL;
   private static final long LOCAL_TABLE = 255;
   private static final String DESTINATION = "a network such as 198.51.100.0/24, or default";
-  private static final Table ROWS = new Table("services[].");
+  private static final SettingsTable ROWS = new SettingsTable("services[].");
 
   static final Setting ROUTES =
       ROWS.row("routes", Kind.SECTIONS, 0, ROUTES_MAX)
@@ -82,8 +82,8 @@ final class RoutesReader {
       return null;
     }
     int before = fields.faultCount();
-    ServiceIp via = Addresses.onSegment(fields.get(VIA));
-    ServiceIp source = Addresses.any(fields.get(SOURCE));
+    ServiceIp via = AddressReader.onSegment(fields.get(VIA));
+    ServiceIp source = AddressReader.any(fields.get(SOURCE));
     String link = fields.get(INTERFACE).linkName();
     Subnet to = destination(fields.get(TO), via != null ? via : source, ips);
     Long metric = fields.get(METRIC).number();

@@ -7,7 +7,7 @@ import dev.starling.settings.config.bgp.Announce;
 import dev.starling.settings.config.bgp.AnnounceReader;
 import dev.starling.settings.config.bgp.AnnounceTable;
 import dev.starling.settings.config.bgp.BgpReader;
-import dev.starling.settings.config.bgp.RouteRules;
+import dev.starling.settings.config.bgp.ReachabilityRules;
 import dev.starling.settings.config.health.ChecksReader;
 import dev.starling.settings.config.health.CommandReader;
 import dev.starling.settings.config.health.HealthSettings;
@@ -60,7 +60,7 @@ final class ServicesReader {
   private final GatewayReader gateways = new GatewayReader();
   private final ProviderRules providerRules = new ProviderRules();
   private final AnnounceReader announcements;
-  private final RouteRules routes;
+  private final ReachabilityRules routes;
   private final ConnectionSettings connections;
   private boolean fenced;
   private int ipCount;
@@ -105,7 +105,7 @@ final class ServicesReader {
     if (announce == null) {
       announce = Announce.L2;
     } else {
-      routes.check(section, new RouteRules.Service(name, ips.all, nodes), announce);
+      routes.check(section, new ReachabilityRules.Service(name, ips.all, nodes), announce);
       checkAnnounce(section, announce, interfaces);
     }
     BalanceSettings balance = balance(section, name, nodes);
@@ -317,7 +317,7 @@ final class ServicesReader {
       ServiceIp ip = ip(address);
       if (ip != null) {
         ips.all.add(ip);
-        ips.prefixes.put(ip, Addresses.prefixLength(address, ip));
+        ips.prefixes.put(ip, AddressReader.prefixLength(address, ip));
         if (!links.isEmpty()) {
           ips.interfaces.put(ip, links);
         }
@@ -332,7 +332,7 @@ final class ServicesReader {
   }
 
   private @Nullable ServiceIp ip(Value value) {
-    ServiceIp ip = Addresses.onSegment(value);
+    ServiceIp ip = AddressReader.onSegment(value);
     if (ip == null || !value.addUnique(ip, lineByIp)) {
       return null;
     }

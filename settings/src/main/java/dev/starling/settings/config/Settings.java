@@ -1,7 +1,7 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.step.time.Durations;
 import dev.starling.settings.config.Setting.Kind;
 import dev.starling.settings.config.assign.AssignTable;
@@ -29,7 +29,7 @@ public final class Settings {
   private static final long FAILBACK_MILLIS_MAX = Duration.ofDays(30).toMillis();
   private static final long DRAIN_MILLIS_MAX = ConnectionSettings.DRAIN_MAX.toMillis();
   private static final int PREFER_MAX = 250;
-  private static final Table ROWS = new Table("");
+  private static final SettingsTable ROWS = new SettingsTable("");
 
   static final Setting NODE =
       ROWS.row("node", Kind.NAME, 1, 253)
@@ -110,7 +110,7 @@ public final class Settings {
               "The [router for replies](../guides/second-network.md), one for each IP family. Needs"
                   + " CAP_NET_ADMIN.");
   static final Setting SERVICE_PROBE_PORTS =
-      ROWS.row("services[].probePorts", Kind.PORTS, 0, ProbePlan.PORTS_MAX)
+      ROWS.row("services[].probePorts", Kind.PORTS, 0, ServiceProbePlan.PORTS_MAX)
           .otherwise("those of `balance` or of the checks")
           .doc(
               "The TCP ports that clients use, for the [service probes](../explanation/service-probes.md). With `[]`, none is probed.");

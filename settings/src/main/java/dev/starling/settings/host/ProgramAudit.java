@@ -5,8 +5,8 @@ import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Check;
+import dev.starling.settings.config.health.CheckProbe;
 import dev.starling.settings.config.health.Fence;
-import dev.starling.settings.config.health.Probe;
 import dev.starling.settings.config.health.Program;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ public final class ProgramAudit {
       String path = "services[" + i + "].";
       List<Check> checks = service.checks();
       for (int k = 0; k < checks.size(); k++) {
-        if (checks.get(k).test().probe() instanceof Probe.Exec(Program program)) {
+        if (checks.get(k).test().probe() instanceof CheckProbe.Exec(Program program)) {
           programs.putIfAbsent(program, path + "checks[" + k + "].exec");
         }
       }

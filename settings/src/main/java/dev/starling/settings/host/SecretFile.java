@@ -10,7 +10,7 @@ import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.bgp.PeerEntry;
 import dev.starling.settings.config.health.Check;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -57,7 +57,8 @@ public record SecretFile(Kind kind, Path path) {
     for (ServiceSettings service : config.services()) {
       add(files, Kind.WEBHOOK, settings, service.hooks().webhookFile());
       for (Check check : service.checks()) {
-        Probe.Tls tls = check.test().probe() instanceof Probe.Http http ? http.tls() : null;
+        CheckProbe.Tls tls =
+            check.test().probe() instanceof CheckProbe.Http http ? http.tls() : null;
         if (tls != null) {
           add(files, Kind.CLIENT_KEY, settings, tls.keyFile());
         }

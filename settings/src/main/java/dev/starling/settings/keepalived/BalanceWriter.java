@@ -2,9 +2,9 @@ package dev.starling.settings.keepalived;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.health.HealthSettings;
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import dev.starling.settings.keepalived.Instance.Vip;
-import dev.starling.settings.keepalived.Report.Kind;
-import dev.starling.settings.keepalived.Service.Member;
+import dev.starling.settings.keepalived.KeepalivedService.Member;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,13 +42,13 @@ final class BalanceWriter {
    */
   record Base(@Nullable String conflict, int checks) {}
 
-  private record Block(Host host, Directive root, Directive server, ServiceIp ip) {}
+  private record Block(KeepalivedHost host, Directive root, Directive server, ServiceIp ip) {}
 
-  private final Cluster cluster;
-  private final Report report;
+  private final KeepalivedCluster cluster;
+  private final ImportReport report;
   private final Map<ServiceIp, List<Block>> blocks = new HashMap<>();
 
-  BalanceWriter(Cluster cluster, List<HostFile> files, Report report) {
+  BalanceWriter(KeepalivedCluster cluster, List<HostFile> files, ImportReport report) {
     this.cluster = cluster;
     this.report = report;
     for (HostFile file : files) {
@@ -56,7 +56,7 @@ final class BalanceWriter {
     }
   }
 
-  private void add(Host host, Directive root, Directive server) {
+  private void add(KeepalivedHost host, Directive root, Directive server) {
     ServiceIp ip = ServiceIp.parse(server.value());
     if (ip != null) {
       blocks.computeIfAbsent(ip, _ -> new ArrayList<>()).add(new Block(host, root, server, ip));
@@ -70,7 +70,7 @@ final class BalanceWriter {
     }
   }
 
-  Result write(Service service, Base base) {
+  Result write(KeepalivedService service, Base base) {
     List<Block> own =
         service.vips().stream()
             .map(Vip::ip)
@@ -82,7 +82,7 @@ final class BalanceWriter {
       return Result.NONE;
     }
     // The notes on a conversion count only if it succeeds.
-    Report notes = new Report();
+    ImportReport notes = new ImportReport();
     try {
       Result result = convert(service, base, own, notes);
       report.addAll(notes);
@@ -104,7 +104,7 @@ final class BalanceWriter {
   private void reportServingHosts(Block block) {
     for (Directive real : block.server.peek("real_server")) {
       ServiceIp address = ServiceIp.parse(real.value());
-      Host host = address == null ? null : cluster.hostAt(address);
+      KeepalivedHost host = address == null ? null : cluster.hostAt(address);
       boolean direct =
           Stream.of(block.server, real)
               .flatMap(scope -> scope.peek("lb_kind|lvs_method").stream())
@@ -118,7 +118,7 @@ final class BalanceWriter {
     }
   }
 
-  private Result convert(Service service, Base base, List<Block> own, Report notes)
+  private Result convert(KeepalivedService service, Base base, List<Block> own, ImportReport notes)
       throws Unconvertible {
     List<VirtualServer> servers = new ArrayList<>();
     Map<Integer, Set<List<Object>>> byHost = new HashMap<>();
@@ -157,7 +157,7 @@ final class BalanceWriter {
     return new Result(lines, ChecksWriter.elements(checks));
   }
 
-  private static void requireAlike(Service service, List<VirtualServer> servers)
+  private static void requireAlike(KeepalivedService service, List<VirtualServer> servers)
       throws Unconvertible {
     VirtualServer first = servers.getFirst();
     Map<ServiceIp, Set<String>> ports = new HashMap<>();
@@ -184,7 +184,8 @@ final class BalanceWriter {
     }
   }
 
-  private List<String> setting(Service service, List<VirtualServer> servers, Report notes)
+  private List<String> setting(
+      KeepalivedService service, List<VirtualServer> servers, ImportReport notes)
       throws Unconvertible {
     List<String> lines = new ArrayList<>();
     if (servers.stream().anyMatch(VirtualServer::byClient)) {
@@ -210,13 +211,16 @@ final class BalanceWriter {
   }
 
   /** Returns the entries of {@code weights}; none if all hosts have 1. */
-  private List<String> weights(Service service, VirtualServer server, Report notes)
+  private List<String> weights(KeepalivedService service, VirtualServer server, ImportReport notes)
       throws Unconvertible {
     Set<Integer> members =
-        service.members().stream().map(Member::host).map(Host::number).collect(Collectors.toSet());
+        service.members().stream()
+            .map(Member::host)
+            .map(KeepalivedHost::number)
+            .collect(Collectors.toSet());
     List<String> entries = new ArrayList<>();
     boolean even = true;
-    for (Host host : cluster.hosts()) {
+    for (KeepalivedHost host : cluster.hosts()) {
       int weight = server.weights().getOrDefault(host.number(), 0);
       if (members.contains(host.number()) || !host.hasFile()) {
         // Without the space, YAML reads the colon as a part of an alias.
@@ -238,7 +242,7 @@ final class BalanceWriter {
   }
 
   private static void describe(
-      Service service, Base base, List<VirtualServer> servers, Report notes) {
+      KeepalivedService service, Base base, List<VirtualServer> servers, ImportReport notes) {
     boolean byClient = servers.stream().anyMatch(VirtualServer::byClient);
     boolean alike = servers.stream().map(VirtualServer::checks).distinct().count() == 1;
     boolean scripts = service.instances().stream().anyMatch(it -> !it.notifications().isEmpty());

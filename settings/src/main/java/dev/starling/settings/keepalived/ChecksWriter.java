@@ -2,9 +2,9 @@ package dev.starling.settings.keepalived;
 
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.membership.ShellWords;
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import dev.starling.settings.keepalived.Instance.Vip;
-import dev.starling.settings.keepalived.Report.Kind;
-import dev.starling.settings.keepalived.Service.Member;
+import dev.starling.settings.keepalived.KeepalivedService.Member;
 import dev.starling.settings.keepalived.Tracker.Probe;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 
 /** Writes the {@code checks} of a service, and decides what each weight means. */
 final class ChecksWriter {
-  private final Service service;
+  private final KeepalivedService service;
   private final boolean allFiles;
-  private final Report report;
+  private final ImportReport report;
   private final Map<Directive, ScriptText> scripts;
 
   /** The applications that a master starts and a backup stops. */
@@ -37,7 +37,7 @@ final class ChecksWriter {
   private int count;
 
   /** {@code allFiles} is false if the priority of some host is unknown. */
-  ChecksWriter(Service service, boolean allFiles, Report report) {
+  ChecksWriter(KeepalivedService service, boolean allFiles, ImportReport report) {
     this.service = service;
     this.allFiles = allFiles;
     this.report = report;

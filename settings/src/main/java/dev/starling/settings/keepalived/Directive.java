@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A keyword with its arguments and its block. It remembers whether the conversion has read it, so
- * that {@link Leftovers} can report every other one.
+ * that {@link UnreadDirectives} can report every other one.
  */
 final class Directive {
   private static final Pattern KEYWORD = Pattern.compile("[\\w.:/-]{1,60}");
@@ -142,7 +142,7 @@ final class Directive {
   }
 
   /** The child that keepalived obeys: the last one. It reports those that this one overrides. */
-  @Nullable Directive last(Report report, String... keywords) {
+  @Nullable Directive last(ImportReport report, String... keywords) {
     List<Directive> found = all(keywords);
     for (Directive earlier : found) {
       if (!earlier.arguments().equals(found.getLast().arguments())) {
@@ -153,7 +153,7 @@ final class Directive {
   }
 
   /** As {@link #last}, for a keyword with one argument. */
-  @Nullable Directive single(Report report, String... keywords) {
+  @Nullable Directive single(ImportReport report, String... keywords) {
     Directive found = last(report, keywords);
     if (found != null && found.words.size() > 2) {
       report.missing(
@@ -165,13 +165,13 @@ final class Directive {
   }
 
   /** The whole number of a child; {@code fallback} if it is absent or, with a report, invalid. */
-  int integer(Report report, String keyword, int min, int max, int fallback) {
+  int integer(ImportReport report, String keyword, int min, int max, int fallback) {
     Directive child = single(report, keyword);
     return child == null ? fallback : child.integerOf(report, child.value(), min, max, fallback);
   }
 
   /** Reads one of this directive's words as a whole number. */
-  int integerOf(Report report, String word, int min, int max, int fallback) {
+  int integerOf(ImportReport report, String word, int min, int max, int fallback) {
     long number = word.matches("[-+]?[0-9]{1,10}") ? Long.parseLong(word) : Long.MAX_VALUE;
     if (number >= min && number <= max) {
       return (int) number;
@@ -181,7 +181,7 @@ final class Directive {
   }
 
   /** The seconds of a child, in milliseconds. */
-  long millis(Report report, String keyword, long fallback) {
+  long millis(ImportReport report, String keyword, long fallback) {
     Directive child = single(report, keyword);
     if (child == null) {
       return fallback;
@@ -193,7 +193,7 @@ final class Directive {
     return fallback;
   }
 
-  void invalid(Report report, String word, String wanted, String taken) {
+  void invalid(ImportReport report, String word, String wanted, String taken) {
     String problem = Text.isTemplate(word) ? " is a template variable" : " is not " + wanted;
     report.missing(
         this, Text.shown(word) + problem + ", so " + taken + " was used; write the value");

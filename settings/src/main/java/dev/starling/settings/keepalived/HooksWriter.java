@@ -1,9 +1,9 @@
 package dev.starling.settings.keepalived;
 
 import dev.starling.membership.ShellWords;
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import dev.starling.settings.keepalived.Instance.Notification;
-import dev.starling.settings.keepalived.Report.Kind;
-import dev.starling.settings.keepalived.Service.Member;
+import dev.starling.settings.keepalived.KeepalivedService.Member;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,15 +34,20 @@ final class HooksWriter {
   private static final String ONLY_MASTER_CAN_FAIL =
       "r=$?; [ $STARLING_STATE != MASTER ] || exit $r";
 
-  private final Service service;
+  private final KeepalivedService service;
   private final boolean demotes;
   private final boolean excludes;
   private final boolean balanced;
-  private final Report report;
+  private final ImportReport report;
   private final List<Notification> all;
 
   /** The first two flags say whether the service has a check with that {@code onFailure}. */
-  HooksWriter(Service service, boolean demotes, boolean excludes, boolean balanced, Report report) {
+  HooksWriter(
+      KeepalivedService service,
+      boolean demotes,
+      boolean excludes,
+      boolean balanced,
+      ImportReport report) {
     this.service = service;
     this.demotes = demotes;
     this.excludes = excludes;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The keepalived.conf of a host, and the files beside it. */
-record HostFile(Host host, Directive root, Includes files) {
-  static HostFile of(Host host, List<HostFile> all) {
+record HostFile(KeepalivedHost host, Directive root, Includes files) {
+  static HostFile of(KeepalivedHost host, List<HostFile> all) {
     return all.stream().filter(it -> it.host.number() == host.number()).findFirst().orElseThrow();
   }
 

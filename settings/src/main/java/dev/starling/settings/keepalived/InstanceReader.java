@@ -25,7 +25,7 @@ final class InstanceReader {
   private final Includes files;
   private final Map<String, String> unknownLinks;
   private final Map<List<String>, Optional<String>> faults = new HashMap<>();
-  private final Report report;
+  private final ImportReport report;
   private final TrackerReader trackers;
   private final Map<String, Directive> groupOfInstance = new HashMap<>();
   private final Set<Directive> groupsRead = new HashSet<>();
@@ -33,7 +33,8 @@ final class InstanceReader {
   private boolean strict;
 
   /** {@code unknownLinks} collects a placeholder for each unusable interface name of all hosts. */
-  InstanceReader(Directive root, Includes files, Map<String, String> unknownLinks, Report report) {
+  InstanceReader(
+      Directive root, Includes files, Map<String, String> unknownLinks, ImportReport report) {
     this.files = files;
     this.unknownLinks = unknownLinks;
     this.root = root;
@@ -46,7 +47,7 @@ final class InstanceReader {
   }
 
   /** Returns the user of a script that names none, as {@link Script#user} does. */
-  static @Nullable String scriptUser(Directive root, Report report) {
+  static @Nullable String scriptUser(Directive root, ImportReport report) {
     String name = null;
     for (Directive global : root.all("global_defs")) {
       Directive user = global.last(report, "script_user");
@@ -148,14 +149,14 @@ final class InstanceReader {
     }
     if (text.usesConntrackd()) {
       report.add(
-          Report.Kind.CHANGED,
+          ImportReport.Kind.CHANGED,
           line.place(),
           "its script runs after the IPs have moved; compare your conntrackd with"
               + " docs/guides/gateways.md");
     }
     if (!text.complete()) {
       report.add(
-          Report.Kind.CHANGED,
+          ImportReport.Kind.CHANGED,
           line.place(),
           "the script was not read, and may stop keepalived or look for the IP on a card; copy it"
               + " beside the host's file and import again");

@@ -29,8 +29,8 @@ public final class KeepalivedImport {
 
   private final Sources sources;
   private final Budget budget = new Budget();
-  private final Report report = new Report();
-  private final List<Host> hosts = new ArrayList<>();
+  private final ImportReport report = new ImportReport();
+  private final List<KeepalivedHost> hosts = new ArrayList<>();
   private final List<HostFile> files = new ArrayList<>();
   private final Map<String, String> unknownLinks = new HashMap<>();
 
@@ -54,7 +54,7 @@ public final class KeepalivedImport {
             Objects.requireNonNullElse(file.host().name(), "host-" + file.host().number());
         remainders.put(name, Remainder.of(file, conversion.report));
       }
-      Leftovers.report(file.root(), conversion.report);
+      UnreadDirectives.report(file.root(), conversion.report);
     }
     return new Result(settings, conversion.report.lines(), remainders);
   }
@@ -88,7 +88,7 @@ public final class KeepalivedImport {
     List<String> ids = new ArrayList<>();
     for (int i = -1; i < ids.size() && ids.size() <= Budget.HOSTS; i++) {
       Preprocessor trial =
-          new Preprocessor(sources, scratch, new Report(), file, i < 0 ? null : ids.get(i));
+          new Preprocessor(sources, scratch, new ImportReport(), file, i < 0 ? null : ids.get(i));
       try {
         trial.read();
       } catch (ImportException e) {
@@ -119,13 +119,13 @@ public final class KeepalivedImport {
             .reduce("", (_, last) -> last);
     var beside = new Includes(sources, budget, Includes.folderOf(file));
     List<Instance> instances = new InstanceReader(root, beside, unknownLinks, report).read();
-    hosts.add(new Host(hosts.size() + 1, name, origin + routerId, instances));
+    hosts.add(new KeepalivedHost(hosts.size() + 1, name, origin + routerId, instances));
     files.add(new HostFile(hosts.getLast(), root, beside));
   }
 
   private @Nullable String settings() {
-    List<Service> services = new ArrayList<>();
-    for (Service service : Service.of(hosts)) {
+    List<KeepalivedService> services = new ArrayList<>();
+    for (KeepalivedService service : KeepalivedService.of(hosts)) {
       if (!service.vips().isEmpty()) {
         services.add(service);
         continue;
@@ -140,7 +140,7 @@ public final class KeepalivedImport {
     if (services.isEmpty()) {
       return null;
     }
-    Cluster cluster = new Cluster(hosts, report);
+    KeepalivedCluster cluster = new KeepalivedCluster(hosts, report);
     String settings = new SettingsWriter(cluster, files, services, report).write();
     Validator.requireGood(settings, hosts.getFirst(), cluster.isIpv6());
     return settings;

@@ -1,7 +1,7 @@
 package dev.starling.settings.keepalived;
 
-import dev.starling.settings.keepalived.Report.Kind;
-import dev.starling.settings.keepalived.Service.Member;
+import dev.starling.settings.keepalived.ImportReport.Kind;
+import dev.starling.settings.keepalived.KeepalivedService.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,15 +17,15 @@ final class MailWriter {
       Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+])(:[0-9]{1,5})?(/[\\w.-]+)?");
 
   private final List<HostFile> files;
-  private final Report report;
+  private final ImportReport report;
 
-  MailWriter(List<HostFile> files, Report report) {
+  MailWriter(List<HostFile> files, ImportReport report) {
     this.files = files;
     this.report = report;
   }
 
   /** Returns the command of the best host that sends mail for a service, or null. */
-  @Nullable String command(Service service) {
+  @Nullable String command(KeepalivedService service) {
     List<String> commands = new ArrayList<>();
     List<Directive> switches = new ArrayList<>();
     for (Member member : service.ranked()) {

@@ -1,7 +1,7 @@
 package dev.starling.settings.keepalived;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.settings.keepalived.Report.Kind;
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,24 +40,28 @@ final class OwnServers {
     }
 
     /** A stopped keepalived gave up the IPs of all instances. */
-    boolean concerns(Service service) {
+    boolean concerns(KeepalivedService service) {
       return service.members().stream().anyMatch(member -> isOn(member.host()))
           && (service.has(server.value()) || (!stoppers.isEmpty() && !onlyOnOwner()));
     }
 
-    boolean isOn(Host host) {
+    boolean isOn(KeepalivedHost host) {
       return file.host().number() == host.number();
     }
   }
 
-  private final Cluster cluster;
-  private final List<Service> services;
-  private final Report report;
+  private final KeepalivedCluster cluster;
+  private final List<KeepalivedService> services;
+  private final ImportReport report;
 
   /** For each converted virtual server, its blocks in the hosts' files. */
   private final List<List<Own>> converted = new ArrayList<>();
 
-  OwnServers(Cluster cluster, List<HostFile> files, List<Service> services, Report report) {
+  OwnServers(
+      KeepalivedCluster cluster,
+      List<HostFile> files,
+      List<KeepalivedService> services,
+      ImportReport report) {
     this.cluster = cluster;
     this.services = services;
     this.report = report;
@@ -74,7 +78,7 @@ final class OwnServers {
 
   private void convert(Map<Directive, HostFile> blocks) {
     // The notes on a conversion count only if it succeeds.
-    Report notes = new Report();
+    ImportReport notes = new ImportReport();
     List<Own> all = new ArrayList<>();
     Set<ServiceIp> addresses = new HashSet<>();
     for (var block : blocks.entrySet()) {
@@ -93,7 +97,7 @@ final class OwnServers {
   }
 
   /** Returns null if IPVS does more than to hand the packets to the host itself. */
-  private @Nullable Own read(HostFile file, Directive server, Report notes) {
+  private @Nullable Own read(HostFile file, Directive server, ImportReport notes) {
     List<Directive> reals = server.peek("real_server");
     ServiceIp address = reals.size() == 1 ? ServiceIp.parse(reals.getFirst().value()) : null;
     if (address == null || ServiceIp.parse(server.value()) == null) {
@@ -122,7 +126,8 @@ final class OwnServers {
    * guess goes into {@code peers}, so a speaker does not start with a wrong one.
    */
   private boolean isOwn(HostFile file, ServiceIp address, List<Directive> stoppers) {
-    Host known = address.address().isLoopbackAddress() ? file.host() : cluster.hostAt(address);
+    KeepalivedHost known =
+        address.address().isLoopbackAddress() ? file.host() : cluster.hostAt(address);
     if (known != null) {
       return known.number() == file.host().number();
     }
@@ -134,7 +139,7 @@ final class OwnServers {
   }
 
   private void replace(Own own) {
-    Host host = own.file.host();
+    KeepalivedHost host = own.file.host();
     own.server.markReplaced();
     own.real.markRead();
     report.changed(
@@ -172,7 +177,7 @@ final class OwnServers {
     }
   }
 
-  Result of(Service service) {
+  Result of(KeepalivedService service) {
     Set<List<String>> checks = new LinkedHashSet<>();
     boolean stops = false;
     for (List<Own> blocks : converted) {

@@ -1,7 +1,7 @@
 package dev.starling.settings.keepalived;
 
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import dev.starling.settings.keepalived.Preprocessor.Line;
-import dev.starling.settings.keepalived.Report.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
 /** Builds the tree of blocks from the lines of one host. */
 final class Parser {
   private final Budget budget;
-  private final Report report;
+  private final ImportReport report;
   private final Deque<Directive> open = new ArrayDeque<>();
 
   /** The directive that an opening brace would belong to. */
   private @Nullable Directive previous;
 
-  private Parser(Budget budget, Report report) {
+  private Parser(Budget budget, ImportReport report) {
     this.budget = budget;
     this.report = report;
   }
 
   /** Returns a directive whose children are the top level of the file. */
-  static Directive parse(String file, List<Line> lines, Budget budget, Report report) {
+  static Directive parse(String file, List<Line> lines, Budget budget, ImportReport report) {
     Parser parser = new Parser(budget, report);
     Directive root = new Directive(new Place(file, 1), List.of("file"));
     parser.open.push(root);

@@ -1,7 +1,7 @@
 package dev.starling.settings.keepalived;
 
-import dev.starling.settings.keepalived.Report.Kind;
-import dev.starling.settings.keepalived.Service.Member;
+import dev.starling.settings.keepalived.ImportReport.Kind;
+import dev.starling.settings.keepalived.KeepalivedService.Member;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,9 +19,9 @@ final class Patience {
   private record Wait(Place place, long millis) {}
 
   private final List<HostFile> files;
-  private final Report report;
+  private final ImportReport report;
 
-  Patience(List<HostFile> files, Report report) {
+  Patience(List<HostFile> files, ImportReport report) {
     this.files = files;
     this.report = report;
   }
@@ -31,7 +31,7 @@ final class Patience {
    *
    * @param permanent whether the service's IPs do not fail back
    */
-  List<String> lines(Service service, boolean permanent) {
+  List<String> lines(KeepalivedService service, boolean permanent) {
     List<Wait> waits = new ArrayList<>();
     boolean costly =
         permanent || service.instances().stream().anyMatch(it -> !it.notifications().isEmpty());

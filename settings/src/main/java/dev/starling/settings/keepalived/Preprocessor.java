@@ -1,7 +1,7 @@
 package dev.starling.settings.keepalived;
 
 import dev.starling.settings.config.Encodings;
-import dev.starling.settings.keepalived.Report.Kind;
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -38,7 +38,7 @@ final class Preprocessor {
 
   private final Sources sources;
   private final Budget budget;
-  private final Report report;
+  private final ImportReport report;
   private final Path main;
   private final @Nullable String id;
   private final Includes includes;
@@ -48,7 +48,8 @@ final class Preprocessor {
   private final List<Line> lines = new ArrayList<>();
 
   /** {@code id} is keepalived's config-id, or null for a host that no conditional names. */
-  Preprocessor(Sources sources, Budget budget, Report report, Path main, @Nullable String id) {
+  Preprocessor(
+      Sources sources, Budget budget, ImportReport report, Path main, @Nullable String id) {
     this.sources = sources;
     this.budget = budget;
     this.report = report;

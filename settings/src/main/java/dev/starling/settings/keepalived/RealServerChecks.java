@@ -1,7 +1,7 @@
 package dev.starling.settings.keepalived;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.settings.keepalived.Report.Kind;
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +16,7 @@ final class RealServerChecks {
   private static final int FALL_MAX = 1_000;
 
   private final @Nullable String defaultUser;
-  private final Report report;
+  private final ImportReport report;
 
   /**
    * A checker in its place.
@@ -29,7 +29,7 @@ final class RealServerChecks {
     }
   }
 
-  RealServerChecks(@Nullable String defaultUser, Report report) {
+  RealServerChecks(@Nullable String defaultUser, ImportReport report) {
     this.defaultUser = defaultUser;
     this.report = report;
   }

@@ -16,28 +16,28 @@ final class Remainder {
       "lvs_(?!id|sync_daemon).*|checker_.*|nftables_ipvs.*|rs_init_notifies|no_checker_emails"
           + "|(smtp_alert|enable_snmp)_checker|snmp_[rv]s_.*|(startup|shutdown)_script.*";
 
-  /** Those that served VRRP too, so that {@link Leftovers} still reports them. */
+  /** Those that served VRRP too, so that {@link UnreadDirectives} still reports them. */
   private static final String SHARED_GLOBALS =
       "router_id|notification_email.*|smtp_(?!alert_vrrp).*|script_user|enable_script_security"
           + "|set_supplementary_groups|use_symlink_paths|notify_fifo.*|snmp_socket|enable_traps"
           + "|process_names?|bfd_.*|(max|min)_auto_priority.*|nftables_counters|umask|reload_.*";
 
   private final HostFile file;
-  private final Report report;
+  private final ImportReport report;
   private final StringBuilder out =
       new StringBuilder("# keepalived runs these virtual servers, and Starling moves their IPs.\n");
 
-  private Remainder(HostFile file, Report report) {
+  private Remainder(HostFile file, ImportReport report) {
     this.file = file;
     this.report = report;
   }
 
-  static String of(HostFile file, Report report) {
+  static String of(HostFile file, ImportReport report) {
     return new Remainder(file, report).write();
   }
 
   /** Whether a virtual server that stays may take the packets of a service, or move its IPs. */
-  static boolean serves(HostFile file, List<Service> services) {
+  static boolean serves(HostFile file, List<KeepalivedService> services) {
     return file.virtualServers().stream()
         .anyMatch(
             server ->
@@ -148,7 +148,9 @@ final class Remainder {
       // keepalived ignores these obsolete lines, but they fail 'keepalived -t'.
       case "nat_mask", "nb_get_retry" ->
           report.add(
-              Report.Kind.NEEDLESS, directive, "keepalived ignores it here, so it is left out");
+              ImportReport.Kind.NEEDLESS,
+              directive,
+              "keepalived ignores it here, so it is left out");
       case "password" -> {
         report.missing(directive, "it is secret; fill it in for keepalived");
         line(indent + "password " + Text.placeholder("password"));

@@ -2,7 +2,7 @@ package dev.starling.settings.keepalived;
 
 import dev.starling.core.announce.address.ServiceRoute;
 import dev.starling.election.ServiceIp;
-import dev.starling.settings.keepalived.Service.Member;
+import dev.starling.settings.keepalived.KeepalivedService.Member;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -41,19 +41,19 @@ final class RoutesWriter {
           "preference", "metric",
           "table", "table");
 
-  private final Report report;
+  private final ImportReport report;
 
   /** The text of each route that is written. Services may share an identical one. */
   private final Map<ServiceRoute.Key, String> written = new HashMap<>();
 
   private int count;
 
-  RoutesWriter(Report report) {
+  RoutesWriter(ImportReport report) {
     this.report = report;
   }
 
   /** Returns the setting {@code routes}; nothing if no route converts. */
-  List<String> lines(Service service, boolean managed) {
+  List<String> lines(KeepalivedService service, boolean managed) {
     Map<Map<String, String>, Map<Member, Directive>> routes = new LinkedHashMap<>();
     for (Member member : service.members()) {
       for (Instance instance : member.instances()) {
@@ -89,7 +89,10 @@ final class RoutesWriter {
   }
 
   private @Nullable String faultOf(
-      Map<String, String> route, Service service, boolean managed, Set<ServiceRoute.Key> own) {
+      Map<String, String> route,
+      KeepalivedService service,
+      boolean managed,
+      Set<ServiceRoute.Key> own) {
     if (!managed) {
       return "a route needs a managed address";
     }
@@ -186,10 +189,10 @@ final class RoutesWriter {
   }
 
   private void note(Directive entry, String text) {
-    report.add(Report.Kind.CHANGED, entry.place(), "virtual_routes: " + text);
+    report.add(ImportReport.Kind.CHANGED, entry.place(), "virtual_routes: " + text);
   }
 
   private void refuse(Directive entry, String cause) {
-    report.add(Report.Kind.MISSING, entry.place(), "virtual_routes: " + cause + INSTEAD);
+    report.add(ImportReport.Kind.MISSING, entry.place(), "virtual_routes: " + cause + INSTEAD);
   }
 }

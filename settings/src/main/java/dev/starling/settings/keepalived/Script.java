@@ -1,6 +1,6 @@
 package dev.starling.settings.keepalived;
 
-import dev.starling.settings.keepalived.Report.Kind;
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,7 +37,7 @@ record Script(List<String> argv, @Nullable String user) {
   private static final int NAME_LENGTH = 15;
 
   /** Converts the first argument of a directive. Returns null, with a report, if it has none. */
-  static @Nullable Script of(Directive directive, @Nullable String user, Report report) {
+  static @Nullable Script of(Directive directive, @Nullable String user, ImportReport report) {
     String line = directive.value().strip();
     List<String> words = Words.split(line);
     if (line.isEmpty()) {
@@ -69,7 +69,7 @@ record Script(List<String> argv, @Nullable String user) {
   }
 
   private static List<String> argv(
-      String line, List<String> words, Directive directive, Report report) {
+      String line, List<String> words, Directive directive, ImportReport report) {
     Matcher signal = SIGNAL_ZERO.matcher(String.join(" ", words));
     if (signal.matches()) {
       report.changed(directive, signal.group(1) + " -0 became pgrep, which works for any user");
@@ -108,7 +108,7 @@ record Script(List<String> argv, @Nullable String user) {
   }
 
   /** Reads the words {@code user [group]} of a directive. */
-  static @Nullable String user(List<String> words, Directive directive, Report report) {
+  static @Nullable String user(List<String> words, Directive directive, ImportReport report) {
     if (words.isEmpty()
         || List.of("root", "root").subList(0, Math.min(2, words.size())).equals(words)) {
       return null;

@@ -1,9 +1,9 @@
 package dev.starling.settings.keepalived;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.settings.keepalived.ImportReport.Kind;
 import dev.starling.settings.keepalived.Instance.Vip;
-import dev.starling.settings.keepalived.Report.Kind;
-import dev.starling.settings.keepalived.Service.Member;
+import dev.starling.settings.keepalived.KeepalivedService.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,27 +24,31 @@ final class SettingsWriter {
 
   /** A service up to its checks. The rest depends on whether any virtual server needs IPVS. */
   private record Draft(
-      Service service,
+      KeepalivedService service,
       List<String> lines,
       List<String> checks,
       boolean demotes,
       boolean excludes) {}
 
-  private final Cluster cluster;
+  private final KeepalivedCluster cluster;
   private final List<HostFile> files;
-  private final List<Service> services;
+  private final List<KeepalivedService> services;
   private final OwnServers ownServers;
-  private final Report report;
+  private final ImportReport report;
   private final RoutesWriter routes;
   private final BalanceWriter balance;
   private final Patience patience;
-  private final List<Host> withoutFile;
+  private final List<KeepalivedHost> withoutFile;
   private final StringBuilder out = new StringBuilder();
   private final Set<String> names = new HashSet<>();
   private int unknownIps;
   private int managedIps;
 
-  SettingsWriter(Cluster cluster, List<HostFile> files, List<Service> services, Report report) {
+  SettingsWriter(
+      KeepalivedCluster cluster,
+      List<HostFile> files,
+      List<KeepalivedService> services,
+      ImportReport report) {
     this.files = files;
     this.services = services;
     this.cluster = cluster;
@@ -96,7 +100,7 @@ final class SettingsWriter {
     return name;
   }
 
-  private void peer(Host host) {
+  private void peer(KeepalivedHost host) {
     ServiceIp address = cluster.addressOf(host);
     out.append("  # ").append(Text.printable(host.origin())).append('\n');
     out.append("  - name: ").append(host.definition()).append('\n');
@@ -108,7 +112,7 @@ final class SettingsWriter {
         .append('\n');
   }
 
-  private Draft draft(Service service) {
+  private Draft draft(KeepalivedService service) {
     List<String> lines = new ArrayList<>();
     Set<String> links = linksOf(service.vips());
     String address = addresses(service, links, lines);
@@ -142,7 +146,7 @@ final class SettingsWriter {
   }
 
   /** Every service follows keepalived, because one may be the real servers' gateway. */
-  private List<String> keepalivedCheck(Service service, List<HostFile> directors) {
+  private List<String> keepalivedCheck(KeepalivedService service, List<HostFile> directors) {
     List<Integer> hosts = service.members().stream().map(it -> it.host().number()).toList();
     List<HostFile> own =
         directors.stream().filter(it -> hosts.contains(it.host().number())).toList();
@@ -161,7 +165,7 @@ final class SettingsWriter {
   }
 
   private void service(Draft draft, List<HostFile> directors) {
-    Service service = draft.service;
+    KeepalivedService service = draft.service;
     Instance lead = service.lead();
     String name =
         unusedName(Objects.requireNonNullElse(lead.group(), lead.name()), "service", names);
@@ -183,7 +187,7 @@ final class SettingsWriter {
   }
 
   /** Adds the lines about the IPs, and returns the value of {@code address}. */
-  private String addresses(Service service, Set<String> links, List<String> lines) {
+  private String addresses(KeepalivedService service, Set<String> links, List<String> lines) {
     List<List<Vip>> ips = ips(service);
     boolean ownCards = ips.stream().map(SettingsWriter::linksOf).distinct().count() > 1;
     String address = address(service, ips.size(), ownCards);
@@ -235,7 +239,7 @@ final class SettingsWriter {
   }
 
   /** Returns the lines of all hosts for each IP. */
-  private List<List<Vip>> ips(Service service) {
+  private List<List<Vip>> ips(KeepalivedService service) {
     Map<String, List<Vip>> ips = new LinkedHashMap<>();
     Set<Set<String>> byHost = new HashSet<>();
     for (Member member : service.members()) {
@@ -259,7 +263,7 @@ final class SettingsWriter {
   }
 
   /** Returns the setting {@code address}: the IPs are on a card only where something needs that. */
-  private String address(Service service, int count, boolean ownCards) {
+  private String address(KeepalivedService service, int count, boolean ownCards) {
     if (managedIps + count > MANAGED_IPS_MAX) {
       note(
           Kind.CHANGED,
@@ -300,7 +304,7 @@ final class SettingsWriter {
     return "owner";
   }
 
-  private Map<Directive, String> reasonsForCard(Service service) {
+  private Map<Directive, String> reasonsForCard(KeepalivedService service) {
     Map<Directive, String> reasons = new LinkedHashMap<>();
     for (Member member : service.members()) {
       ServiceIp host = cluster.addressOf(member.host());
@@ -336,7 +340,7 @@ final class SettingsWriter {
     return links;
   }
 
-  private void placement(Service service, List<String> lines) {
+  private void placement(KeepalivedService service, List<String> lines) {
     List<Member> ranked = service.ranked();
     List<String> order = new ArrayList<>(ranked.stream().map(m -> m.host().reference()).toList());
     String priorities =
@@ -344,7 +348,8 @@ final class SettingsWriter {
     String comment = "priority " + priorities;
     if (!withoutFile.isEmpty()) {
       boolean first = ranked.getFirst().lead().master();
-      order.addAll(first ? order.size() : 0, withoutFile.stream().map(Host::reference).toList());
+      order.addAll(
+          first ? order.size() : 0, withoutFile.stream().map(KeepalivedHost::reference).toList());
       comment = "a guess from state " + (first ? "MASTER" : "BACKUP");
       note(
           Kind.CHANGED,
@@ -369,7 +374,7 @@ final class SettingsWriter {
     }
   }
 
-  private void failback(Service service, List<String> lines) {
+  private void failback(KeepalivedService service, List<String> lines) {
     List<Member> ranked = service.ranked();
     long distinct = ranked.stream().map(member -> member.priority(0)).distinct().count();
     if (distinct == 1 && ranked.size() > 1 && withoutFile.isEmpty()) {
@@ -398,7 +403,7 @@ final class SettingsWriter {
     }
   }
 
-  private void note(Kind kind, Service service, String text) {
+  private void note(Kind kind, KeepalivedService service, String text) {
     service.members().forEach(member -> report.add(kind, member.lead().block(), text));
   }
 }

@@ -19,7 +19,7 @@ final class TrackerReader {
   private static final int WEIGHT_MAX = 254;
   private static final int COUNT_MAX = 1_000;
 
-  private final Report report;
+  private final ImportReport report;
   private final @Nullable String defaultUser;
   private final BiFunction<Directive, String, String> linkNames;
   private final Map<String, Directive> definitions = new HashMap<>();
@@ -29,7 +29,7 @@ final class TrackerReader {
       Directive root,
       @Nullable String defaultUser,
       BiFunction<Directive, String, String> linkNames,
-      Report report) {
+      ImportReport report) {
     this.linkNames = linkNames;
     this.report = report;
     this.defaultUser = defaultUser;

@@ -57,7 +57,7 @@ final class Validator {
   }
 
   /** Refuses settings that exceed a limit of the whole file, such as the number of checks. */
-  static void requireGood(String settings, Host first, boolean ipv6) {
+  static void requireGood(String settings, KeepalivedHost first, boolean ipv6) {
     Map<String, String> samples = new HashMap<>();
     UnaryOperator<String> fill =
         text ->

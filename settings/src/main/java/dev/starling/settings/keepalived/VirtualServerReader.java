@@ -26,12 +26,13 @@ final class VirtualServerReader {
           "ops", "balance hashes flows, not single datagrams",
           "persistence_engine", "balance reads no payload");
 
-  private final Host host;
-  private final Cluster cluster;
-  private final Report report;
+  private final KeepalivedHost host;
+  private final KeepalivedCluster cluster;
+  private final ImportReport report;
   private final RealServerChecks checks;
 
-  VirtualServerReader(Host host, Directive root, Cluster cluster, Report report) {
+  VirtualServerReader(
+      KeepalivedHost host, Directive root, KeepalivedCluster cluster, ImportReport report) {
     this.host = host;
     this.cluster = cluster;
     this.report = report;
@@ -48,7 +49,7 @@ final class VirtualServerReader {
     for (Directive real : block.all("real_server")) {
       requireDirect(block, real, port);
       ServiceIp address = ServiceIp.parse(real.value());
-      Host server = address == null ? null : hostAt(address);
+      KeepalivedHost server = address == null ? null : hostAt(address);
       if (address == null || server == null) {
         throw foreign(real);
       }
@@ -140,7 +141,7 @@ final class VirtualServerReader {
     }
   }
 
-  private @Nullable Host hostAt(ServiceIp address) {
+  private @Nullable KeepalivedHost hostAt(ServiceIp address) {
     return address.address().isLoopbackAddress() ? host : cluster.hostAt(address);
   }
 

@@ -105,7 +105,7 @@ public final class FilePlan {
         connections(config),
         HashOrders.NONE,
         routes(config),
-        FileProbes.of(config));
+        FileServiceProbes.of(config));
   }
 
   private static List<ServiceRoute> routes(SpeakerSettings config) {

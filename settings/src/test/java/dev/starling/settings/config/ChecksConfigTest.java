@@ -7,10 +7,10 @@ import dev.starling.core.health.Thresholds;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.settings.ServiceFiles;
 import dev.starling.settings.config.health.Check;
+import dev.starling.settings.config.health.CheckProbe;
+import dev.starling.settings.config.health.CheckProbe.Endpoint;
+import dev.starling.settings.config.health.CheckProbe.StatusRange;
 import dev.starling.settings.config.health.Hooks;
-import dev.starling.settings.config.health.Probe;
-import dev.starling.settings.config.health.Probe.Endpoint;
-import dev.starling.settings.config.health.Probe.StatusRange;
 import dev.starling.settings.config.health.Program;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -113,17 +113,17 @@ class ChecksConfigTest {
   void everySettingIsRead() {
     ServiceSettings options = good(FULL);
     Duration half = Duration.ofMillis(500);
-    var tcp = new Probe.Tcp(new Endpoint("localhost", 80));
+    var tcp = new CheckProbe.Tcp(new Endpoint("localhost", 80));
     var http =
-        new Probe.Http(
+        new CheckProbe.Http(
             new Endpoint("::1", 6443),
             "/readyz?token=s3cret",
             "kubernetes",
             List.of(
                 new StatusRange(200, 200), new StatusRange(300, 399), new StatusRange(401, 403)),
-            new Probe.Tls(true, "ca.crt", "/pki/client.crt", "/pki/client.key"));
-    var dns = new Probe.Dns(new Endpoint("bind", 5353), "_ldap._tcp.example.com", "SRV");
-    var exec = new Probe.Exec(new Program(List.of("pgrep", "-x", "haproxy"), "nobody"));
+            new CheckProbe.Tls(true, "ca.crt", "/pki/client.crt", "/pki/client.key"));
+    var dns = new CheckProbe.Dns(new Endpoint("bind", 5353), "_ldap._tcp.example.com", "SRV");
+    var exec = new CheckProbe.Exec(new Program(List.of("pgrep", "-x", "haproxy"), "nobody"));
     assertThat(options.checks())
         .containsExactly(
             new Check(
@@ -220,8 +220,8 @@ class ChecksConfigTest {
           {dns: a, server: "[::1]:5353"} | [::1]:5353
           """)
   void aDnsServerIsAHostOrAPortOrBoth(String check, String server) {
-    Probe probe = good("checks: " + check).checks().getFirst().test().probe();
-    assertThat(((Probe.Dns) probe).server()).hasToString(server);
+    CheckProbe probe = good("checks: " + check).checks().getFirst().test().probe();
+    assertThat(((CheckProbe.Dns) probe).server()).hasToString(server);
   }
 
   @Test
@@ -245,7 +245,7 @@ class ChecksConfigTest {
   })
   void aCertificateIsVerifiedOnRequestOrWithACa(String options, boolean verify) {
     Check check = good("checks: {http: 'https://localhost', " + options + "}").checks().getFirst();
-    Probe.Tls tls = Objects.requireNonNull(((Probe.Http) check.test().probe()).tls());
+    CheckProbe.Tls tls = Objects.requireNonNull(((CheckProbe.Http) check.test().probe()).tls());
     assertThat(tls.verify()).isEqualTo(verify);
   }
 

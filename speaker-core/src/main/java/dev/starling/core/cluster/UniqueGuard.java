@@ -54,7 +54,7 @@ public final class UniqueGuard implements Part {
   private final Observers observers;
   private final int fewestObservers;
   private final ViewChain chain;
-  private final List<Departure> departures = new ArrayList<>();
+  private final List<DepartedMember> departures = new ArrayList<>();
   private final Map<Report, Long> heardNanos = new LinkedHashMap<>();
 
   private SortedSet<String> expected = new TreeSet<>();
@@ -118,7 +118,7 @@ public final class UniqueGuard implements Part {
     MemberTable before = members.previous();
     for (MemberId member : before.members()) {
       if (isActive() && !staying.contains(member) && !before.descriptionOf(member).draining()) {
-        Departure departure = new Departure(member, chain.links(), timeoutNanos);
+        DepartedMember departure = new DepartedMember(member, chain.links(), timeoutNanos);
         if (departure.mayBeIn(this::isSparse)) {
           departures.add(departure);
         }
@@ -186,7 +186,7 @@ public final class UniqueGuard implements Part {
     outsidersEndNanos = endNanos;
   }
 
-  private boolean isOver(Departure departure, ViewChain.Link current, long nowNanos) {
+  private boolean isOver(DepartedMember departure, ViewChain.Link current, long nowNanos) {
     ViewChain.Link confirmed = chain.confirmed();
     long view = departure.without.sequence();
     if (confirmed == null || confirmed.sequence() < view) {

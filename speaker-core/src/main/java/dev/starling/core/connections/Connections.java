@@ -77,14 +77,14 @@ public final class Connections implements RoutinePart, FieldSource {
   private final MemberTable members;
   private final LocalHealth health;
   private final PeerHolders peers;
-  private final Replicas replicas;
+  private final WakerChoice replicas;
   private final ResetRequests resets;
   private final HostWatch hosts;
   private final Ranks ranks;
   private final RingBuilder builder;
   private final CutOff cutOff;
   private final MemoryRequests memory;
-  private final OwnReport ownReport;
+  private final CarrierReporter ownReport;
   private final PathTests paths;
 
   private final Balancing balancing;
@@ -129,7 +129,7 @@ public final class Connections implements RoutinePart, FieldSource {
     this.members = members;
     health = admission.rank().health();
     peers = new PeerHolders(node, members);
-    replicas = new Replicas(node, members, table, peers);
+    replicas = new WakerChoice(node, members, table, peers);
     resets = new ResetRequests(node, peers);
     hosts = new HostWatch(peers, silence);
     cutOff = new CutOff(peers, silence);
@@ -140,7 +140,7 @@ public final class Connections implements RoutinePart, FieldSource {
             ranks,
             drains);
     memory = new MemoryRequests(node, peers, drains);
-    ownReport = new OwnReport(step, ips, drains, ranks, peers);
+    ownReport = new CarrierReporter(step, ips, drains, ranks, peers);
     paths = new PathTests(node, members);
     balancing = new Balancing(node, members, table, admission, peers, paths, graces);
   }

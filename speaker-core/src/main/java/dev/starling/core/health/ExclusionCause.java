@@ -11,8 +11,9 @@ public enum ExclusionCause {
   CERTAIN;
 
   /** Returns the cause with one more check. */
-  public ExclusionCause with(Verdict.State state, Penalty onFailure, boolean isRoleCheck) {
-    if (isRoleCheck && (state == Verdict.State.FAILING || state == Verdict.State.UNTESTED)) {
+  public ExclusionCause with(CheckVerdict.State state, Penalty onFailure, boolean isRoleCheck) {
+    if (isRoleCheck
+        && (state == CheckVerdict.State.FAILING || state == CheckVerdict.State.UNTESTED)) {
       return this == CERTAIN ? CERTAIN : UNKNOWN_ROLE;
     }
     return state.isPenalized() && onFailure.health() == ServiceHealth.EXCLUDED ? CERTAIN : this;

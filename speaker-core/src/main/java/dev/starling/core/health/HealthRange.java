@@ -13,7 +13,7 @@ public record HealthRange(Penalty best, Penalty worst) {
   public static final HealthRange HEALTHY = new HealthRange(Penalty.NONE, Penalty.NONE);
 
   /** Returns the range with one more check. */
-  public HealthRange with(Verdict.State state, Penalty onFailure) {
+  public HealthRange with(CheckVerdict.State state, Penalty onFailure) {
     return switch (state) {
       case PASSING, STANDBY, STARTING -> this;
       case UNTESTED -> new HealthRange(best, worst.plus(onFailure));

@@ -12,13 +12,13 @@ public final class OwnerCheck {
   static final Duration STABLE = Duration.ofMinutes(10);
 
   private static final int DOUBLINGS_MAX = 5;
-  private static final Verdict STARTING = new Verdict(Verdict.State.STARTING, 0);
+  private static final CheckVerdict STARTING = new CheckVerdict(CheckVerdict.State.STARTING, 0);
 
   private final Thresholds thresholds;
   private final Duration startup;
   private final Duration backoff;
   private ExpectedRole tenure = ExpectedRole.NONE;
-  private Verdict verdict = Verdict.STANDBY;
+  private CheckVerdict verdict = CheckVerdict.STANDBY;
   private long startupEndNanos = Instants.NEVER;
   private long backoffEndNanos = Instants.NEVER;
   private long stableNanos = Instants.NEVER;
@@ -30,7 +30,7 @@ public final class OwnerCheck {
     this.backoff = backoff;
   }
 
-  public Verdict verdict() {
+  public CheckVerdict verdict() {
     return verdict;
   }
 
@@ -46,7 +46,7 @@ public final class OwnerCheck {
     }
     backoffEndNanos = Instants.NEVER;
     // The last resort stays failing until it passes: otherwise each move would cause the next.
-    if (claimed && verdict.state() != Verdict.State.FAILING) {
+    if (claimed && verdict.state() != CheckVerdict.State.FAILING) {
       verdict = STARTING;
       startupEndNanos = Instants.NEVER;
     }
@@ -58,8 +58,9 @@ public final class OwnerCheck {
   }
 
   private void standBy(long nowNanos) {
-    if (verdict.state() != Verdict.State.FAILING || Instants.hasCome(backoffEndNanos, nowNanos)) {
-      verdict = Verdict.STANDBY;
+    if (verdict.state() != CheckVerdict.State.FAILING
+        || Instants.hasCome(backoffEndNanos, nowNanos)) {
+      verdict = CheckVerdict.STANDBY;
     } else if (backoffEndNanos == Instants.NEVER) {
       backoffEndNanos = nowNanos + (backoff.toNanos() << doublings);
       doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
@@ -76,13 +77,13 @@ public final class OwnerCheck {
     if (!tenure.equals(began)) {
       return false;
     }
-    Verdict.State before = verdict.state();
-    if (before != Verdict.State.STARTING) {
+    CheckVerdict.State before = verdict.state();
+    if (before != CheckVerdict.State.STARTING) {
       verdict = verdict.after(result, thresholds);
     } else if (result.equals(CheckResult.PASSED) || Instants.hasCome(startupEndNanos, startNanos)) {
-      verdict = Verdict.UNTESTED.after(result, thresholds);
+      verdict = CheckVerdict.UNTESTED.after(result, thresholds);
     }
-    if (before != Verdict.State.PASSING) {
+    if (before != CheckVerdict.State.PASSING) {
       stableNanos = startNanos + STABLE.toNanos();
     } else if (Instants.hasCome(stableNanos, startNanos)) {
       doublings = 0;

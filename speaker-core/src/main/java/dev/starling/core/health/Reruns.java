@@ -33,7 +33,7 @@ public final class Reruns<K> {
    */
   public record Check<K>(K key, String name, long lagNanos) {}
 
-  private record Awaited<K>(Check<K> check, Verdict.State state) {}
+  private record Awaited<K>(Check<K> check, CheckVerdict.State state) {}
 
   private record Request<K>(long id, long askedNanos, List<Awaited<K>> checks) {}
 
@@ -68,7 +68,7 @@ public final class Reruns<K> {
     List<K> keys = new ArrayList<>();
     for (Check<K> check : checks) {
       RunHistory history = histories.apply(check.key);
-      Verdict.State state = history.verdict().state();
+      CheckVerdict.State state = history.verdict().state();
       int selected =
           switch (state) {
             case PASSING -> passing;

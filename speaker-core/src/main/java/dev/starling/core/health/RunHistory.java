@@ -10,10 +10,10 @@ import dev.starling.core.step.time.Instants;
  * @param failedNanos the same for a failing run
  */
 public record RunHistory(
-    Verdict verdict, long startNanos, long tookNanos, long passedNanos, long failedNanos) {
+    CheckVerdict verdict, long startNanos, long tookNanos, long passedNanos, long failedNanos) {
   /** The history before the first run. */
   public static final RunHistory NONE =
-      new RunHistory(Verdict.UNTESTED, 0, 0, Instants.NEVER, Instants.NEVER);
+      new RunHistory(CheckVerdict.UNTESTED, 0, 0, Instants.NEVER, Instants.NEVER);
 
   /** Returns the history after one more run. */
   public RunHistory after(CheckResult result, Thresholds thresholds, long start, long end) {

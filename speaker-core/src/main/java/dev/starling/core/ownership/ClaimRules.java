@@ -34,7 +34,7 @@ public final class ClaimRules implements ElectionPart {
   private final UniqueGuard guard;
   private final Placement placement;
   private final Reservations reservations;
-  private final SegmentProbe segment;
+  private final ForeignOwnerProbe segment;
   private final Supplier<ClaimRule> takeoverDelay;
   private final Supplier<ClaimRule> primaries;
   private final BootstrapBarrier bootstrap;
@@ -47,7 +47,7 @@ public final class ClaimRules implements ElectionPart {
       UniqueGuard guard,
       Placement placement,
       Reservations reservations,
-      SegmentProbe segment,
+      ForeignOwnerProbe segment,
       Supplier<ClaimRule> takeoverDelay,
       Supplier<ClaimRule> primaries) {
     this.takeoverDelay = takeoverDelay;
@@ -281,7 +281,7 @@ public final class ClaimRules implements ElectionPart {
     return bootstrap;
   }
 
-  SegmentProbe segment() {
+  ForeignOwnerProbe segment() {
     return segment;
   }
 

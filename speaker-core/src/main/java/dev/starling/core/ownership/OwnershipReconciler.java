@@ -66,9 +66,9 @@ public final class OwnershipReconciler implements ElectionPart {
   private final FailoverTracker failovers;
   private final DrainSuccessors successors;
   private final FirstClaims firstClaims = new FirstClaims();
-  private final Claims claims;
+  private final ClaimCauses claims;
 
-  private Claims.Trigger trigger = Claims.Trigger.OTHER;
+  private ClaimCauses.Trigger trigger = ClaimCauses.Trigger.OTHER;
   private @Nullable Key lastKey;
   private Assignment assignment = Assignment.NONE;
   private List<Ballot.Objection> objections = List.of();
@@ -101,7 +101,7 @@ public final class OwnershipReconciler implements ElectionPart {
     this.proxies = proxies;
     this.failovers = failovers;
     node = step.node();
-    claims = new Claims(node, firstClaims);
+    claims = new ClaimCauses(node, firstClaims);
     successors = new DrainSuccessors(node);
   }
 
@@ -150,7 +150,7 @@ public final class OwnershipReconciler implements ElectionPart {
   }
 
   private void viewInstalled(View view) {
-    trigger = view.isMerge() ? Claims.Trigger.MERGE : trigger;
+    trigger = view.isMerge() ? ClaimCauses.Trigger.MERGE : trigger;
     failovers.viewInstalled(members.names(view.members()));
   }
 
@@ -192,7 +192,7 @@ public final class OwnershipReconciler implements ElectionPart {
   private void plan(Plan plan) {
     table.plan(plan, members.knownNodes());
     successors.invalidate();
-    trigger = Claims.Trigger.CONFIGURATION;
+    trigger = ClaimCauses.Trigger.CONFIGURATION;
     lastKey = null;
   }
 
@@ -204,7 +204,7 @@ public final class OwnershipReconciler implements ElectionPart {
   public void refuse(SortedMap<ServiceIp, SortedSet<String>> refusals, boolean edited) {
     if (table.refuse(refusals)) {
       successors.invalidate();
-      trigger = edited ? Claims.Trigger.CONFIGURATION : trigger;
+      trigger = edited ? ClaimCauses.Trigger.CONFIGURATION : trigger;
       lastKey = null;
     }
   }
@@ -255,7 +255,7 @@ public final class OwnershipReconciler implements ElectionPart {
     table.tenures.apply(
         new Evidence.Stepped(
             table.owners(), undisturbed, step.hasLease() ? node : null, provisional));
-    trigger = Claims.Trigger.OTHER;
+    trigger = ClaimCauses.Trigger.OTHER;
     updateOwners();
     return assignment;
   }
@@ -272,7 +272,7 @@ public final class OwnershipReconciler implements ElectionPart {
                 owner.equals(node)
                     ? carryOver.keeps(ranking)
                     : proxies.proxyFor(ranking, owner, winner, inputs.facts()) != null);
-    SegmentProbe segment = rules.segment();
+    ForeignOwnerProbe segment = rules.segment();
     segment.probe(
         segment.isRequired() ? ballot.probeRequests(current, segment.probeRule()) : List.of(),
         nowNanos);
@@ -304,7 +304,8 @@ public final class OwnershipReconciler implements ElectionPart {
     followOwnLinks(inputs.self());
     claims.resume(inputs.resuming());
     ViewChange view = step.viewChange();
-    Claims.Outcome outcome = claims.compare(before, table, inputs.facts(), view.leavers(), trigger);
+    ClaimCauses.Outcome outcome =
+        claims.compare(before, table, inputs.facts(), view.leavers(), trigger);
     answersUnique |= outcome.owned().values().stream().anyMatch(ServicePlan::unique);
     followFirstClaims(inputs);
     assignment =
@@ -315,7 +316,7 @@ public final class OwnershipReconciler implements ElectionPart {
             proxied,
             table::serviceOf,
             table::isRefused,
-            trigger == Claims.Trigger.CONFIGURATION);
+            trigger == ClaimCauses.Trigger.CONFIGURATION);
     failovers.retain(outcome.owned().keySet()::contains, this::isAnnouncedByPeer, nowNanos);
     failovers.claimed(
         outcome.claims(),

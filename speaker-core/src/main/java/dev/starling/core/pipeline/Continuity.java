@@ -3,7 +3,7 @@ package dev.starling.core.pipeline;
 import dev.starling.core.Event;
 import dev.starling.core.absence.stall.StallGrace;
 import dev.starling.core.announce.l2.LinkTable;
-import dev.starling.core.announce.l2.OwnerProbe;
+import dev.starling.core.announce.l2.SilentOwnerProbe;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.QuorumStatus;
@@ -35,8 +35,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@link HeadStart}, {@link MergeCarryOver} and {@link OwnerProbe}, which keep an IP with its
- * owner through a partition, a stall or a merge.
+ * Runs {@link HeadStart}, {@link MergeCarryOver} and {@link SilentOwnerProbe}, which keep an IP
+ * with its owner through a partition, a stall or a merge.
  */
 final class Continuity implements ElectionPart, FieldSource {
   private final QuorumTracker quorums;
@@ -48,7 +48,7 @@ final class Continuity implements ElectionPart, FieldSource {
   private final LinkTable links;
   private final HeadStart headStart;
   private final MergeCarryOver carryOver;
-  private final OwnerProbe probe;
+  private final SilentOwnerProbe probe;
   private boolean hasSettled;
   private boolean settlesAfterMerge;
 
@@ -71,7 +71,7 @@ final class Continuity implements ElectionPart, FieldSource {
     this.stalls = stalls;
     headStart = new HeadStart(step, local.members(), nodes, ownership.table().tenures);
     this.carryOver = carryOver;
-    probe = new OwnerProbe(step.node(), ownership.table(), links);
+    probe = new SilentOwnerProbe(step.node(), ownership.table(), links);
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.starling.core.pipeline;
 
 import dev.starling.core.absence.delay.TakeoverDelays;
 import dev.starling.core.absence.primary.Primaries;
-import dev.starling.core.absence.restart.GraceProbes;
+import dev.starling.core.absence.restart.GraceServiceProbes;
 import dev.starling.core.absence.restart.ProxyAdvertiser;
 import dev.starling.core.absence.restart.RestartGrace;
 import dev.starling.core.absence.stall.StallGrace;
@@ -156,7 +156,7 @@ final class Parts {
         // The state of the group. InputLog follows ownership, whose rankings it needs to log a
         // plan.
         quorums,
-        new GraceProbes(restarts, local, table),
+        new GraceServiceProbes(restarts, local, table),
         restarts,
         ownership,
         new InputLog(step, local.members(), table),

@@ -2,9 +2,9 @@ package dev.starling.core.bench;
 
 import dev.starling.membership.Keyring;
 import dev.starling.membership.MasterKey;
+import dev.starling.membership.seal.FrameRoute;
 import dev.starling.membership.seal.Opened;
 import dev.starling.membership.seal.Opener;
-import dev.starling.membership.seal.Route;
 import dev.starling.membership.seal.Sealer;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -19,8 +19,9 @@ import org.openjdk.jmh.annotations.State;
 public class SealBenchmark {
   private static final String CLUSTER = "starling";
   private static final long NOW = 1_800_000_000L;
-  private static final Route ROUTE =
-      Route.of(new InetSocketAddress("192.0.2.1", 7946), new InetSocketAddress("192.0.2.2", 7946));
+  private static final FrameRoute ROUTE =
+      FrameRoute.of(
+          new InetSocketAddress("192.0.2.1", 7946), new InetSocketAddress("192.0.2.2", 7946));
   private static final int FRAMES = 20_000;
 
   private final Sealer sealer = new Sealer(1, CLUSTER);

@@ -7,7 +7,7 @@ import dev.starling.core.PeerMessage;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.Speaker;
-import dev.starling.core.health.serviceprobe.ProbePlan;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.core.ownership.placement.PeerStandings;
@@ -163,7 +163,7 @@ public final class StepTimes {
             Map.of(),
             orders,
             List.of(),
-            ProbePlan.NONE));
+            ServiceProbePlan.NONE));
     step(new Event.LinksConfigured());
   }
 

@@ -36,7 +36,7 @@ public final class ClusterAssembler {
       List<ConnectionsStatus.Drain> drains,
       List<BalancedIp> balance,
       Map<String, PeerReport> reports,
-      RouteTable routes,
+      RoutedIps routes,
       List<Failover> failovers,
       Instant time) {
     IpTable.Reported reported = reported(election, reports, routes);
@@ -58,7 +58,7 @@ public final class ClusterAssembler {
   }
 
   private static IpTable.Reported reported(
-      ElectionSnapshot election, Map<String, PeerReport> reports, RouteTable routes) {
+      ElectionSnapshot election, Map<String, PeerReport> reports, RoutedIps routes) {
     SortedMap<String, BitSet> byNode = new TreeMap<>();
     Map<String, Map<String, String>> refusals = new HashMap<>();
     reports.forEach(

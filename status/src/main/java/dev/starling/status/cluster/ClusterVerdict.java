@@ -23,15 +23,15 @@ import java.util.stream.Stream;
 final class ClusterVerdict {
   private static final int FINDINGS_MAX = 50;
   private static final int NAMED_MAX = 3;
-  private static final String CRITICAL = Findings.CRITICAL;
-  private static final String WARNING = Findings.WARNING;
+  private static final String CRITICAL = VerdictFindings.CRITICAL;
+  private static final String WARNING = VerdictFindings.WARNING;
 
   /** A Service that is new or scaled to zero is no fault, as in the alert StarlingNotAnnounced. */
   private static final Set<String> WAITING = Set.of("noServableEndpoint", "noIPAllocated");
 
   private final ClusterState state;
   private final ReportedProblems problems;
-  private final Findings findings = new Findings();
+  private final VerdictFindings findings = new VerdictFindings();
 
   private long waitingServices;
   private long withheldServices;
@@ -51,7 +51,7 @@ final class ClusterVerdict {
     if (state.isStarting()) {
       verdict.judgeStart();
     } else {
-      verdict.severalPrimaries = Primaries.addTo(verdict.findings, state);
+      verdict.severalPrimaries = RoleFindings.addTo(verdict.findings, state);
       verdict.judgeIps();
       verdict.judgeServices();
       verdict.judgeProviderRoutes();
@@ -97,7 +97,7 @@ final class ClusterVerdict {
       findings.add(
           ProblemCode.IP_UNANNOUNCED.word(),
           List.of(),
-          noNode() + " announces " + Findings.listed(names, rows.size()) + ".",
+          noNode() + " announces " + VerdictFindings.listed(names, rows.size()) + ".",
           "Run `starling why " + rows.getFirst().ip() + "` for the cause and the remedy.");
     }
   }
@@ -106,9 +106,10 @@ final class ClusterVerdict {
     List<String> down = new Outages(state).services();
     if (!down.isEmpty()) {
       // While only its manager restarts, a primary fails its role check and still serves.
-      boolean certain = down.stream().allMatch(it -> Primaries.ownersInDoubt(state, it).isEmpty());
+      boolean certain =
+          down.stream().allMatch(it -> RoleFindings.ownersInDoubt(state, it).isEmpty());
       String verb = certain ? " can serve " : " is known to serve ";
-      outage = noNode() + verb + Findings.listed(down, down.size()) + ".";
+      outage = noNode() + verb + VerdictFindings.listed(down, down.size()) + ".";
       findings.add(
           ProblemCode.SERVICE_DOWN.word(),
           List.of(),
@@ -155,7 +156,8 @@ final class ClusterVerdict {
           ProblemCode.NO_QUORUM.word(),
           down,
           "%s reaches only %s of %s nodes, which is no quorum. %s may be running behind a partition."
-              .formatted(self, state.members(), expected, Findings.listed(down, down.size())),
+              .formatted(
+                  self, state.members(), expected, VerdictFindings.listed(down, down.size())),
           "Run `starling doctor` on "
               + self
               + ", and ask a speaker on another node too. IPs with the policy `unique` need a quorum.");
@@ -419,7 +421,7 @@ final class ClusterVerdict {
   /** A node's own message says "this host", so it needs that node's name. */
   private static String withNodes(Verdict.Finding finding) {
     boolean named = finding.nodes().stream().allMatch(finding.message()::contains);
-    return (named ? "" : Findings.listed(finding.nodes(), finding.nodeCount()) + ": ")
+    return (named ? "" : VerdictFindings.listed(finding.nodes(), finding.nodeCount()) + ": ")
         + finding.message();
   }
 
@@ -449,7 +451,7 @@ final class ClusterVerdict {
     return late.isEmpty()
         ? ""
         : " Findings may be missing, because there is no current report from "
-            + Findings.listed(late, late.size())
+            + VerdictFindings.listed(late, late.size())
             + ".";
   }
 

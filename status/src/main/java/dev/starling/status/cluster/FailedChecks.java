@@ -15,7 +15,7 @@ final class FailedChecks {
 
   private FailedChecks() {}
 
-  static void addTo(Findings findings, ClusterState state) {
+  static void addTo(VerdictFindings findings, ClusterState state) {
     Map<Check, List<String>> failing = new LinkedHashMap<>();
     for (ClusterState.Node node : state.nodes()) {
       for (NodeReport.FailedCheck each : node.reported().checks().failed()) {
@@ -44,7 +44,8 @@ final class FailedChecks {
         });
   }
 
-  private static void add(Findings findings, Check check, List<String> nodes, boolean everywhere) {
+  private static void add(
+      VerdictFindings findings, Check check, List<String> nodes, boolean everywhere) {
     String fails = "The health check " + check.name() + " of " + check.service() + " fails";
     String why =
         "Run `starling why " + ShellWords.word(check.service()) + "` for the check's error.";

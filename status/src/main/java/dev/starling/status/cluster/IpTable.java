@@ -62,14 +62,14 @@ public final class IpTable {
       Comparator.comparing((Row row) -> !row.problem()).thenComparing(Row::ip);
 
   private final OwnerTable.Outcome outcome;
-  private final RouteTable routes;
+  private final RoutedIps routes;
   private final Reported reported;
   private final BitSet anyRoute = new BitSet();
   private final List<Row> rows = new ArrayList<>();
   private final SortedMap<String, Integer> owned = new TreeMap<>();
   private final int problems;
 
-  IpTable(OwnerTable.Outcome outcome, RouteTable routes, Reported reported) {
+  IpTable(OwnerTable.Outcome outcome, RoutedIps routes, Reported reported) {
     this.outcome = outcome;
     this.routes = routes;
     this.reported = reported;
@@ -122,7 +122,7 @@ public final class IpTable {
 
   /** Whether these inputs would give the same table. */
   @SuppressWarnings("ReferenceEquality") // The core makes new maps for each change.
-  boolean isOf(OwnerTable.Outcome other, RouteTable otherRoutes, Reported otherReported) {
+  boolean isOf(OwnerTable.Outcome other, RoutedIps otherRoutes, Reported otherReported) {
     return other.rankings() == outcome.rankings()
         && other.owners() == outcome.owners()
         && otherRoutes == routes

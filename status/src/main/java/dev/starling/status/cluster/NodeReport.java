@@ -162,7 +162,7 @@ public record NodeReport(
       String bfd,
       String lastError) {}
 
-  /** The routes that a router has from the node: a list, or the bits of a {@link RouteTable}. */
+  /** The routes that a router has from the node: a list, or the bits of a {@link RoutedIps}. */
   public record Routes(
       int count,
       @Json.OmitNull @Nullable List<String> ips,

@@ -79,7 +79,7 @@ final class ReportedProblems {
     return Optional.ofNullable(silences.get(node));
   }
 
-  void addTo(Findings findings) {
+  void addTo(VerdictFindings findings) {
     Disputes.settle(aboutPeers).forEach(fault -> add(fault, findings));
     Map<String, Complaint> strangers = new HashMap<>();
     for (Complaint each : own) {
@@ -103,7 +103,7 @@ final class ReportedProblems {
         && own.stream().filter(each -> each.problem().equals(problem)).count() == reporters;
   }
 
-  private void add(Disputes.Fault fault, Findings findings) {
+  private void add(Disputes.Fault fault, VerdictFindings findings) {
     List<Complaint> all = fault.complaints();
     Complaint told =
         all.stream().filter(it -> it.reporter().equals(self)).findFirst().orElse(all.getFirst());
@@ -117,7 +117,7 @@ final class ReportedProblems {
     String message =
         fault.nodes().equals(List.of(told.reporter())) ? told.problem().message() : quoted(told);
     if (!others.isEmpty()) {
-      message += " The same holds for " + Findings.listed(others, others.size()) + ".";
+      message += " The same holds for " + VerdictFindings.listed(others, others.size()) + ".";
     }
     findings.addJoint(told.problem().cause(), fault.nodes(), message, told.problem().remedy());
   }

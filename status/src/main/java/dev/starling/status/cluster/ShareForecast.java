@@ -86,7 +86,7 @@ final class ShareForecast {
   List<String> notes(boolean drain) {
     List<String> notes = new ArrayList<>();
     if (!losers.isEmpty()) {
-      String nodes = Findings.listed(List.copyOf(losers), losers.size());
+      String nodes = VerdictFindings.listed(List.copyOf(losers), losers.size());
       notes.add(
           drain
               ? "The open connections to balanced IPs on "

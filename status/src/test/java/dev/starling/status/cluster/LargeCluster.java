@@ -38,7 +38,7 @@ public final class LargeCluster {
   final List<String> nodes;
   final Map<String, PeerReport> reports = new HashMap<>();
   final ClusterAssembler assembler = new ClusterAssembler();
-  public RouteTable routes = new RouteTable(List.of());
+  public RoutedIps routes = new RoutedIps(List.of());
   List<Grace> graces = List.of();
   List<ConnectionsStatus.Drain> drains = List.of();
   public List<BalancedIp> balance = List.of();
@@ -96,7 +96,7 @@ public final class LargeCluster {
   }
 
   /** Returns routes for the IPs from {@code first}, which have no election. */
-  public static RouteTable routes(int first, int count) {
+  public static RoutedIps routes(int first, int count) {
     List<BgpStatus.Route> routes = new ArrayList<>();
     for (int i = first; i < first + count; i++) {
       var service =
@@ -104,7 +104,7 @@ public final class LargeCluster {
               "far-" + i, new TreeSet<>(Set.of(ip(i))), List.of(), false, false, false, "");
       routes.add(new BgpStatus.Route(service, ip(i), ""));
     }
-    return new RouteTable(routes);
+    return new RoutedIps(routes);
   }
 
   /** Takes a report through JSON, so {@code fields} may be a map with only some of them. */

@@ -131,7 +131,7 @@ class OverviewTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, RouteTable.LISTED_MAX + 2})
+  @ValueSource(ints = {2, RoutedIps.LISTED_MAX + 2})
   void aRoutedIpIsLostWithItsLastNode(int count) {
     LargeCluster small = new LargeCluster(3, 0);
     small.routes = LargeCluster.routes(0, count);
@@ -155,7 +155,7 @@ class OverviewTest {
     LargeCluster small = new LargeCluster(3, 0);
     var ips = new TreeSet<>(List.of(LargeCluster.ip(0)));
     var idle = new RoutedService("idle", ips, List.of(), false, false, false, "noEndpoints");
-    small.routes = new RouteTable(List.of(new BgpStatus.Route(idle, ips.first(), "noEndpoints")));
+    small.routes = new RoutedIps(List.of(new BgpStatus.Route(idle, ips.first(), "noEndpoints")));
     Verdict verdict = small.cluster().verdict();
     assertThat(verdict.level()).isNotEqualTo("critical");
     assertThat(verdict.summary()).contains("1 Service waits");

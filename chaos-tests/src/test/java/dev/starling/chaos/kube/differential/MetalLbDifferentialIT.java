@@ -8,7 +8,7 @@ import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.MetalLbController;
 import dev.starling.chaos.kube.lab.MetalLb;
-import dev.starling.ipam.Role;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.model.NodeNetwork;
 import dev.starling.kube.ApiConnection;
 import dev.starling.kube.KubeAccess;
@@ -157,7 +157,7 @@ class MetalLbDifferentialIT {
     // Runs before the two are closed, and shows why an allocator that has failed a step waits.
     opened.add(
         () -> System.out.println("allocator: " + assigner.status() + "; " + source.status()));
-    assigner.setRole(Role.LEADER);
+    assigner.setRole(AllocatorRole.LEADER);
     assigner.start();
     source.start();
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the Services' IPs for which the kernel answers, whichever node owns them. {@link
- * AddressCheck} has those of a settings file.
+ * HostAddressCheck} has those of a settings file.
  */
 public final class KernelArpCheck {
   private static final String STRICT_ARP =

@@ -69,7 +69,7 @@ class ChecksTest {
                 unplugged(false, ""),
                 unplugged(true, ""),
                 unplugged(true, "br0")))
-        .map(AddressCheck::whyUnusable)
+        .map(HostAddressCheck::whyUnusable)
         .containsExactly(
             "no such interface", "the link is down", "no carrier", "port of br0: name br0 instead");
   }
@@ -286,7 +286,7 @@ class ChecksTest {
   void theReportHasEveryCheckAndNoPassBesideAFailure() {
     List<Finding> found = new ArrayList<>(List.of(Topic.BGP.pass("up")));
     IntStream.range(0, 25).forEach(i -> found.add(Topic.BGP.failure("down " + i, "repair")));
-    Report report = Report.of("n1", found, "not run");
+    DoctorReport report = DoctorReport.of("n1", found, "not run");
     assertThat(report.findings())
         .extracting(Finding::check)
         .hasSameElementsAs(

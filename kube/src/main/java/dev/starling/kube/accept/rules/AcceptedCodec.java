@@ -8,9 +8,9 @@ import dev.starling.kube.inputs.CacheContent;
 import dev.starling.kube.inputs.SnapshotCodec;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.AdvertisedPool;
-import dev.starling.kube.model.Advertisement;
+import dev.starling.kube.model.L2Advertisement;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.OwnPool;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.Violation.ObjectKey;
 import dev.starling.kube.model.bgp.BgpKind;
@@ -106,7 +106,7 @@ public final class AcceptedCodec {
     Configuration alone =
         Configuration.NONE
             .with(Configuration.POOL, List.of(pool.pool()), AddressPool::name)
-            .with(Configuration.LAYER2, pool.layer2(), Advertisement::name)
+            .with(Configuration.LAYER2, pool.layer2(), L2Advertisement::name)
             .with(BgpKind.ADVERTISEMENT.title(), pool.routes(), BgpObject::name);
     SortedMap<String, Object> spec = new TreeMap<>(more);
     spec.put(DEFINITION, plain(alone, Map.of()));
@@ -176,7 +176,8 @@ public final class AcceptedCodec {
       all = all.with(Configuration.POOL, metalLb.pools().values(), AddressPool::name);
       if (lists.containsKey(Configuration.LAYER2)) {
         all =
-            all.with(Configuration.LAYER2, metalLb.advertisements().values(), Advertisement::name);
+            all.with(
+                Configuration.LAYER2, metalLb.advertisements().values(), L2Advertisement::name);
       }
     }
     for (BgpKind kind : BgpKind.values()) {
@@ -222,7 +223,7 @@ public final class AcceptedCodec {
       // Release 0.3 stored only the addresses.
       var own = new OwnPool(entry.name(), texts(entry.spec().get(ADDRESSES)), List.of(), false);
       return new AdvertisedPool(
-          own.object(Rules.DEFAULTS.policyAnnotation()),
+          own.object(ModelRules.DEFAULTS.policyAnnotation()),
           inSettings,
           List.of(own.advertisement()),
           List.of());
@@ -231,7 +232,7 @@ public final class AcceptedCodec {
     return new AdvertisedPool(
         alone.pools().stream().findFirst().orElseThrow(() -> new IOException("a pool is missing")),
         inSettings,
-        alone.all(Configuration.LAYER2, Advertisement.class),
+        alone.all(Configuration.LAYER2, L2Advertisement.class),
         alone.all(BgpKind.ADVERTISEMENT));
   }
 

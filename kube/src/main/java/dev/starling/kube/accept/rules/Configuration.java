@@ -2,7 +2,7 @@ package dev.starling.kube.accept.rules;
 
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.AdvertisedPool;
-import dev.starling.kube.model.Advertisement;
+import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.Violation.ObjectKey;
@@ -49,7 +49,7 @@ public record Configuration(Set<String> kinds, SortedMap<ObjectKey, Object> obje
             .with(POOL, metalLb == null ? List.of() : metalLb.pools().values(), AddressPool::name);
     // A snapshot without pools has no advertisements, although they may exist.
     if (metalLb != null) {
-      all = all.with(LAYER2, metalLb.advertisements().values(), Advertisement::name);
+      all = all.with(LAYER2, metalLb.advertisements().values(), L2Advertisement::name);
     }
     for (BgpKind kind : BgpKind.values()) {
       if (bgp.known().containsKey(kind.resource())) {
@@ -102,7 +102,7 @@ public record Configuration(Set<String> kinds, SortedMap<ObjectKey, Object> obje
   Snapshot.MetalLb metalLb() {
     return new Snapshot.MetalLb(
         Snapshot.byName(pools(), AddressPool::name),
-        Snapshot.byName(all(LAYER2, Advertisement.class), Advertisement::name));
+        Snapshot.byName(all(LAYER2, L2Advertisement.class), L2Advertisement::name));
   }
 
   /** Returns the snapshot with these pools and advertisements. */

@@ -8,8 +8,8 @@ import dev.starling.ipam.syntax.Limits;
 import dev.starling.kube.accept.rules.Accepted.Kept;
 import dev.starling.kube.model.AdvertisedPool;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.WithdrawAnnotation;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -94,7 +94,10 @@ public final class IpsInUse {
                         .collect(Collectors.joining(" and no ")),
                     fault.isEmpty()
                         ? ""
-                        : ". In the pool's annotation " + Rules.WITHDRAW_ANNOTATION + ", " + fault);
+                        : ". In the pool's annotation "
+                            + ModelRules.WITHDRAW_ANNOTATION
+                            + ", "
+                            + fault);
       };
     }
 
@@ -116,7 +119,7 @@ public final class IpsInUse {
                 .formatted(
                     pool.namespace(),
                     pool.name(),
-                    Rules.WITHDRAW_ANNOTATION,
+                    ModelRules.WITHDRAW_ANNOTATION,
                     protocols.stream().map(PoolProtocol::word).collect(Collectors.joining(",")));
       };
     }

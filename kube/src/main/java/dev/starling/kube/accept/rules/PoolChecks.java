@@ -6,10 +6,10 @@ import dev.starling.kube.assign.json.PoolSpecReader;
 import dev.starling.kube.assign.json.PoolValidator;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.AdvertisedPool;
-import dev.starling.kube.model.Advertisement;
 import dev.starling.kube.model.AppliedAdvertisement;
-import dev.starling.kube.model.Faults;
+import dev.starling.kube.model.L2Advertisement;
 import dev.starling.kube.model.ObjectFault;
+import dev.starling.kube.model.ObjectFaults;
 import dev.starling.kube.model.Pools;
 import dev.starling.kube.model.Violation;
 import dev.starling.kube.model.Violation.ObjectKey;
@@ -59,7 +59,7 @@ final class PoolChecks {
   /** Each range that overlaps another is part of at least one violation. */
   private static List<Violation> overlaps(String kind, List<AddressPool> pools) {
     List<Owned> sorted = new ArrayList<>();
-    for (Pools.Pool pool : new Pools(pools, new Faults()).all()) {
+    for (Pools.Pool pool : new Pools(pools, new ObjectFaults()).all()) {
       pool.ranges()
           .forEach(range -> sorted.add(new Owned(range, new ObjectKey(kind, pool.name()))));
     }
@@ -89,9 +89,9 @@ final class PoolChecks {
 
   static List<Violation> ofAdvertisements(Configuration all) {
     List<Violation> found = new ArrayList<>();
-    for (Advertisement ad : all.all(Configuration.LAYER2, Advertisement.class)) {
+    for (L2Advertisement ad : all.all(Configuration.LAYER2, L2Advertisement.class)) {
       var key = new ObjectKey(Configuration.LAYER2, ad.name());
-      var faults = new Faults();
+      var faults = new ObjectFaults();
       AppliedAdvertisement.of(ad, List.of(), faults);
       faults.list().forEach(it -> found.add(Violation.invalid(key, text(it))));
       Stream.of(

@@ -1,7 +1,7 @@
 package dev.starling.kube.accept.rules;
 
 import dev.starling.kube.model.AdvertisedPool;
-import dev.starling.kube.model.Rules;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.WithdrawAnnotation;
 import dev.starling.kube.model.bgp.BgpKind;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ public enum PoolProtocol {
     this.kind = kind;
   }
 
-  /** Returns its name in {@link Rules#WITHDRAW_ANNOTATION}. */
+  /** Returns its name in {@link ModelRules#WITHDRAW_ANNOTATION}. */
   String word() {
     return word;
   }

@@ -3,13 +3,13 @@ package dev.starling.kube.accept.rules;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.AdvertisedPool;
-import dev.starling.kube.model.Advertisement;
 import dev.starling.kube.model.AppliedAdvertisement;
-import dev.starling.kube.model.Faults;
+import dev.starling.kube.model.L2Advertisement;
+import dev.starling.kube.model.ObjectFaults;
 import dev.starling.kube.model.Pools;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.model.bgp.BgpObject;
-import dev.starling.kube.plan.bgp.RouteRules;
+import dev.starling.kube.plan.bgp.PoolRouteRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,15 +29,16 @@ final class PoolsInForce {
 
   PoolsInForce(Configuration all) {
     layer2 =
-        all.all(Configuration.LAYER2, Advertisement.class).stream()
-            .map(ad -> AppliedAdvertisement.of(ad, List.of(), new Faults()))
+        all.all(Configuration.LAYER2, L2Advertisement.class).stream()
+            .map(ad -> AppliedAdvertisement.of(ad, List.of(), new ObjectFaults()))
             .toList();
     routes = all.all(BgpKind.ADVERTISEMENT);
     all.pools().forEach(pool -> byName.put(pool.name(), advertised(pool)));
     if (byName.isEmpty()) {
       all.ownPools().forEach(pool -> byName.put(pool.name(), pool));
     }
-    ranges = new Pools(byName.values().stream().map(AdvertisedPool::pool).toList(), new Faults());
+    ranges =
+        new Pools(byName.values().stream().map(AdvertisedPool::pool).toList(), new ObjectFaults());
   }
 
   private AdvertisedPool advertised(AddressPool pool) {
@@ -45,7 +46,7 @@ final class PoolsInForce {
         pool,
         /* inSettings= */ false,
         layer2.stream().filter(ad -> ad.isFor(pool)).map(AppliedAdvertisement::object).toList(),
-        routes.stream().filter(ad -> RouteRules.selects(ad, pool)).toList());
+        routes.stream().filter(ad -> PoolRouteRules.selects(ad, pool)).toList());
   }
 
   @Nullable AdvertisedPool having(List<ServiceIp> ips) {
@@ -85,20 +86,23 @@ final class PoolsInForce {
       return now;
     }
     // The advertisement of a pool of the settings is no version of an object with its name.
-    List<Advertisement> lostLayer2 =
+    List<L2Advertisement> lostLayer2 =
         lost(
             was.layer2(),
             now.layer2(),
             was.inSettings() ? List.of() : layer2.stream().map(it -> it.object()).toList(),
-            Advertisement::name,
-            ad -> AppliedAdvertisement.of(ad, List.of(), new Faults()).services().matches(labels));
+            L2Advertisement::name,
+            ad ->
+                AppliedAdvertisement.of(ad, List.of(), new ObjectFaults())
+                    .services()
+                    .matches(labels));
     List<BgpObject> lostRoutes =
         lost(
             was.routes(),
             now.routes(),
             was.inSettings() ? List.of() : routes,
             BgpObject::name,
-            ad -> RouteRules.selectsService(ad, labels));
+            ad -> PoolRouteRules.selectsService(ad, labels));
     boolean keepsLayer2 = !lostLayer2.isEmpty() && !PoolProtocol.LAYER2.isWithdrawnFrom(now);
     boolean keepsRoutes = !lostRoutes.isEmpty() && !PoolProtocol.BGP.isWithdrawnFrom(now);
     if (!keepsLayer2 && !keepsRoutes) {

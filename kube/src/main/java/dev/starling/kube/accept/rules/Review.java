@@ -1,6 +1,6 @@
 package dev.starling.kube.accept.rules;
 
-import dev.starling.kube.model.Faults;
+import dev.starling.kube.model.ObjectFaults;
 import dev.starling.kube.model.Pools;
 import dev.starling.kube.model.Violation;
 import dev.starling.kube.model.Violation.ObjectKey;
@@ -135,7 +135,7 @@ public final class Review {
 
   private List<Violation> checkBgp(
       Configuration trial, String namespace, List<SortedMap<String, String>> nodes) {
-    List<Pools.Pool> pools = new Pools(trial.pools(), new Faults()).all();
+    List<Pools.Pool> pools = new Pools(trial.pools(), new ObjectFaults()).all();
     return BgpChecks.of(trial::all, accepted.all(BgpKind.COMMUNITY), namespace, pools, nodes);
   }
 }

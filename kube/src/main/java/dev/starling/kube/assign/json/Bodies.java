@@ -4,7 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Usage;
 import dev.starling.kube.inputs.JsonBody;
 import java.time.Instant;
@@ -88,7 +88,7 @@ public final class Bodies {
    * @param serial makes the name unique
    */
   public static String event(
-      Notice notice, String namespace, String node, Instant now, long serial) {
+      EventNotice notice, String namespace, String node, Instant now, long serial) {
     String name = JsonBody.cut(notice.name(), EVENT_PREFIX_MAX) + "." + Long.toHexString(serial);
     JsonBody involved =
         notice.namespace().isEmpty()

@@ -1,7 +1,7 @@
 package dev.starling.kube.assign.json;
 
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.Weight;
@@ -71,18 +71,18 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "spec" -> Json.object(json, this::spec);
-        case "status" -> phase = Json.map(json, "phase"::equals).getOrDefault("phase", "");
+        case "spec" -> JsonStream.object(json, this::spec);
+        case "status" -> phase = JsonStream.map(json, "phase"::equals).getOrDefault("phase", "");
         default -> {}
       }
     }
 
     private void spec(String name, JsonParser json) throws IOException {
       if (name.equals("containers")) {
-        Json.list(
+        JsonStream.list(
             json,
             container -> {
-              Json.object(container, this::container);
+              JsonStream.object(container, this::container);
               return null;
             });
       }
@@ -90,9 +90,9 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
 
     private void container(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "command", "args" -> arguments.addAll(Json.texts(json));
+        case "command", "args" -> arguments.addAll(JsonStream.texts(json));
         case "env" ->
-            hasMetalLbVariable |= Json.textsOf(json, "name").contains("METALLB_DEPLOYMENT");
+            hasMetalLbVariable |= JsonStream.textsOf(json, "name").contains("METALLB_DEPLOYMENT");
         default -> {}
       }
     }

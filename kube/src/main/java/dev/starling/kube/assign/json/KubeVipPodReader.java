@@ -1,7 +1,7 @@
 package dev.starling.kube.assign.json;
 
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.Weight;
@@ -31,12 +31,12 @@ public final class KubeVipPodReader implements ObjectReader<ObjectName> {
         json,
         (name, value) -> {
           if (name.equals("containers")) {
-            containers.addAll(Json.list(value, Container::read));
+            containers.addAll(JsonStream.list(value, Container::read));
           }
         },
         (name, value) -> {
           if (name.equals("phase")) {
-            phase[0] = Json.textOrEmpty(value);
+            phase[0] = JsonStream.textOrEmpty(value);
           }
         });
     boolean ended = phase[0].equals("Succeeded") || phase[0].equals("Failed");
@@ -52,16 +52,16 @@ public final class KubeVipPodReader implements ObjectReader<ObjectName> {
 
     static Container read(JsonParser json) throws IOException {
       var container = new Container();
-      Json.object(json, container::field);
+      JsonStream.object(json, container::field);
       return container;
     }
 
     private void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "name", "image" -> names.add(Json.textOrEmpty(json));
+        case "name", "image" -> names.add(JsonStream.textOrEmpty(json));
         case "command", "args" ->
-            services |= Json.texts(json).stream().anyMatch(Container::flagEnables);
-        case "env" -> services |= Json.list(json, Container::variableEnables).contains(true);
+            services |= JsonStream.texts(json).stream().anyMatch(Container::flagEnables);
+        case "env" -> services |= JsonStream.list(json, Container::variableEnables).contains(true);
         case "envFrom" -> services = true;
         default -> {}
       }
@@ -74,7 +74,7 @@ public final class KubeVipPodReader implements ObjectReader<ObjectName> {
     }
 
     private static boolean variableEnables(JsonParser json) throws IOException {
-      Map<String, String> variable = Json.map(json, _ -> true);
+      Map<String, String> variable = JsonStream.map(json, _ -> true);
       String name = variable.getOrDefault("name", "");
       return name.equals("config_file")
           || (name.equals("svc_enable") && TRUE.contains(variable.getOrDefault("value", "true")));

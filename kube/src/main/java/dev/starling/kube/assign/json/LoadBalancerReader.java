@@ -1,8 +1,8 @@
 package dev.starling.kube.assign.json;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.AddressFamily;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.ForeignMark;
 import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Service;
@@ -10,7 +10,7 @@ import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.kube.inputs.ApiObject;
 import dev.starling.kube.inputs.Interner;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.ReadFault;
@@ -91,18 +91,18 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "type" -> type = Json.textOrEmpty(json);
-        case "loadBalancerClass" -> loadBalancerClass = Json.textOrEmpty(json);
-        case "loadBalancerIP" -> loadBalancerIp = Json.textOrEmpty(json);
-        case "ipFamilyPolicy" -> familyPolicy = Json.textOrEmpty(json);
-        case "externalTrafficPolicy" -> local = Json.textOrEmpty(json).equals("Local");
-        case "clusterIP" -> clusterIp = Json.textOrEmpty(json);
-        case "clusterIPs" -> clusterIps = Json.texts(json);
+        case "type" -> type = JsonStream.textOrEmpty(json);
+        case "loadBalancerClass" -> loadBalancerClass = JsonStream.textOrEmpty(json);
+        case "loadBalancerIP" -> loadBalancerIp = JsonStream.textOrEmpty(json);
+        case "ipFamilyPolicy" -> familyPolicy = JsonStream.textOrEmpty(json);
+        case "externalTrafficPolicy" -> local = JsonStream.textOrEmpty(json).equals("Local");
+        case "clusterIP" -> clusterIp = JsonStream.textOrEmpty(json);
+        case "clusterIPs" -> clusterIps = JsonStream.texts(json);
         case "externalIPs" ->
             externalIps =
-                parse(Json.texts(json)).stream().distinct().limit(EXTERNAL_IPS_MAX).toList();
-        case "ports" -> ports = Json.list(json, Draft::port);
-        case "selector" -> selector = Json.map(json, _ -> true);
+                parse(JsonStream.texts(json)).stream().distinct().limit(EXTERNAL_IPS_MAX).toList();
+        case "ports" -> ports = JsonStream.list(json, Draft::port);
+        case "selector" -> selector = JsonStream.map(json, _ -> true);
         default -> {}
       }
     }
@@ -110,12 +110,12 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
     private static String port(JsonParser json) throws IOException {
       String[] protocol = {"TCP"};
       int[] number = {0};
-      Json.object(
+      JsonStream.object(
           json,
           (name, value) -> {
             switch (name) {
-              case "protocol" -> protocol[0] = Json.textOrEmpty(value);
-              case "port" -> number[0] = Json.number(value, 0);
+              case "protocol" -> protocol[0] = JsonStream.textOrEmpty(value);
+              case "port" -> number[0] = JsonStream.number(value, 0);
               default -> {}
             }
           });
@@ -124,15 +124,16 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
 
     private void status(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "loadBalancer" -> Json.object(json, this::loadBalancer);
-        case "conditions" -> conditions = Json.textsOf(json, "type");
+        case "loadBalancer" -> JsonStream.object(json, this::loadBalancer);
+        case "conditions" -> conditions = JsonStream.textsOf(json, "type");
         default -> {}
       }
     }
 
     private void loadBalancer(String name, JsonParser json) throws IOException {
       if (name.equals("ingress")) {
-        ingress = Json.list(json, each -> Json.map(each, Set.of("ip", "hostname")::contains));
+        ingress =
+            JsonStream.list(json, each -> JsonStream.map(each, Set.of("ip", "hostname")::contains));
       }
     }
 
@@ -153,7 +154,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
               loadBalancerClass,
               loadBalancerIp,
               parse(clusterIps.isEmpty() ? List.of(clusterIp) : clusterIps).stream()
-                  .map(Family::of)
+                  .map(AddressFamily::of)
                   .distinct()
                   .toList(),
               switch (familyPolicy) {

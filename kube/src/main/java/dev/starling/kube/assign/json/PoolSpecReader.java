@@ -2,7 +2,7 @@ package dev.starling.kube.assign.json;
 
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.PoolReader;
@@ -20,7 +20,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** Reads MetalLB's IPAddressPools with the fields that assigning needs. */
 public final class PoolSpecReader implements ObjectReader<PoolSpec> {
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   /** Returns the spec that a pool has under {@link PoolReader#SPEC}, or else the defaults. */
   public static PoolSpec of(AddressPool pool) {
@@ -31,7 +31,7 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
     Draft draft = new Draft();
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
-      draft.metadata.read(json, Json.in("spec", draft::spec));
+      draft.metadata.read(json, JsonStream.in("spec", draft::spec));
       return draft.pool();
     } catch (IOException | JacksonException _) {
       return new PoolSpec(pool.name(), "", pool.addresses(), true, false, null, "spec");
@@ -41,7 +41,7 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
   @Override
   public @Nullable ApiObject<PoolSpec> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    draft.metadata.read(json, Json.in("spec", draft::spec));
+    draft.metadata.read(json, JsonStream.in("spec", draft::spec));
     return draft.metadata.with(draft.pool(), draft.bytes());
   }
 
@@ -64,13 +64,13 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
         return;
       }
       switch (name) {
-        case "addresses" -> addresses = list(name, json, Json::textOrEmpty);
+        case "addresses" -> addresses = list(name, json, JsonStream::textOrEmpty);
         case "autoAssign" -> autoAssign = flag(name, json);
         case "avoidBuggyIPs" -> avoidBuggyIps = flag(name, json);
         case "serviceAllocation" -> {
           scoped = true;
           expect(name, json.hasToken(JsonToken.START_OBJECT));
-          Json.object(json, this::allocation);
+          JsonStream.object(json, this::allocation);
         }
         default -> {}
       }
@@ -89,7 +89,7 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
                   ? Math.clamp((long) json.getDoubleValue(), Integer.MIN_VALUE, Integer.MAX_VALUE)
                   : 0;
         }
-        case "namespaces" -> namespaces = list(name, json, Json::textOrEmpty);
+        case "namespaces" -> namespaces = list(name, json, JsonStream::textOrEmpty);
         case "namespaceSelectors" -> namespaceSelectors = list(name, json, SelectorReader::read);
         case "serviceSelectors" -> serviceSelectors = list(name, json, SelectorReader::read);
         default -> {}
@@ -97,14 +97,14 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
     }
 
     private boolean flag(String name, JsonParser json) {
-      expect(name, Json.truth(json) != null);
+      expect(name, JsonStream.truth(json) != null);
       return json.hasToken(JsonToken.VALUE_TRUE);
     }
 
-    private <T> List<T> list(String name, JsonParser json, Json.Element<T> element)
+    private <T> List<T> list(String name, JsonParser json, JsonStream.Element<T> element)
         throws IOException {
       expect(name, json.hasToken(JsonToken.START_ARRAY));
-      return Json.list(json, element);
+      return JsonStream.list(json, element);
     }
 
     /** Records a malformed field. Ignoring it could open the pool to unintended Services. */

@@ -1,8 +1,8 @@
 package dev.starling.kube.assign.json;
 
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.IpRange;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Selector;
 import dev.starling.ipam.syntax.AddressRange;
 import dev.starling.ipam.syntax.FaultReason;
@@ -39,7 +39,7 @@ public final class PoolValidator {
     this.spec = spec;
   }
 
-  public static Pools validate(Collection<PoolSpec> specs, boolean fromSettings) {
+  public static AssignablePools validate(Collection<PoolSpec> specs, boolean fromSettings) {
     List<Pool> pools = new ArrayList<>();
     int rangesLeft = Limits.RANGES;
     for (PoolSpec spec : specs.stream().sorted(Comparator.comparing(PoolSpec::name)).toList()) {
@@ -50,7 +50,7 @@ public final class PoolValidator {
       rangesLeft -= pool.ranges().size();
       pools.add(pool);
     }
-    return new Pools(pools, fromSettings);
+    return new AssignablePools(pools, fromSettings);
   }
 
   private Pool pool(int rangesLeft) {

@@ -3,7 +3,7 @@ package dev.starling.kube.deadnode.json;
 import dev.starling.kube.deadnode.rules.Scope;
 import dev.starling.kube.deadnode.rules.Slice;
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.model.ObjectName;
@@ -25,7 +25,7 @@ public final class BackendServiceReader
         json,
         (name, value) -> {
           if (name.equals("spec")) {
-            spec.putAll(Json.map(value, "clusterIP"::equals));
+            spec.putAll(JsonStream.map(value, "clusterIP"::equals));
           }
         });
     Slice.Choice choice =

@@ -2,8 +2,8 @@ package dev.starling.kube.deadnode.json;
 
 import dev.starling.kube.deadnode.rules.NodeMarks;
 import dev.starling.kube.deadnode.rules.PodRef;
-import dev.starling.kube.inputs.Json;
 import dev.starling.kube.inputs.JsonBody;
+import dev.starling.kube.inputs.JsonStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class MarksCodec {
 
   private static final int PUNCTUATION = 11;
   private static final Pattern NAME = Pattern.compile("[a-z0-9][-.a-z0-9]{0,252}");
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   private MarksCodec() {}
 
@@ -55,7 +55,7 @@ public final class MarksCodec {
     Draft draft = new Draft();
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
-      Json.object(json, draft::field);
+      JsonStream.object(json, draft::field);
     } catch (IOException | JacksonException _) {
       return null;
     }
@@ -71,15 +71,15 @@ public final class MarksCodec {
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "node" -> node = Json.textOrEmpty(json);
-        case "pauseMillis" -> pauseMillis = Json.number(json, -1);
-        case "pods" -> pods = Json.list(json, Draft::pod);
+        case "node" -> node = JsonStream.textOrEmpty(json);
+        case "pauseMillis" -> pauseMillis = JsonStream.number(json, -1);
+        case "pods" -> pods = JsonStream.list(json, Draft::pod);
         default -> {}
       }
     }
 
     private static @Nullable PodRef pod(JsonParser json) throws IOException {
-      List<String> parts = Json.texts(json);
+      List<String> parts = JsonStream.texts(json);
       PodRef pod = parts.size() < 3 ? null : new PodRef(parts.get(0), parts.get(1), parts.get(2));
       return pod != null && isValid(pod) ? pod : null;
     }

@@ -3,7 +3,7 @@ package dev.starling.kube.deadnode.json;
 import dev.starling.kube.deadnode.rules.PodRef;
 import dev.starling.kube.deadnode.rules.Slice;
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.model.ObjectName;
@@ -42,8 +42,8 @@ public final class PodSliceReader implements ObjectReader<Slice> {
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "addressType" -> family = Json.textOrEmpty(json);
-        case "endpoints" -> endpoints = Json.list(json, EndpointDraft::read);
+        case "addressType" -> family = JsonStream.textOrEmpty(json);
+        case "endpoints" -> endpoints = JsonStream.list(json, EndpointDraft::read);
         default -> {}
       }
     }
@@ -90,24 +90,24 @@ public final class PodSliceReader implements ObjectReader<Slice> {
 
     static EndpointDraft read(JsonParser json) throws IOException {
       EndpointDraft draft = new EndpointDraft();
-      Json.object(json, draft::field);
+      JsonStream.object(json, draft::field);
       return draft;
     }
 
     private void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "nodeName" -> node = Json.textOrEmpty(json);
-        case "targetRef" -> target = Json.map(json, TARGET::contains);
-        case "conditions" -> Json.object(json, this::condition);
+        case "nodeName" -> node = JsonStream.textOrEmpty(json);
+        case "targetRef" -> target = JsonStream.map(json, TARGET::contains);
+        case "conditions" -> JsonStream.object(json, this::condition);
         default -> {}
       }
     }
 
     private void condition(String name, JsonParser json) {
       switch (name) {
-        case "ready" -> ready = Json.truth(json);
-        case "serving" -> serving = Json.truth(json);
-        case "terminating" -> terminating = Boolean.TRUE.equals(Json.truth(json));
+        case "ready" -> ready = JsonStream.truth(json);
+        case "serving" -> serving = JsonStream.truth(json);
+        case "terminating" -> terminating = Boolean.TRUE.equals(JsonStream.truth(json));
         default -> {}
       }
     }

@@ -12,11 +12,12 @@ public sealed interface Action {
    */
   record Probe(String node, List<ServiceIp> addresses, long sentNanos) implements Action {}
 
-  /** Asks the other probers about a host. The result is {@link Input.Testified}. */
+  /** Asks the other probers about a host. The result is {@link MarkerInput.Testified}. */
   record Ask(String node, Set<String> probers, long sentNanos) implements Action {}
 
   /**
-   * Lists EndpointSlices. The result is {@link Input.Listed} or {@link Input.ListFailed}.
+   * Lists EndpointSlices. The result is {@link MarkerInput.Listed} or {@link
+   * MarkerInput.ListFailed}.
    *
    * @param nodes the nodes whose Pods are wanted
    * @param attempt above 0, the list opens the new connection that the next marks use
@@ -28,10 +29,10 @@ public sealed interface Action {
     }
   }
 
-  /** Sets a Pod's condition Ready to False. The result is {@link Input.Written}. */
+  /** Sets a Pod's condition Ready to False. The result is {@link MarkerInput.Written}. */
   record Mark(String node, PodRef pod) implements Action {}
 
-  /** Asks where this account may mark Pods. The result is {@link Input.Reviewed}. */
+  /** Asks where this account may mark Pods. The result is {@link MarkerInput.Reviewed}. */
   record Review(Set<String> namespaces) implements Action {}
 
   /** Sends a node's marks to the other members. */

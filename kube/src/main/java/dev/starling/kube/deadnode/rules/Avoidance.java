@@ -47,7 +47,7 @@ public final class Avoidance {
    * @param refuses whether marks would cover the Pods that proxies connect to directly
    */
   public record Cluster(
-      Topology self,
+      NodeZone self,
       Map<String, List<ServiceIp>> hosts,
       Set<String> speakers,
       Map<String, Long> members,

@@ -84,7 +84,7 @@ public final class AvoidedPods {
   }
 
   /** Returns the Services that have a live Pod, which this node's kube-proxy never picks. */
-  static List<String> confined(List<CountedSlice> slices, Set<ServiceIp> avoided, Topology self) {
+  static List<String> confined(List<CountedSlice> slices, Set<ServiceIp> avoided, NodeZone self) {
     Map<Pool, List<CountedSlice.Pod>> pools = new HashMap<>();
     for (CountedSlice slice : slices) {
       for (CountedSlice.Pod pod : slice.pods()) {

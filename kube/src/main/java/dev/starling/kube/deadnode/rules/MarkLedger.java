@@ -114,7 +114,7 @@ final class MarkLedger {
     pollPause.start(nowNanos, alert.isRunning(nowNanos) ? POLL_MILLIS : SLOW_POLL_MILLIS);
   }
 
-  void follow(Input.Listed listed, long nowNanos, Outbox out) {
+  void follow(MarkerInput.Listed listed, long nowNanos, MarkerOutbox out) {
     for (String node : new TreeSet<>(listed.request().nodes())) {
       Entry entry = entries.get(node);
       if (entry == null) {
@@ -136,7 +136,7 @@ final class MarkLedger {
   }
 
   /** Shares own records, adopts orphaned ones, drops expired ones, and polls the slices. */
-  void advance(boolean leads, long nowNanos, Outbox out) {
+  void advance(boolean leads, long nowNanos, MarkerOutbox out) {
     Set<String> nodes = new TreeSet<>();
     Set<String> namespaces = new TreeSet<>();
     for (Map.Entry<String, Entry> each : List.copyOf(entries.entrySet())) {

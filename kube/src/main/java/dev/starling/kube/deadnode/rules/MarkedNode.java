@@ -101,7 +101,7 @@ final class MarkedNode {
   }
 
   /** Compares the marks with a list of slices, and returns the Pods that are ready again. */
-  List<PodRef> follow(Input.Listed listed, long nowNanos) {
+  List<PodRef> follow(MarkerInput.Listed listed, long nowNanos) {
     Map<PodRef, Boolean> readiness = new HashMap<>();
     for (Slice slice : listed.slices()) {
       for (Slice.Endpoint endpoint : slice.endpoints()) {

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * One speaker's decisions about dead nodes. The driver passes each {@link Input} to {@link
+ * One speaker's decisions about dead nodes. The driver passes each {@link MarkerInput} to {@link
  * #accept}, and then performs what {@link #advance} returns. Each write is decided on its own, with
  * the standing of that moment. Not thread-safe.
  */
@@ -25,13 +25,13 @@ public final class Marker {
 
   private final boolean writes;
   private final Set<Guard> guards;
-  private final Hosts hosts;
-  private final SortedMap<String, Departure> departures = new TreeMap<>();
+  private final PeerHosts hosts;
+  private final SortedMap<String, NodeAbsence> departures = new TreeMap<>();
   private final Set<Action.Mark> writing = new HashSet<>();
   private final SliceCache slices = new SliceCache();
   private final MarkLedger ledger = new MarkLedger();
   private final RightsReview rights = new RightsReview();
-  private final Outbox out = new Outbox();
+  private final MarkerOutbox out = new MarkerOutbox();
 
   /** Creates the marker of the node {@code self}. Without {@code writes} it only logs. */
   public Marker(String self, boolean writes) {
@@ -42,35 +42,35 @@ public final class Marker {
   Marker(String self, boolean writes, Set<Guard> guards) {
     this.writes = writes;
     this.guards = guards;
-    hosts = new Hosts(self);
+    hosts = new PeerHosts(self);
   }
 
-  public void accept(Input input, long nowNanos) {
+  public void accept(MarkerInput input, long nowNanos) {
     switch (input) {
-      case Input.ScopeChanged(Scope scope) -> hosts.scope(scope);
-      case Input.ViewInstalled(List<String> nodes) -> viewInstalled(nodes, nowNanos);
-      case Input.Suspected(String node, boolean now) -> on(node, host -> host.suspected(now));
-      case Input.PortClosed(String node) -> on(node, host -> host.portClosed(nowNanos));
-      case Input.Restarted(String node) -> ledger.restarted(node);
-      case Input.Overflow _ -> departures.clear();
-      case Input.Asked(String node) -> on(node, host -> host.want(nowNanos));
-      case Input.Shared(NodeMarks marks) -> ledger.shared(marks, nowNanos);
-      case Input.Probed(Action.Probe request, ProbeResult result) ->
+      case MarkerInput.ScopeChanged(Scope scope) -> hosts.scope(scope);
+      case MarkerInput.ViewInstalled(List<String> nodes) -> viewInstalled(nodes, nowNanos);
+      case MarkerInput.Suspected(String node, boolean now) -> on(node, host -> host.suspected(now));
+      case MarkerInput.PortClosed(String node) -> on(node, host -> host.portClosed(nowNanos));
+      case MarkerInput.Restarted(String node) -> ledger.restarted(node);
+      case MarkerInput.Overflow _ -> departures.clear();
+      case MarkerInput.Asked(String node) -> on(node, host -> host.want(nowNanos));
+      case MarkerInput.Shared(NodeMarks marks) -> ledger.shared(marks, nowNanos);
+      case MarkerInput.Probed(Action.Probe request, HostProbeResult result) ->
           on(request.node(), host -> host.probed(request, result, nowNanos));
-      case Input.Testified testified ->
+      case MarkerInput.Testified testified ->
           Optional.ofNullable(departures.get(testified.request().node()))
               .ifPresent(departure -> departure.testified(testified, nowNanos));
-      case Input.Listed listed -> listed(listed, nowNanos);
-      case Input.ListFailed failure when failure.request().attempt() == 0 ->
+      case MarkerInput.Listed listed -> listed(listed, nowNanos);
+      case MarkerInput.ListFailed failure when failure.request().attempt() == 0 ->
           ledger.polled(nowNanos);
-      case Input.ListFailed failure -> slices.failed(failure, nowNanos, out);
-      case Input.Written written -> written(written, nowNanos);
-      case Input.Reviewed reviewed -> rights.reviewed(reviewed.denied(), nowNanos);
+      case MarkerInput.ListFailed failure -> slices.failed(failure, nowNanos, out);
+      case MarkerInput.Written written -> written(written, nowNanos);
+      case MarkerInput.Reviewed reviewed -> rights.reviewed(reviewed.denied(), nowNanos);
     }
   }
 
-  private void on(String node, Consumer<Host> change) {
-    Host host = hosts.get(node);
+  private void on(String node, Consumer<PeerHost> change) {
+    PeerHost host = hosts.get(node);
     if (host != null) {
       change.accept(host);
     }
@@ -81,7 +81,7 @@ public final class Marker {
     hosts.view(next, nowNanos);
     for (String node : before) {
       if (!next.contains(node)) {
-        on(node, host -> departures.put(node, new Departure(node, host, nowNanos)));
+        on(node, host -> departures.put(node, new NodeAbsence(node, host, nowNanos)));
       }
     }
     for (String node : next) {
@@ -92,7 +92,7 @@ public final class Marker {
     }
   }
 
-  private void listed(Input.Listed listed, long nowNanos) {
+  private void listed(MarkerInput.Listed listed, long nowNanos) {
     if (listed.request().attempt() == 0) {
       ledger.polled(nowNanos);
     } else {
@@ -101,7 +101,7 @@ public final class Marker {
     ledger.follow(listed, nowNanos, out);
   }
 
-  private void written(Input.Written written, long nowNanos) {
+  private void written(MarkerInput.Written written, long nowNanos) {
     Action.Mark mark = written.request();
     String what = "Pod " + mark.pod() + " on " + mark.node();
     writing.remove(mark);
@@ -130,23 +130,23 @@ public final class Marker {
     }
   }
 
-  /** Answers the leader's question. Pass {@link Input.Asked} too, which starts the probe. */
+  /** Answers the leader's question. Pass {@link MarkerInput.Asked} too, which starts the probe. */
   public Testimony testimony(String node, long nowNanos) {
     if (ledger.isPaused(node, nowNanos)) {
       return Testimony.PAUSED;
     }
-    Host host = hosts.get(node);
+    PeerHost host = hosts.get(node);
     return host == null ? Testimony.UNKNOWN : host.testimony(nowNanos);
   }
 
   /** Whether {@link #advance} may decide on a write, and so needs a current standing. */
   public boolean needsStanding() {
-    return hosts.isOldest() && !departures.values().stream().allMatch(Departure::hostAnswers);
+    return hosts.isOldest() && !departures.values().stream().allMatch(NodeAbsence::hostAnswers);
   }
 
   /** Returns the actions that are due. */
   public List<Action> advance(Authority standing, long nowNanos) {
-    for (Departure departure : List.copyOf(departures.values())) {
+    for (NodeAbsence departure : List.copyOf(departures.values())) {
       if (handle(departure, standing, nowNanos)) {
         departures.remove(departure.node());
       }
@@ -169,7 +169,7 @@ public final class Marker {
       return BUSY_MILLIS;
     }
     if (hosts.isOldest() && !departures.isEmpty()) {
-      return Host.WATCH_MILLIS;
+      return PeerHost.WATCH_MILLIS;
     }
     boolean following = !departures.isEmpty() || !ledger.isEmpty() || hosts.isAnyWanted(nowNanos);
     long due = Math.min(hosts.millisToBaseline(nowNanos), rights.millisToReview(nowNanos));
@@ -177,7 +177,7 @@ public final class Marker {
   }
 
   /** Returns whether the departure is over. */
-  private boolean handle(Departure departure, Authority standing, long nowNanos) {
+  private boolean handle(NodeAbsence departure, Authority standing, long nowNanos) {
     boolean responsible = hosts.isOldest() || !guards.contains(Guard.NOT_LEADER);
     if (responsible && departure.hostAnswers()) {
       return !departure.watch(nowNanos, out);
@@ -211,7 +211,7 @@ public final class Marker {
     return known != null && mark(departure, known, nowNanos);
   }
 
-  private Set<Guard> objections(Departure departure, Authority standing, long nowNanos) {
+  private Set<Guard> objections(NodeAbsence departure, Authority standing, long nowNanos) {
     Set<Guard> held = departure.objections(nowNanos);
     if (!standing.leader() || !hosts.isOldest()) {
       held.add(Guard.NOT_LEADER);
@@ -233,7 +233,7 @@ public final class Marker {
   }
 
   /** Starts the next writes, and returns whether nothing is left to do. */
-  private boolean mark(Departure departure, List<Slice> known, long nowNanos) {
+  private boolean mark(NodeAbsence departure, List<Slice> known, long nowNanos) {
     String node = departure.node();
     Set<String> doubtful = new HashSet<>(hosts.missing());
     doubtful.addAll(departures.keySet());
@@ -252,7 +252,7 @@ public final class Marker {
         writing.add(mark);
         out.add(mark);
       } else {
-        written(new Input.Written(mark, WriteResult.LOGGED, ""), nowNanos);
+        written(new MarkerInput.Written(mark, WriteResult.LOGGED, ""), nowNanos);
       }
     }
     if (writing.stream().anyMatch(mark -> mark.node().equals(node))) {

@@ -18,7 +18,7 @@ final class RightsReview {
   private boolean pending;
 
   /** Reviews the namespaces when they change, and periodically. */
-  void advance(Set<String> namespaces, long nowNanos, Outbox out) {
+  void advance(Set<String> namespaces, long nowNanos, MarkerOutbox out) {
     denied = denied.stream().filter(namespaces::contains).toList();
     if (pending || (namespaces.equals(reviewed) && fresh.isRunning(nowNanos))) {
       return;

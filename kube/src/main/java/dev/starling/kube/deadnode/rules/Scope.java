@@ -4,9 +4,9 @@ import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.model.WithheldReason;
 import java.util.Collection;
 import java.util.Collections;
@@ -75,7 +75,7 @@ public record Scope(
    * Also covers the Services that the plan serves, unless they opt out. Any value but {@code true}
    * opts out, so that a Service annotated with {@code "no"} gets no mark.
    */
-  public static Scope ofAll(Snapshot snapshot, Map<ObjectName, Verdict> verdicts) {
+  public static Scope ofAll(Snapshot snapshot, Map<ObjectName, ServiceVerdict> verdicts) {
     Predicate<KubeService> annotated = service -> service.annotations().containsKey(ANNOTATION);
     return new Scope(
         nodesOf(snapshot),
@@ -83,8 +83,8 @@ public record Scope(
         names(snapshot, it -> annotated.test(it) && !optsIn(it)));
   }
 
-  private static boolean serves(@Nullable Verdict verdict) {
-    return verdict instanceof Verdict.Withheld withheld
+  private static boolean serves(@Nullable ServiceVerdict verdict) {
+    return verdict instanceof ServiceVerdict.Withheld withheld
         ? !NOT_SERVED.contains(withheld.reason())
         : verdict != null;
   }

@@ -61,7 +61,7 @@ public final class SilentHosts {
     final Timer retained = new Timer();
     List<ServiceIp> addresses = List.of();
     Action.@Nullable Probe pending;
-    ProbeResult.@Nullable Way baseline;
+    HostProbeResult.@Nullable Way baseline;
     @Nullable Stage stage;
     boolean expected;
     boolean heard;
@@ -78,7 +78,7 @@ public final class SilentHosts {
     boolean needsProbe() {
       return pending == null
           && !addresses.isEmpty()
-          && (!heard || baseline != ProbeResult.Way.NEIGHBOUR);
+          && (!heard || baseline != HostProbeResult.Way.NEIGHBOUR);
     }
   }
 
@@ -151,7 +151,7 @@ public final class SilentHosts {
    *
    * @param connected false if this node's own port may explain a silence
    */
-  public void probed(Action.Probe probe, ProbeResult result, boolean connected, long nowNanos) {
+  public void probed(Action.Probe probe, HostProbeResult result, boolean connected, long nowNanos) {
     Peer peer = peers.get(probe.node());
     if (peer == null || !probe.equals(peer.pending)) {
       return;
@@ -177,11 +177,11 @@ public final class SilentHosts {
   }
 
   /** Every neighbour answers ARP, but a firewall may drop each TCP probe. */
-  private static boolean isSilence(Peer peer, ProbeResult result) {
+  private static boolean isSilence(Peer peer, HostProbeResult result) {
     return peer.unanswered < 2
         && result
             .tried()
-            .contains(Objects.requireNonNullElse(peer.baseline, ProbeResult.Way.NEIGHBOUR));
+            .contains(Objects.requireNonNullElse(peer.baseline, HostProbeResult.Way.NEIGHBOUR));
   }
 
   /** Escalates by both misses and time, so that a pause of this process alone resets nothing. */
@@ -212,7 +212,7 @@ public final class SilentHosts {
       // But only a probe ends the refusal of a silent host's Pods.
       long otherMillis = peer.stage == null ? PAUSE_MAX_MILLIS : SLOW_MILLIS;
       return Math.max(
-          share, peer.baseline == ProbeResult.Way.NEIGHBOUR ? BARE_MILLIS : otherMillis);
+          share, peer.baseline == HostProbeResult.Way.NEIGHBOUR ? BARE_MILLIS : otherMillis);
     }
     boolean old =
         peer.misses > 0 && Instants.millisBetween(peer.sinceNanos, nowNanos) > LONG_SILENCE_MILLIS;

@@ -16,13 +16,13 @@ final class SliceCache {
 
   private final Timer fresh = new Timer();
   private final Timer retry = new Timer();
-  private Input.@Nullable Listed last;
+  private MarkerInput.@Nullable Listed last;
   private boolean pending;
   private int failures;
 
   /** Returns fresh slices that were requested after {@code sinceNanos}, or null. */
   @Nullable List<Slice> get(String node, long sinceNanos, long nowNanos) {
-    Input.Listed listed = last;
+    MarkerInput.Listed listed = last;
     return listed != null
             && fresh.isRunning(nowNanos)
             && listed.request().nodes().contains(node)
@@ -31,21 +31,21 @@ final class SliceCache {
         : null;
   }
 
-  void request(Set<String> namespaces, Set<String> nodes, long nowNanos, Outbox out) {
+  void request(Set<String> namespaces, Set<String> nodes, long nowNanos, MarkerOutbox out) {
     if (!pending && !retry.isRunning(nowNanos)) {
       pending = true;
       out.add(new Action.ListSlices(namespaces, nodes, failures + 1, nowNanos));
     }
   }
 
-  void listed(Input.Listed listed, long nowNanos) {
+  void listed(MarkerInput.Listed listed, long nowNanos) {
     pending = false;
     failures = 0;
     last = listed;
     fresh.start(nowNanos, FRESH_MILLIS);
   }
 
-  void failed(Input.ListFailed failure, long nowNanos, Outbox out) {
+  void failed(MarkerInput.ListFailed failure, long nowNanos, MarkerOutbox out) {
     pending = false;
     if (failures == 0) {
       String node = String.join(", ", new TreeSet<>(failure.request().nodes()));

@@ -21,14 +21,14 @@ final class Assessment {
   /** How long frr-k8s may take to report a new peer or prefix. */
   static final long REPORT_NANOS = 75_000_000_000L;
 
-  private final Target target;
+  private final FrrConfigurationName target;
   private final FrrK8sProblems problems;
   private Map<String, Long> unreportedNanos = Map.of();
 
   /** {@code failure} is the reason why the last write failed, or empty. */
   record Writes(boolean stored, String failure, long failures) {}
 
-  Assessment(Target target) {
+  Assessment(FrrConfigurationName target) {
     this.target = target;
     problems = new FrrK8sProblems(target);
   }

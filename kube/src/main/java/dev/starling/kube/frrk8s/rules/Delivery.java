@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param working the names of the peers whose sessions are known to be up
  */
 public record Delivery(
-    Target target,
+    FrrConfigurationName target,
     FrrState frr,
     @Nullable ServiceIp routerId,
     Set<String> missing,
@@ -24,7 +24,7 @@ public record Delivery(
     Set<String> working,
     List<Problem> problems) {
   /** Returns the state before the first answer of the API server. */
-  public static Delivery unknown(Target target) {
+  public static Delivery unknown(FrrConfigurationName target) {
     return new Delivery(
         target, FrrState.NONE.behind(), null, Set.of(), Set.of(), Set.of(), List.of());
   }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class FrrK8sProblems {
   private static final String FROZEN = " This node can neither announce nor withdraw a route.";
 
-  private final Target target;
+  private final FrrConfigurationName target;
 
-  FrrK8sProblems(Target target) {
+  FrrK8sProblems(FrrConfigurationName target) {
     this.target = target;
   }
 

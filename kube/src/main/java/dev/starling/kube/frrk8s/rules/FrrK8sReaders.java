@@ -2,7 +2,7 @@ package dev.starling.kube.frrk8s.rules;
 
 import dev.starling.kube.inputs.ApiObject;
 import dev.starling.kube.inputs.ApiStatus;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.Metadata;
 import dev.starling.kube.inputs.Weight;
 import java.io.IOException;
@@ -39,13 +39,13 @@ public final class FrrK8sReaders {
     Set<String> prefixes = new HashSet<>();
     metadata.read(
         json,
-        Json.in(
+        JsonStream.in(
             "spec",
-            Json.in(
+            JsonStream.in(
                 "bgp",
                 (name, value) -> {
                   if (name.equals("routers")) {
-                    Json.list(value, FrrK8sReaders::prefixes).forEach(prefixes::addAll);
+                    JsonStream.list(value, FrrK8sReaders::prefixes).forEach(prefixes::addAll);
                   }
                 })));
     return metadata.with(
@@ -54,9 +54,10 @@ public final class FrrK8sReaders {
 
   private static List<String> prefixes(JsonParser router) throws IOException {
     List<String> prefixes = new ArrayList<>();
-    Json.object(
+    JsonStream.object(
         router,
-        (name, value) -> prefixes.addAll(name.equals("prefixes") ? Json.texts(value) : List.of()));
+        (name, value) ->
+            prefixes.addAll(name.equals("prefixes") ? JsonStream.texts(value) : List.of()));
     return prefixes;
   }
 
@@ -105,7 +106,8 @@ public final class FrrK8sReaders {
       throws IOException {
     Map<String, String> texts = new HashMap<>();
     metadata.read(
-        json, Json.in("status", (name, value) -> texts.put(name, Json.textOrEmpty(value))));
+        json,
+        JsonStream.in("status", (name, value) -> texts.put(name, JsonStream.textOrEmpty(value))));
     return name -> texts.getOrDefault(name, "");
   }
 }

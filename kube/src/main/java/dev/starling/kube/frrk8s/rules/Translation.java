@@ -32,11 +32,11 @@ final class Translation {
   /** The limit in frr-k8s's CRD. */
   static final int PORT_MAX = 16_384;
 
-  private final Target target;
+  private final FrrConfigurationName target;
   private final Peering peering;
   private final SortedMap<Subnet, Set<Export>> routes;
 
-  Translation(Target target, Peering peering, SortedMap<Subnet, Set<Export>> routes) {
+  Translation(FrrConfigurationName target, Peering peering, SortedMap<Subnet, Set<Export>> routes) {
     this.target = target;
     this.peering = peering;
     this.routes = routes;
@@ -71,7 +71,7 @@ final class Translation {
   }
 
   /** Returns the object. The Node owns it, since a restart replaces the Pod. */
-  Write.Put object(Observed.Node node, @Nullable ServiceIp routerId) {
+  FrrK8sWrite.Put object(Observed.Node node, @Nullable ServiceIp routerId) {
     JsonBody selector =
         JsonBody.of("matchLabels", JsonBody.of(FrrK8sReaders.HOSTNAME, node.hostname()));
     JsonBody spec = JsonBody.of("nodeSelector", selector).with("bgp", bgp(routerId));
@@ -81,8 +81,8 @@ final class Translation {
         JsonBody.of("name", target.name())
             .with("labels", JsonBody.of("app.kubernetes.io/managed-by", JsonBody.MANAGER))
             .with("ownerReferences", owners);
-    return new Write.Put(
-        JsonBody.ofKind(Target.API_VERSION, "FRRConfiguration")
+    return new FrrK8sWrite.Put(
+        JsonBody.ofKind(FrrConfigurationName.API_VERSION, "FRRConfiguration")
             .with("metadata", metadata)
             .with("spec", spec)
             .text(),

@@ -117,7 +117,7 @@ public final class BgpChecks {
   private void community(BgpObject object) {
     ObjectKey key = key(BgpKind.COMMUNITY, object);
     Spec spec = Spec.of(object);
-    Map<String, Community> own = RouteRules.aliasesOf(spec, Map.of());
+    Map<String, Community> own = PoolRouteRules.aliasesOf(spec, Map.of());
     List<String> names = spec.sections("communities").stream().map(it -> it.text("name")).toList();
     refuseRepeats(key, "communities", names);
     own.forEach(aliases::putIfAbsent);
@@ -165,7 +165,7 @@ public final class BgpChecks {
   private void advertisement(BgpObject object) {
     ObjectKey key = key(BgpKind.ADVERTISEMENT, object);
     Spec spec = Spec.of(object);
-    RouteRules.ForPools converted = RouteRules.convert(key.toString(), spec, aliases);
+    PoolRouteRules.ForPools converted = PoolRouteRules.convert(key.toString(), spec, aliases);
     for (String field : List.of("ipAddressPools", "communities", "peers")) {
       refuseRepeats(key, field, spec.texts(field));
     }

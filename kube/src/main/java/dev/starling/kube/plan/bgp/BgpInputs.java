@@ -4,8 +4,8 @@ import dev.starling.core.step.bgpplan.ClusterSettings;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.AdvertisedPool;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.OwnPool;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.plan.ClusterRules;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
@@ -25,11 +25,11 @@ public final class BgpInputs {
 
   private static AdvertisedPool advertised(KubernetesSection.Pool pool) {
     var own = new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique());
-    AddressPool object = own.object(Rules.DEFAULTS.policyAnnotation());
+    AddressPool object = own.object(ModelRules.DEFAULTS.policyAnnotation());
     SortedMap<String, String> annotations = new TreeMap<>(object.annotations());
     if (!pool.gateways().isEmpty()) {
       annotations.put(
-          Rules.GATEWAY_ANNOTATION,
+          ModelRules.GATEWAY_ANNOTATION,
           pool.gateways().stream().map(ServiceIp::text).collect(Collectors.joining(",")));
     }
     ClusterSettings.Pool routes = pool.routes();
@@ -40,7 +40,7 @@ public final class BgpInputs {
         new AddressPool(pool.name(), object.labels(), annotations, pool.addresses()),
         /* inSettings= */ true,
         routes == null || routes.layer2() ? List.of(own.advertisement()) : List.of(),
-        routes == null ? List.of() : List.of(RouteRules.objectOf(pool.name(), routes)));
+        routes == null ? List.of() : List.of(PoolRouteRules.objectOf(pool.name(), routes)));
   }
 
   public static BgpPlanner.Setup setup(SpeakerSettings config, KubernetesSection kubernetes) {

@@ -13,10 +13,10 @@ import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.kube.model.Admissions;
 import dev.starling.kube.model.Admitted;
 import dev.starling.kube.model.KubeNode;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Resolution;
 import dev.starling.kube.model.Resolver;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.model.bgp.BgpObjects;
@@ -61,11 +61,11 @@ public final class BgpPlanner {
       InetAddress bind,
       String namespace,
       String metallbNamespace,
-      Rules rules,
+      ModelRules rules,
       BgpSettings bgp,
       ClusterSettings cluster,
       Set<String> peerNames) {
-    public Setup withRules(Rules others) {
+    public Setup withRules(ModelRules others) {
       return new Setup(self, bind, namespace, metallbNamespace, others, bgp, cluster, peerNames);
     }
   }
@@ -158,7 +158,7 @@ public final class BgpPlanner {
     List<PeerCandidate> candidates = candidates(round, setup);
     Map<String, ClusterSettings.Pool> ownPools = ownPools(snapshot, setup);
     var peerNames = new PeerNames(round, setup);
-    var rules = new RouteRules(round);
+    var rules = new PoolRouteRules(round);
     var routes =
         new ServiceRoutes(
             snapshot,

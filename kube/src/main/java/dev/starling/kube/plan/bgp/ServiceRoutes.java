@@ -13,9 +13,9 @@ import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Pools;
 import dev.starling.kube.model.Resolution;
 import dev.starling.kube.model.ServiceScope;
+import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.SharedIps;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.model.Verdict;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.plan.Unplanned;
 import java.util.ArrayList;
@@ -74,8 +74,8 @@ final class ServiceRoutes {
     this.round = round;
     this.self = self;
     rules.forEach((pool, own) -> pools.put(pool, new PoolRules(own, new HashMap<>())));
-    for (Verdict verdict : admissions.resolution().services().values()) {
-      if (verdict instanceof Verdict.Announced announced) {
+    for (ServiceVerdict verdict : admissions.resolution().services().values()) {
+      if (verdict instanceof ServiceVerdict.Announced announced) {
         layer2Ips.addAll(announced.ips());
       }
     }
@@ -229,7 +229,8 @@ final class ServiceRoutes {
   }
 
   private boolean lacksLayer2(Matched service) {
-    return admissions.resolution().services().get(service.name()) instanceof Verdict.Withheld it
+    return admissions.resolution().services().get(service.name())
+            instanceof ServiceVerdict.Withheld it
         && it.reason() == WithheldReason.NO_MATCHING_ADVERTISEMENT;
   }
 
@@ -269,7 +270,7 @@ final class ServiceRoutes {
 
   /** Returns the input of an election for the owner-only IPs that have no owner on layer 2. */
   Resolution election() {
-    SortedMap<ObjectName, Verdict> verdicts = new TreeMap<>();
+    SortedMap<ObjectName, ServiceVerdict> verdicts = new TreeMap<>();
     List<KubeService> byAge = new ArrayList<>();
     for (Matched service : matched) {
       if (!isOwnerOnly(service) || !admissions.endpoints().areServable(service.name())) {
@@ -285,7 +286,7 @@ final class ServiceRoutes {
         byAge.add(admitted.service());
         verdicts.put(
             service.name(),
-            new Verdict.Announced(
+            new ServiceVerdict.Announced(
                 admitted.pool().name(),
                 ips,
                 nodes.candidates(),

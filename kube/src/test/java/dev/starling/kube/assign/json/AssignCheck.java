@@ -5,21 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.AssignablePools;
 import dev.starling.ipam.model.IpRange;
 import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
-import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.AddressBook;
-import dev.starling.ipam.rules.Decision;
+import dev.starling.ipam.rules.AssignmentRules;
 import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.ipam.rules.Namespaces;
 import dev.starling.ipam.rules.PoolTable;
 import dev.starling.ipam.rules.Responsibility;
-import dev.starling.ipam.rules.Rules;
+import dev.starling.ipam.rules.ServiceDecision;
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.PoolReader;
 import dev.starling.kube.model.AddressPool;
@@ -35,7 +35,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** What holds for any answer of a server: a reader refuses it, or its result is safe to act on. */
 final class AssignCheck {
-  private static final JsonFactory FACTORY = Json.factory();
+  private static final JsonFactory FACTORY = JsonStream.factory();
 
   private static final Pool POOL =
       new Pool(
@@ -61,7 +61,7 @@ final class AssignCheck {
     try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       ApiObject<T> object = reader.read(json);
-      Json.skip(json);
+      JsonStream.skip(json);
       assertThat(json.streamReadContext().inRoot()).as("at the end of the object").isTrue();
       return object;
     } catch (IOException | JacksonException _) {
@@ -106,9 +106,9 @@ final class AssignCheck {
   private static void checkDecision(Service service) {
     var book = new AddressBook(_ -> {});
     book.put(service);
-    var table = new PoolTable(new Pools(List.of(POOL), false));
+    var table = new PoolTable(new AssignablePools(List.of(POOL), false));
     var rules =
-        new Rules(
+        new AssignmentRules(
             Responsibility.alone(List.of(service.spec().loadBalancerClass())),
             table,
             new Namespaces(Map.of()),
@@ -129,7 +129,7 @@ final class AssignCheck {
     if (rules.mayShare(service, twin)) {
       assertThat(service.spec().ports()).as("common ports").isEmpty();
     }
-    if (rules.decide(service) instanceof Decision.Write write) {
+    if (rules.decide(service) instanceof ServiceDecision.Write write) {
       assertThat(write.ips()).allMatch(POOL::contains);
       if (Origin.of(service) == null) {
         assertThat(write.ips().stream().map(ServiceIp::isIpv6)).doesNotHaveDuplicates();

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
-import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.AddressFamily;
 import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
@@ -56,7 +56,7 @@ class ReadersTest {
                 new Service.Spec(
                     "a/b",
                     "192.0.2.1",
-                    List.of(Family.IPV6, Family.IPV4),
+                    List.of(AddressFamily.IPV6, AddressFamily.IPV4),
                     Service.FamilyPolicy.PREFER_DUAL_STACK,
                     Set.of("TCP/80", "UDP/53"),
                     Map.of("app", "web"),

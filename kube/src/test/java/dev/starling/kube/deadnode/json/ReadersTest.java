@@ -7,7 +7,7 @@ import dev.starling.kube.deadnode.rules.NodeMarks;
 import dev.starling.kube.deadnode.rules.PodRef;
 import dev.starling.kube.deadnode.rules.Slice;
 import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
@@ -38,7 +38,7 @@ class ReadersTest {
       """;
 
   static @Nullable Slice slice(String text) throws IOException {
-    try (JsonParser json = Json.factory().createParser(ObjectReadContext.empty(), text)) {
+    try (JsonParser json = JsonStream.factory().createParser(ObjectReadContext.empty(), text)) {
       json.nextToken();
       ApiObject<Slice> object = new PodSliceReader(Set.of("n1")).read(json);
       return object == null ? null : object.kept();
@@ -99,7 +99,7 @@ class ReadersTest {
         "{'metadata':{'name':'a','annotations':{%s}},'spec':{'clusterIP':'%s'}}"
             .formatted(annotation, ip);
     try (var json =
-        Json.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
+        JsonStream.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
       var read = Objects.requireNonNull(new BackendServiceReader().read(json));
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
-import dev.starling.kube.deadnode.rules.ProbeResult.Way;
+import dev.starling.kube.deadnode.rules.HostProbeResult.Way;
 import dev.starling.kube.inputs.CountedSlice;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ class AvoidanceSimTest {
       replies.removeIf(it -> it.millis <= millis);
       var cluster =
           new Avoidance.Cluster(
-              new Topology("n0", ""),
+              new NodeZone("n0", ""),
               hasNode ? Map.of("n1", List.of(HOST)) : Map.of(),
               hasSpeaker ? Set.of("n1") : Set.of(),
               hasSpeaker && heard ? Map.of("n1", process) : Map.of(),
@@ -97,7 +97,7 @@ class AvoidanceSimTest {
   }
 
   private void sendProbes() {
-    var result = new ProbeResult(Set.of(Way.NEIGHBOUR), host ? Way.NEIGHBOUR : null);
+    var result = new HostProbeResult(Set.of(Way.NEIGHBOUR), host ? Way.NEIGHBOUR : null);
     avoidance
         .hosts
         .nextProbe(nanos())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.inputs.CountedSlice;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.SliceReader;
 import java.io.IOException;
 import java.util.List;
@@ -99,7 +99,7 @@ class AvoidedPodsTest {
             slice("single", "10.0.1.1@n1" + dead));
 
     assertThat(
-            AvoidedPods.confined(slices, Set.of(ServiceIp.of("10.0.1.1")), new Topology("n0", "a")))
+            AvoidedPods.confined(slices, Set.of(ServiceIp.of("10.0.1.1")), new NodeZone("n0", "a")))
         .isEqualTo(named ? List.of("shop/web") : List.of());
   }
 
@@ -134,7 +134,7 @@ class AvoidedPodsTest {
                 endpoints[0].contains(":") ? "IPv6" : "IPv4",
                 Stream.of(endpoints).map(AvoidedPodsTest::endpoint).toList());
     try (var json =
-        Json.factory()
+        JsonStream.factory()
             .createParser(
                 ObjectReadContext.empty(), text.replace("''", "null").replace('\'', '"'))) {
       json.nextToken();

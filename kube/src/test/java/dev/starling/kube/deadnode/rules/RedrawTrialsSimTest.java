@@ -17,7 +17,7 @@ class RedrawTrialsSimTest {
   private static final ServiceIp REMOTE = ServiceIp.of("10.0.1.1");
   private static final Avoidance.Cluster CLUSTER =
       new Avoidance.Cluster(
-          new Topology("n0", ""),
+          new NodeZone("n0", ""),
           Map.of("n1", List.of(ServiceIp.of("10.0.0.0")), "n2", List.of()),
           Set.of(),
           Map.of(),

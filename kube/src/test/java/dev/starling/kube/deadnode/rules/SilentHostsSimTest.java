@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
-import dev.starling.kube.deadnode.rules.ProbeResult.Way;
+import dev.starling.kube.deadnode.rules.HostProbeResult.Way;
 import dev.starling.kube.deadnode.rules.SilentHosts.Stage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class SilentHostsSimTest {
   private static final class World {
-    record Reply(long millis, Action.Probe probe, ProbeResult result) {}
+    record Reply(long millis, Action.Probe probe, HostProbeResult result) {}
 
     final SilentHosts hosts = new SilentHosts();
     final Map<String, List<ServiceIp>> expected = new TreeMap<>();
@@ -71,7 +71,7 @@ class SilentHostsSimTest {
     void send(Action.Probe probe) {
       probes++;
       boolean silent = silentSince.containsKey(probe.node());
-      var result = new ProbeResult(Set.of(way), silent ? null : way);
+      var result = new HostProbeResult(Set.of(way), silent ? null : way);
       replies.add(new Reply(millis + (silent ? SilentHosts.PROBE_MILLIS : 1), probe, result));
     }
   }

@@ -106,7 +106,7 @@ final class Simulation {
         leaves(node.name, other, fault);
       }
       if (fault.isCut() && !other.equals(node)) {
-        tell(node, new Input.Suspected(other.name, true));
+        tell(node, new MarkerInput.Suspected(other.name, true));
       }
     }
     if (fault.isCut()) {
@@ -129,10 +129,10 @@ final class Simulation {
     boolean closed =
         fault.isCrash() && (group.getFirst().equals(observer.name) || random.nextBoolean());
     if (closed) {
-      tell(observer, new Input.PortClosed(name));
+      tell(observer, new MarkerInput.PortClosed(name));
     }
     if (fault.isCrash() || fault.isSilent()) {
-      tell(observer, new Input.Suspected(name, true));
+      tell(observer, new MarkerInput.Suspected(name, true));
     }
     install(observer, List.copyOf(group));
   }
@@ -148,11 +148,13 @@ final class Simulation {
       node.pausedUntilMillis.clear();
       for (SimNode other : nodes) {
         other.pausedUntilMillis.remove(node.name);
-        tell(other, new Input.Restarted(node.name));
+        tell(other, new MarkerInput.Restarted(node.name));
       }
       SortedMap<String, List<ServiceIp>> addresses = new TreeMap<>();
       nodes.forEach(each -> addresses.put(each.name, List.of(ServiceIp.of("192.0.2.1"))));
-      tell(node, new Input.ScopeChanged(new Scope(addresses, SimPods.OPTED_IN, SimPods.OPTED_OUT)));
+      tell(
+          node,
+          new MarkerInput.ScopeChanged(new Scope(addresses, SimPods.OPTED_IN, SimPods.OPTED_OUT)));
     }
     group.add(merges && random.nextBoolean() ? 0 : group.size(), node.name);
     nodes.stream()
@@ -164,7 +166,7 @@ final class Simulation {
     SortedMap<String, List<ServiceIp>> rest = new TreeMap<>();
     nodes.stream().filter(it -> !it.equals(gone)).forEach(it -> rest.put(it.name, List.of()));
     var scope = new Scope(rest, SimPods.OPTED_IN, SimPods.OPTED_OUT);
-    nodes.forEach(it -> tell(it, new Input.ScopeChanged(scope)));
+    nodes.forEach(it -> tell(it, new MarkerInput.ScopeChanged(scope)));
   }
 
   private void install(SimNode node, List<String> view) {
@@ -173,10 +175,10 @@ final class Simulation {
         .forEach(name -> node.absences.put(name, new Absence(millis)));
     view.forEach(node.absences::remove);
     node.view = view;
-    tell(node, new Input.ViewInstalled(view));
+    tell(node, new MarkerInput.ViewInstalled(view));
   }
 
-  private void tell(SimNode node, Input input) {
+  private void tell(SimNode node, MarkerInput input) {
     Marker marker = node.marker;
     if (marker != null && node.runs()) {
       marker.accept(input, nanos());
@@ -202,7 +204,7 @@ final class Simulation {
   }
 
   /** Delivers a result later, unless the speaker has ended. */
-  private void reply(SimNode node, long delay, Supplier<Input> result) {
+  private void reply(SimNode node, long delay, Supplier<MarkerInput> result) {
     Marker asker = node.marker;
     after(
         delay,
@@ -219,7 +221,7 @@ final class Simulation {
       case Action.Ask ask -> ask(node, ask);
       case Action.ListSlices list -> reply(node, random.nextInt(5, 200), () -> list(node, list));
       case Action.Mark mark -> mark(node, mark);
-      case Action.Review _ -> reply(node, 5, () -> new Input.Reviewed(apiUp ? denied : null));
+      case Action.Review _ -> reply(node, 5, () -> new MarkerInput.Reviewed(apiUp ? denied : null));
       case Action.Share(NodeMarks marks) -> peers(node).forEach(peer -> share(peer, marks));
       case Action.PodEvent _ -> {}
       case Action.Log line -> {
@@ -233,7 +235,7 @@ final class Simulation {
 
   private void share(SimNode peer, NodeMarks marks) {
     peer.pausedUntilMillis.merge(marks.node(), millis + marks.pauseMillis(), Math::max);
-    tell(peer, new Input.Shared(marks));
+    tell(peer, new MarkerInput.Shared(marks));
   }
 
   private List<SimNode> peers(SimNode node) {
@@ -264,9 +266,9 @@ final class Simulation {
             absence.sinceMillis = answers ? millis : absence.sinceMillis;
             absence.probedMillis = sends && !answers ? millis : absence.probedMillis;
           }
-          Set<ProbeResult.Way> tried = sends ? Set.of(ProbeResult.Way.NEIGHBOUR) : Set.of();
-          return new Input.Probed(
-              probe, new ProbeResult(tried, answers ? ProbeResult.Way.NEIGHBOUR : null));
+          Set<HostProbeResult.Way> tried = sends ? Set.of(HostProbeResult.Way.NEIGHBOUR) : Set.of();
+          return new MarkerInput.Probed(
+              probe, new HostProbeResult(tried, answers ? HostProbeResult.Way.NEIGHBOUR : null));
         });
   }
 
@@ -277,7 +279,7 @@ final class Simulation {
       if (!ask.probers().contains(peer.name)) {
         continue;
       }
-      tell(peer, new Input.Asked(ask.node()));
+      tell(peer, new MarkerInput.Asked(ask.node()));
       answers.add(Objects.requireNonNull(peer.marker).testimony(ask.node(), nanos()));
       Absence theirs = peer.absences.get(ask.node());
       probedMillis = Math.max(probedMillis, theirs == null ? probedMillis : theirs.probedMillis);
@@ -294,17 +296,17 @@ final class Simulation {
             }
             absence.confirmedMillis = Math.max(absence.confirmedMillis, confirmedMillis);
           }
-          return new Input.Testified(ask, answers);
+          return new MarkerInput.Testified(ask, answers);
         });
   }
 
-  private Input list(SimNode node, Action.ListSlices list) {
+  private MarkerInput list(SimNode node, Action.ListSlices list) {
     if (!apiUp) {
-      return new Input.ListFailed(list, "no answer");
+      return new MarkerInput.ListFailed(list, "no answer");
     }
     List<Slice> slices = pods.slices(list.nodes());
     node.listed = list.attempt() > 0 ? slices : node.listed;
-    return new Input.Listed(list, slices);
+    return new MarkerInput.Listed(list, slices);
   }
 
   private void mark(SimNode node, Action.Mark mark) {
@@ -320,7 +322,7 @@ final class Simulation {
     if (result == WriteResult.MARKED) {
       pods.mark(mark.pod());
     }
-    reply(node, random.nextInt(5, 50), () -> new Input.Written(mark, result, "why"));
+    reply(node, random.nextInt(5, 50), () -> new MarkerInput.Written(mark, result, "why"));
   }
 
   private Map<String, Boolean> check(SimNode node, Action.Mark mark) {

@@ -7,7 +7,7 @@ import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.kube.inputs.AdvertisementReader;
 import dev.starling.kube.inputs.BgpObjectReader;
-import dev.starling.kube.inputs.Json;
+import dev.starling.kube.inputs.JsonStream;
 import dev.starling.kube.inputs.NodeReader;
 import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.inputs.PoolReader;
@@ -16,8 +16,8 @@ import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.SpeakerPod;
 import dev.starling.kube.model.bgp.BgpKind;
@@ -53,10 +53,10 @@ public final class BgpCluster {
   final Map<String, KubeEndpoints> endpoints = new TreeMap<>();
   final SortedMap<String, KubeNode> nodes = new TreeMap<>();
   final SortedMap<String, AddressPool> pools = new TreeMap<>();
-  final SortedMap<String, dev.starling.kube.model.Advertisement> layer2 = new TreeMap<>();
+  final SortedMap<String, dev.starling.kube.model.L2Advertisement> layer2 = new TreeMap<>();
   final SortedMap<String, List<BgpObject>> objects = new TreeMap<>();
   final SortedMap<String, String> errors = new TreeMap<>();
-  Rules rules = Rules.DEFAULTS;
+  ModelRules rules = ModelRules.DEFAULTS;
   ClusterSettings settings = ClusterSettings.NONE;
   private final SortedMap<String, SpeakerPod> pods = new TreeMap<>();
   private final Map<String, BgpPlanner> planners = new HashMap<>();
@@ -101,7 +101,7 @@ public final class BgpCluster {
 
   static <T> T read(ObjectReader<T> reader, String text) {
     try (JsonParser json =
-        Json.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
+        JsonStream.factory().createParser(ObjectReadContext.empty(), text.replace('\'', '"'))) {
       json.nextToken();
       return Objects.requireNonNull(Objects.requireNonNull(reader.read(json)).kept());
     } catch (IOException e) {

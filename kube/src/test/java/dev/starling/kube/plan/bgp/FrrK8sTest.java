@@ -9,11 +9,11 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.kube.frrk8s.rules.Delivery;
 import dev.starling.kube.frrk8s.rules.Desired;
 import dev.starling.kube.frrk8s.rules.Desired.Phase;
+import dev.starling.kube.frrk8s.rules.FrrConfigurationName;
 import dev.starling.kube.frrk8s.rules.FrrK8sReaders;
+import dev.starling.kube.frrk8s.rules.FrrK8sReconciler;
+import dev.starling.kube.frrk8s.rules.FrrK8sWrite;
 import dev.starling.kube.frrk8s.rules.Observed;
-import dev.starling.kube.frrk8s.rules.Reconciler;
-import dev.starling.kube.frrk8s.rules.Target;
-import dev.starling.kube.frrk8s.rules.Write;
 import dev.starling.kube.model.bgp.BgpKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ class FrrK8sTest {
   private static final String PREFIX = "198.51.100.1/32";
 
   private final BgpCluster cluster = new BgpCluster();
-  private Reconciler reconciler = new Reconciler(new Target("lb", "n1"));
+  private FrrK8sReconciler reconciler = new FrrK8sReconciler(new FrrConfigurationName("lb", "n1"));
   private Observed.@Nullable Stored stored;
   private Observed.NodeState state = new Observed.NodeState("", Set.of());
   private List<Observed.Session> sessions = List.of();
@@ -44,7 +44,7 @@ class FrrK8sTest {
     cluster.put(BgpKind.PEER, "tor", BgpCluster.TOR);
   }
 
-  private Reconciler.Step after(int seconds) {
+  private FrrK8sReconciler.Step after(int seconds) {
     nowNanos += seconds * 1_000_000_000L;
     BgpPlan plan = cluster.plan().bgp();
     List<BgpStatus.Route> routes = new ArrayList<>();
@@ -59,14 +59,14 @@ class FrrK8sTest {
 
   /** Stores the write that is due in a second, and returns it with single quotes. */
   private String write() {
-    var put = (Write.Put) Objects.requireNonNull(after(1).write());
+    var put = (FrrK8sWrite.Put) Objects.requireNonNull(after(1).write());
     stored = BgpCluster.read(FrrK8sReaders::configuration, put.object());
     reconciler.succeeded(put, stored, nowNanos);
     return put.object().replace('"', '\'');
   }
 
   private void restart(String namespace) {
-    reconciler = new Reconciler(new Target(namespace, "n1"));
+    reconciler = new FrrK8sReconciler(new FrrConfigurationName(namespace, "n1"));
   }
 
   @Test
@@ -138,7 +138,7 @@ class FrrK8sTest {
 
     assertThat(after(0).write()).isNull();
     assertThat(after(59).write()).isNull();
-    assertThat(after(1).write()).isEqualTo(new Write.Delete());
+    assertThat(after(1).write()).isEqualTo(new FrrK8sWrite.Delete());
   }
 
   @Test
@@ -180,7 +180,7 @@ class FrrK8sTest {
     assertThat(after(0).delivery().problems())
         .extracting(Problem::cause)
         .containsExactly("frr_k8s_refused");
-    assertThat(after(1).write()).isEqualTo(new Write.Delete());
+    assertThat(after(1).write()).isEqualTo(new FrrK8sWrite.Delete());
   }
 
   @Test

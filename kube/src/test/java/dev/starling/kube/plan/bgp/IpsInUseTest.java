@@ -458,7 +458,7 @@ class IpsInUseTest extends ReviewCase {
             ownPool("routed", "198.51.100.0/24").pool(),
             true,
             List.of(),
-            List.of(RouteRules.objectOf("routed", routes))));
+            List.of(PoolRouteRules.objectOf("routed", routes))));
     cluster.settings = new ClusterSettings(List.of(), Map.of("routed", routes), List.of());
     announced = running.announces();
     assertThat(running.plan().bgp().services()).hasSize(1);

@@ -3,8 +3,8 @@ package dev.starling.kube.plan.bgp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.plan.PingPlan;
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ class PingPlanTest {
       String field, String annotation, String allowed) {
     cluster.onLayer2("");
     String metadata =
-        "'annotations':{'%s':'%s'}".formatted(Rules.SOURCE_RANGES_ANNOTATION, annotation);
+        "'annotations':{'%s':'%s'}".formatted(ModelRules.SOURCE_RANGES_ANNOTATION, annotation);
     cluster.service("web", metadata, field.isEmpty() ? "" : ranges(field), IPV4, IPV6);
     assertThat(sources(IPV4) + sources(IPV6)).isEqualTo(allowed);
   }

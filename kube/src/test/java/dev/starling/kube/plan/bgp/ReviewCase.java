@@ -10,9 +10,9 @@ import dev.starling.kube.assign.json.PoolSpecReader;
 import dev.starling.kube.inputs.AdvertisementReader;
 import dev.starling.kube.inputs.PoolReader;
 import dev.starling.kube.model.AdvertisedPool;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.OwnPool;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.model.bgp.BgpObjects;
@@ -61,7 +61,10 @@ abstract class ReviewCase {
     Acceptance.Outcome reviewAlone() {
       Snapshot live = cluster.snapshot();
       return acceptance.review(
-          Configuration.of(live.metalLb(), bgp(), own), live, Rules.DEFAULTS.classFilter(), true);
+          Configuration.of(live.metalLb(), bgp(), own),
+          live,
+          ModelRules.DEFAULTS.classFilter(),
+          true);
     }
 
     BgpPlanner.Result plan() {
@@ -78,7 +81,7 @@ abstract class ReviewCase {
                           false))
               .toList();
       cluster.rules =
-          new Rules(
+          new ModelRules(
               "",
               NodeRules.DEFAULTS,
               "policy",

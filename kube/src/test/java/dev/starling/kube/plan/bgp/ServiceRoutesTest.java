@@ -13,10 +13,10 @@ import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Export;
 import dev.starling.kube.model.KubeService;
+import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.model.Resolver;
-import dev.starling.kube.model.Rules;
 import dev.starling.kube.model.bgp.BgpObjects;
 import dev.starling.kube.plan.Planned;
 import dev.starling.kube.plan.Planner;
@@ -118,9 +118,10 @@ class ServiceRoutesTest {
     cluster.pools.clear();
     cluster.delete(ADVERTISEMENT, "all");
     var own = new OwnPool("own", List.of("198.51.100.0/24"), List.of(), false);
-    Rules rules = cluster.rules;
+    ModelRules rules = cluster.rules;
     cluster.rules =
-        new Rules(rules.loadBalancerClass(), rules.nodes(), rules.policyAnnotation(), List.of(own));
+        new ModelRules(
+            rules.loadBalancerClass(), rules.nodes(), rules.policyAnnotation(), List.of(own));
     var export = new Export(new TreeSet<>(List.of("tor", "tro")), new TreeSet<>(), null);
     var pool =
         new ClusterSettings.Pool(false, new Advertisement(32, 128, export), false, List.of());

@@ -12,10 +12,10 @@ import dev.starling.kube.KubeAccess;
 import dev.starling.kube.frrk8s.FrrK8sClient;
 import dev.starling.kube.frrk8s.rules.Delivery;
 import dev.starling.kube.frrk8s.rules.Desired;
+import dev.starling.kube.frrk8s.rules.FrrConfigurationName;
+import dev.starling.kube.frrk8s.rules.FrrK8sReconciler;
+import dev.starling.kube.frrk8s.rules.FrrK8sWrite;
 import dev.starling.kube.frrk8s.rules.Observed;
-import dev.starling.kube.frrk8s.rules.Reconciler;
-import dev.starling.kube.frrk8s.rules.Target;
-import dev.starling.kube.frrk8s.rules.Write;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Reconciler} on the thread "frr-k8s", which starts with the core's first request.
+ * Runs the {@link FrrK8sReconciler} on the thread "frr-k8s", which starts with the core's first
+ * request.
  */
 public final class FrrK8sWorker implements BgpBackend {
   private static final Logger LOG = LoggerFactory.getLogger(FrrK8sWorker.class);
@@ -48,7 +49,7 @@ public final class FrrK8sWorker implements BgpBackend {
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(2);
 
   private final KubeAccess access;
-  private final Target target;
+  private final FrrConfigurationName target;
   private final Supplier<BgpSettings> settings;
   private final Consumer<Event> events;
   private final Thread thread;
@@ -59,7 +60,7 @@ public final class FrrK8sWorker implements BgpBackend {
   private volatile @Nullable End end;
 
   // Only the worker's thread uses these.
-  private final Reconciler reconciler;
+  private final FrrK8sReconciler reconciler;
   private @Nullable FrrK8sClient client;
   private List<Object> reconciled = List.of();
   private Set<String> posted = Set.of();
@@ -69,7 +70,7 @@ public final class FrrK8sWorker implements BgpBackend {
   /** {@code broken} receives the error that has ended the thread, and must end the speaker. */
   public FrrK8sWorker(
       KubeAccess access,
-      Target target,
+      FrrConfigurationName target,
       Supplier<BgpSettings> settings,
       Consumer<Event> events,
       Consumer<Throwable> broken) {
@@ -77,7 +78,7 @@ public final class FrrK8sWorker implements BgpBackend {
     this.target = target;
     this.settings = settings;
     this.events = events;
-    reconciler = new Reconciler(target);
+    reconciler = new FrrK8sReconciler(target);
     report = new BgpReport(BgpStatus.NONE, Routing.NONE, FrrState.NONE, Delivery.unknown(target));
     thread =
         Thread.ofPlatform()
@@ -143,10 +144,10 @@ public final class FrrK8sWorker implements BgpBackend {
     if (inputs.equals(reconciled)) {
       return false;
     }
-    Reconciler.Step step = reconciler.step(desired, seen, System.nanoTime());
+    FrrK8sReconciler.Step step = reconciler.step(desired, seen, System.nanoTime());
     reconciled = step.waiting() ? List.of() : inputs;
     publish(request, step.delivery());
-    Write write = step.write();
+    FrrK8sWrite write = step.write();
     boolean done = write == null ? step.stored() : send(write);
     return done && phase.isEnding();
   }
@@ -174,7 +175,7 @@ public final class FrrK8sWorker implements BgpBackend {
     }
   }
 
-  private boolean send(Write write) {
+  private boolean send(FrrK8sWrite write) {
     try {
       reconciler.succeeded(write, client().send(write), System.nanoTime());
       return true;

@@ -40,7 +40,7 @@ final class LaunchThreads {
   }
 
   private static void serve(Runnable worker) {
-    Libc.clearAmbientCapabilities();
+    ProcessCalls.clearAmbientCapabilities();
     SchedulerCall.passOnNoPriority();
     worker.run();
   }

@@ -25,15 +25,15 @@ final class Output implements AutoCloseable {
   private boolean outlives;
 
   Output() throws IOException {
-    int[] ends = Libc.pipe();
+    int[] ends = ProcessCalls.pipe();
     writeEnd = ends[1];
     try {
       in = new FileInputStream(file(ends[0]));
     } catch (IOException e) {
-      Libc.close(writeEnd);
+      ProcessCalls.close(writeEnd);
       throw e;
     } finally {
-      Libc.close(ends[0]);
+      ProcessCalls.close(ends[0]);
     }
   }
 
@@ -74,7 +74,7 @@ final class Output implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    Libc.close(writeEnd);
+    ProcessCalls.close(writeEnd);
     if (outlives && DISCARDING.tryAcquire()) {
       Thread.ofPlatform().daemon().name("command-output").start(this::discard);
     } else {

@@ -1,9 +1,9 @@
 package dev.starling.speaker.apps.health;
 
 import dev.starling.core.health.CheckResult;
+import dev.starling.core.health.CheckVerdict;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.PrivateText;
-import dev.starling.core.health.Verdict;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.status.node.ApplicationStatus;
 
@@ -15,7 +15,7 @@ import dev.starling.status.node.ApplicationStatus;
  * @param lastError the error of the last failed run; it stays after a pass
  */
 public record CheckState(
-    Verdict verdict,
+    CheckVerdict verdict,
     long sinceNanos,
     long passes,
     long failures,
@@ -24,10 +24,10 @@ public record CheckState(
     long lastErrorNanos) {
 
   static CheckState untested(long nowNanos) {
-    return new CheckState(Verdict.UNTESTED, nowNanos, 0, 0, 0, PrivateText.NONE, 0);
+    return new CheckState(CheckVerdict.UNTESTED, nowNanos, 0, 0, 0, PrivateText.NONE, 0);
   }
 
-  CheckState with(Verdict next, long nowNanos) {
+  CheckState with(CheckVerdict next, long nowNanos) {
     long since = next.state() == verdict.state() ? sinceNanos : nowNanos;
     return new CheckState(next, since, passes, failures, tookNanos, lastError, lastErrorNanos);
   }
@@ -39,7 +39,7 @@ public record CheckState(
         service,
         name,
         verdict.state().word(),
-        verdict.state().isGood() || verdict.state() == Verdict.State.REPLICA,
+        verdict.state().isGood() || verdict.state() == CheckVerdict.State.REPLICA,
         role ? roleOf(verdict.state()) : "",
         (nowNanos - sinceNanos) / 1_000_000,
         penalty.health() == ServiceHealth.EXCLUDED ? "exclude" : "demote",
@@ -72,7 +72,7 @@ public record CheckState(
         failures == 0 ? -1 : (nowNanos - lastErrorNanos) / 1_000_000);
   }
 
-  private static String roleOf(Verdict.State state) {
+  private static String roleOf(CheckVerdict.State state) {
     return switch (state) {
       case PASSING -> ApplicationStatus.PRIMARY;
       case REPLICA -> ApplicationStatus.REPLICA;
@@ -81,7 +81,7 @@ public record CheckState(
   }
 
   /** Counts a run, which has led to the verdict {@code next}. */
-  CheckState after(CheckResult result, Verdict next, long startNanos, long nowNanos) {
+  CheckState after(CheckResult result, CheckVerdict next, long startNanos, long nowNanos) {
     long since = with(next, nowNanos).sinceNanos;
     long took = nowNanos - startNanos;
     return result.kind() == CheckResult.Kind.PASSED || result.kind() == CheckResult.Kind.REPLICA

@@ -3,7 +3,7 @@ package dev.starling.speaker.apps.health;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import dev.starling.speaker.apps.exec.Shortage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -51,13 +51,13 @@ final class CheckThreads {
   private CheckThreads() {}
 
   /** Starts a run of {@code probe}, which may block. */
-  static Future<?> runAfter(long nanos, Probe probe, Runnable task) {
+  static Future<?> runAfter(long nanos, CheckProbe probe, Runnable task) {
     return TIMER.schedule(() -> run(probe, task), nanos, NANOSECONDS);
   }
 
-  private static void run(Probe probe, Runnable task) {
+  private static void run(CheckProbe probe, Runnable task) {
     try {
-      (probe instanceof Probe.Http http && http.tls() != null ? TLS_RUNS : RUNS).execute(task);
+      (probe instanceof CheckProbe.Http http && http.tls() != null ? TLS_RUNS : RUNS).execute(task);
     } catch (OutOfMemoryError _) {
       // The system refuses a thread. That is no result of the check.
       var _ = runAfter(Shortage.PAUSE.toNanos(), probe, task);

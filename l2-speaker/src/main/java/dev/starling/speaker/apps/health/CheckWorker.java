@@ -20,7 +20,7 @@ final class CheckWorker {
   private static final long PAUSE_MIN_NANOS = 10_000_000;
 
   private final Check.Test test;
-  private final Supplier<Prober> prober;
+  private final Supplier<CheckProber> prober;
   private final Function<String, ExpectedRole> tenures;
   private final Runnable changed;
   private final Runnable ran;
@@ -28,7 +28,7 @@ final class CheckWorker {
   private final @Nullable OwnerCheck ownerCheck;
   private volatile RunHistory history = RunHistory.NONE;
   private volatile CheckState state = CheckState.untested(System.nanoTime());
-  private @Nullable Prober opened;
+  private @Nullable CheckProber opened;
 
   /** When the last run began, if it passed; otherwise never. */
   private volatile long passBeganNanos = Instants.NEVER;
@@ -54,7 +54,7 @@ final class CheckWorker {
    */
   CheckWorker(
       Check.Test test,
-      Supplier<Prober> prober,
+      Supplier<CheckProber> prober,
       Function<String, ExpectedRole> tenures,
       Object lock,
       Runnable changed,
@@ -158,7 +158,7 @@ final class CheckWorker {
 
   /** Returns the pause until the next turn. */
   private long runAlways() throws InterruptedException {
-    Prober running = open();
+    CheckProber running = open();
     long start = System.nanoTime();
     CheckResult result = runOnce(running);
     long now = System.nanoTime();
@@ -173,7 +173,7 @@ final class CheckWorker {
   }
 
   private long runOnOwner(OwnerCheck check, Check.Owner owner) throws InterruptedException {
-    Prober running = open();
+    CheckProber running = open();
     ExpectedRole tenure = tenures.apply(owner.service());
     long start = System.nanoTime();
     if (!check.follow(tenure, start)) {
@@ -194,7 +194,7 @@ final class CheckWorker {
   }
 
   /** A prober may read certificates, so the first turn creates it. */
-  private Prober open() {
+  private CheckProber open() {
     if (opened == null) {
       opened = prober.get();
     }
@@ -210,7 +210,7 @@ final class CheckWorker {
   }
 
   /** An uncaught exception ends the speaker, and no reply of a server may cause that. */
-  private CheckResult runOnce(Prober running) throws InterruptedException {
+  private CheckResult runOnce(CheckProber running) throws InterruptedException {
     long beganNanos = System.nanoTime();
     CheckResult result;
     try {

@@ -3,7 +3,7 @@ package dev.starling.speaker.apps.health;
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.PrivateText;
 import dev.starling.election.ServiceIp;
-import dev.starling.settings.config.health.Probe.Endpoint;
+import dev.starling.settings.config.health.CheckProbe.Endpoint;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.apps.health;
 
 import dev.starling.core.health.CheckResult;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * Sends a DNS query from a new UDP socket in each run, so a late reply cannot pass a later run. The
  * socket is connected: like a client, it takes only a reply from the address that it asked.
  */
-final class DnsProber implements Prober {
+final class DnsProber implements CheckProber {
   /** A reply to a query without EDNS has at most 512 bytes, but some servers send more. */
   private static final int REPLY_MAX = 1_232;
 
-  private final Probe.Dns probe;
+  private final CheckProbe.Dns probe;
   private final Dialer server;
   private final Duration timeout;
 
-  DnsProber(Probe.Dns probe, Dialer server, Duration timeout) {
+  DnsProber(CheckProbe.Dns probe, Dialer server, Duration timeout) {
     this.probe = probe;
     this.server = server;
     this.timeout = timeout;

@@ -1,7 +1,7 @@
 package dev.starling.speaker.apps.health;
 
 import dev.starling.core.health.CheckResult;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +18,7 @@ final class DnsQuery {
   private final Question question;
   private final byte[] bytes;
 
-  DnsQuery(Probe.Dns probe, int id) {
+  DnsQuery(CheckProbe.Dns probe, int id) {
     question = new Question(probe.name(), TYPE.valueOf(probe.type()));
     bytes = question.asMessageBuilder().setId(id).setRecursionDesired(true).build().toArray();
   }

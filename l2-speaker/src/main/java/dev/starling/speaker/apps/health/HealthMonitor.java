@@ -3,13 +3,13 @@ package dev.starling.speaker.apps.health;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
+import dev.starling.core.health.CheckVerdict;
 import dev.starling.core.health.ExclusionCause;
 import dev.starling.core.health.ExpectedRole;
 import dev.starling.core.health.HealthRange;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.Reruns;
 import dev.starling.core.health.RunHistory;
-import dev.starling.core.health.Verdict;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
@@ -56,10 +56,10 @@ public final class HealthMonitor {
 
   private static final long START_GAP_NANOS = 2_000_000;
 
-  private final Function<Check.Test, Prober> probers;
+  private final Function<Check.Test, CheckProber> probers;
   private final Map<Check.Test, Set<String>> users = new HashMap<>();
   private final Map<Check.Test, CheckWorker> workers = new HashMap<>();
-  private final Map<Check.Test, Verdict.State> logged = new HashMap<>();
+  private final Map<Check.Test, CheckVerdict.State> logged = new HashMap<>();
   private final Map<String, Penalty> health = new HashMap<>();
   private final Map<String, Event.HealthChanged> posted = new HashMap<>();
   private final Map<String, Boolean> postedStandby = new HashMap<>();
@@ -85,13 +85,13 @@ public final class HealthMonitor {
   private volatile Function<String, ExpectedRole> tenures = _ -> ExpectedRole.NONE;
   private boolean stopped;
 
-  HealthMonitor(Function<Check.Test, Prober> probers) {
+  HealthMonitor(Function<Check.Test, CheckProber> probers) {
     this.probers = probers;
   }
 
   /** Starts the checks of {@code config}, which was read from {@code settingsFile}. */
   public static HealthMonitor start(SpeakerSettings config, Path settingsFile) {
-    var monitor = new HealthMonitor(test -> Prober.of(test, config.bind(), settingsFile));
+    var monitor = new HealthMonitor(test -> CheckProber.of(test, config.bind(), settingsFile));
     monitor.configure(config);
     return monitor;
   }
@@ -206,11 +206,11 @@ public final class HealthMonitor {
     // A check with `when: standby` fails on every primary, and moves no service.
     for (Check check : healthChecksOf(service)) {
       CheckWorker worker = Objects.requireNonNull(workers.get(check.test()));
-      Verdict.State state = worker.state().verdict().state();
-      if (state != Verdict.State.STANDBY
-          && !(state == Verdict.State.PASSING && worker.hasPassedSince(sinceNanos))) {
+      CheckVerdict.State state = worker.state().verdict().state();
+      if (state != CheckVerdict.State.STANDBY
+          && !(state == CheckVerdict.State.PASSING && worker.hasPassedSince(sinceNanos))) {
         worker.runSoon();
-        boolean isOld = state == Verdict.State.PASSING;
+        boolean isOld = state == CheckVerdict.State.PASSING;
         awaited.add(check.name() + " (" + (isOld ? "no new pass" : state.word()) + ")");
       }
     }
@@ -244,7 +244,7 @@ public final class HealthMonitor {
     return own.contains(service)
         ? checks
         : checks.stream()
-            .filter(it -> stateOf(it).verdict().state() != Verdict.State.FAILING)
+            .filter(it -> stateOf(it).verdict().state() != CheckVerdict.State.FAILING)
             .toList();
   }
 
@@ -300,13 +300,15 @@ public final class HealthMonitor {
 
   /** One failure decides. A pass needs a result of every check. */
   private void evaluateStandby(String service) {
-    List<Verdict.State> states =
+    List<CheckVerdict.State> states =
         checksOf(service).stream()
             .filter(Check::standby)
             .map(check -> stateOf(check).verdict().state())
             .toList();
-    boolean passing = states.stream().noneMatch(Verdict.State::isPenalized);
-    if (core == null || states.isEmpty() || (passing && states.contains(Verdict.State.UNTESTED))) {
+    boolean passing = states.stream().noneMatch(CheckVerdict.State::isPenalized);
+    if (core == null
+        || states.isEmpty()
+        || (passing && states.contains(CheckVerdict.State.UNTESTED))) {
       return;
     }
     if (!Objects.equals(postedStandby.put(service, passing), passing)) {
@@ -320,7 +322,7 @@ public final class HealthMonitor {
     int failing = 0;
     long lag = 0;
     for (Check check : checks) {
-      Verdict.State state = stateOf(check).verdict().state();
+      CheckVerdict.State state = stateOf(check).verdict().state();
       range = range.with(state, check.penalty());
       cause = cause.with(state, check.penalty(), check.test().role());
       failing |= state.isPenalized() ? Reruns.bit(check.name()) : 0;
@@ -341,8 +343,8 @@ public final class HealthMonitor {
 
   private void log(Check.Test test) {
     CheckState state = Objects.requireNonNull(workers.get(test)).state();
-    Verdict.State now = state.verdict().state();
-    if (now == Verdict.State.UNTESTED || logged.put(test, now) == now) {
+    CheckVerdict.State now = state.verdict().state();
+    if (now == CheckVerdict.State.UNTESTED || logged.put(test, now) == now) {
       return;
     }
     for (String service : usersOf(test).stream().limit(LINES_MAX).toList()) {
@@ -365,7 +367,7 @@ public final class HealthMonitor {
   }
 
   private static void log(String service, Check check, CheckState state) {
-    boolean passing = state.verdict().state() != Verdict.State.FAILING;
+    boolean passing = state.verdict().state() != CheckVerdict.State.FAILING;
     String error = state.lastError().reveal();
     String word = state.verdict().state().word();
     LOG.atLevel(passing || check.standby() ? Level.INFO : Level.WARN)

@@ -2,7 +2,7 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.PrivateText;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Sends a GET request and tests the status code. The JDK's client cannot set the Host header, and
  * keeps threads and connections of its own.
  */
-final class HttpProber implements Prober {
+final class HttpProber implements CheckProber {
   private static final int BUFFER_BYTES = 1_024;
   private static final int BODY_MAX = 65_536;
   private static final int BODY_WAIT_MILLIS = 20;
@@ -27,7 +27,7 @@ final class HttpProber implements Prober {
   /** The JVM loads its TLS code during the first handshake, which is not the server's delay. */
   private static final Duration FIRST_HANDSHAKE = Duration.ofSeconds(2);
 
-  private final Probe.Http probe;
+  private final CheckProbe.Http probe;
   private final Dialer dialer;
   private final Duration timeout;
   private final boolean role;
@@ -35,7 +35,8 @@ final class HttpProber implements Prober {
   private final @Nullable TlsClient tls;
   private boolean warm;
 
-  HttpProber(Probe.Http probe, Dialer dialer, Duration timeout, Path settingsFile, boolean role) {
+  HttpProber(
+      CheckProbe.Http probe, Dialer dialer, Duration timeout, Path settingsFile, boolean role) {
     this.role = role;
     this.probe = probe;
     this.dialer = dialer;
@@ -80,7 +81,7 @@ final class HttpProber implements Prober {
     socket.setTcpNoDelay(true);
     socket.getOutputStream().write(request);
     InputStream in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
-    int status = StatusLine.read(in);
+    int status = HttpStatusLine.read(in);
     skipBody(socket, in);
     if (probe.expected().stream().anyMatch(range -> range.contains(status))) {
       return CheckResult.PASSED;

@@ -2,7 +2,7 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.membership.tls.ClientCertificate;
 import dev.starling.membership.tls.Pem;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import dev.starling.settings.host.SettingsFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +38,7 @@ final class TlsClient {
   private static final String DNS_NAME =
       "(?=.*[a-zA-Z])([a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(\\.(?=.)|$))+";
 
-  private final Probe.Tls settings;
+  private final CheckProbe.Tls settings;
   private final String serverName;
   private final boolean sendsName;
   private final Path settingsFile;
@@ -46,7 +46,7 @@ final class TlsClient {
   private @Nullable SSLContext context;
 
   /** {@code serverName} is a host name or an IP address. */
-  TlsClient(Probe.Tls settings, String serverName, Path settingsFile) {
+  TlsClient(CheckProbe.Tls settings, String serverName, Path settingsFile) {
     this.settings = settings;
     this.serverName = serverName;
     this.sendsName = serverName.matches(DNS_NAME);

@@ -2,7 +2,7 @@ package dev.starling.speaker.apps.primary;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
-import dev.starling.core.absence.primary.edge.Notice;
+import dev.starling.core.absence.primary.edge.DemotionNotice;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
 import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.election.ServiceIp;
@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
  * Completes the demotion of a host that has no working speaker, after its {@code onRelease}.
  *
  * <p>Suppose that the speaker of the primary n1 has died, and no other one starts. n1's host still
- * answers, so n2 waits for a confirmation. This class gives it as a {@link Notice}. Before that it
- * removes the IP, and all records by which a later speaker of n1 would resume as the primary.
+ * answers, so n2 waits for a confirmation. This class gives it as a {@link DemotionNotice}. Before
+ * that it removes the IP, and all records by which a later speaker of n1 would resume as the
+ * primary.
  */
 public final class Abdication implements OwedReleases.Primaries {
   private static final Logger LOG = LoggerFactory.getLogger(Abdication.class);
@@ -108,7 +109,7 @@ public final class Abdication implements OwedReleases.Primaries {
                 LOG.warn("{} has no primary until a speaker runs here: no peer is up to date", ip);
               } else if (ips.contains(ip)) {
                 LOG.info("telling the peers that this host is no longer the primary of {}", ip);
-                long message = Notice.of(memory.token(), ip);
+                long message = DemotionNotice.of(memory.token(), ip);
                 content.peers().forEach(to -> notices.add(new Echo(to, null, message, 0)));
               }
             });

@@ -4,10 +4,10 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.health.serviceprobe.Observation.Listening;
 import dev.starling.core.health.serviceprobe.PeerPort;
-import dev.starling.core.health.serviceprobe.ProbeRound.Kind;
 import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound.Kind;
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.apps.probe.ServiceProbeMessage.Entry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -21,7 +21,7 @@ final class AbsentRound {
   private AbsentRound() {}
 
   /** Takes a random {@code number}. */
-  static Event.PeerProbed run(ProbedHost host, Effect.ProbePeer request, int number)
+  static Event.PeerProbed run(ServiceProbeHost host, Effect.ProbePeer request, int number)
       throws IOException {
     List<Entry> targets =
         request.ports().stream()
@@ -45,7 +45,7 @@ final class AbsentRound {
 
   /** A host's firewall may drop a peer that sends many SYNs, so only a RST counts as silence. */
   private static Event.PeerProbed ofHost(
-      ProbedHost host, MemberId peer, List<Entry> targets, int number) throws IOException {
+      ServiceProbeHost host, MemberId peer, List<Entry> targets, int number) throws IOException {
     try (var sender = new SynSender(host, number)) {
       List<Entry> results = sender.probe(targets, Kind.CONFIRM);
       return eventOf(

@@ -21,13 +21,13 @@ final class ClientWatch {
   /** The core asks every second for as long as it needs the capture. */
   private static final long IDLE_MILLIS = 5_000;
 
-  private final ProbedHost host;
+  private final ServiceProbeHost host;
   private final Set<ServiceIp> peers = new HashSet<>();
   private Set<Integer> numbers = Set.of();
   private @Nullable TcpTap tap;
   private long idleNanos = Instants.NEVER;
 
-  ClientWatch(ProbedHost host) {
+  ClientWatch(ServiceProbeHost host) {
     this.host = host;
   }
 
@@ -50,7 +50,7 @@ final class ClientWatch {
     handshakes.add(tap.read());
     Map<ServicePort, Observation> seen = new HashMap<>();
     for (ServicePort port : ports) {
-      ProbedHost.Station station = host.stationFor(port.ip());
+      ServiceProbeHost.Station station = host.stationFor(port.ip());
       if (station != null) {
         seen.put(port, Observation.of(handshakes.at(port, station.mac(), peers)));
       }

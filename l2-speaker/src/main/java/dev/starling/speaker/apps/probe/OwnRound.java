@@ -1,15 +1,15 @@
 package dev.starling.speaker.apps.probe;
 
 import dev.starling.core.health.serviceprobe.Observation;
-import dev.starling.core.health.serviceprobe.ProbeRound;
 import dev.starling.core.health.serviceprobe.RoundResult;
 import dev.starling.core.health.serviceprobe.RoundResult.Forwarding;
 import dev.starling.core.health.serviceprobe.RoundResult.ProxyHealth;
 import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.core.step.time.Instants;
 import dev.starling.netfilter.probe.HalfOpenProbe;
 import dev.starling.netfilter.probe.TcpTap;
-import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.apps.probe.ServiceProbeMessage.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,26 +35,27 @@ final class OwnRound {
   /** Each failure costs a timeout, and so many show that the node has a fault. */
   private static final int FROM_HOST_FAILURES_MAX = 3;
 
-  private final ProbedHost host;
-  private final ProbeRound round;
+  private final ServiceProbeHost host;
+  private final ServiceProbeRound round;
   private final int number;
   private final boolean compares;
-  final Sightings sightings;
+  final CapturedProbes sightings;
   private final Handshakes handshakes = new Handshakes();
   private final Map<ServicePort, Observation> seen = new LinkedHashMap<>();
   private final ProxyHealth proxy;
 
   /** Takes a random {@code number}. */
-  OwnRound(ProbedHost host, ProbeRound round, int number) {
+  OwnRound(ServiceProbeHost host, ServiceProbeRound round, int number) {
     this.host = host;
     this.round = round;
     this.number = number & TcpTap.ROUND_BITS;
     compares = round.kind().compares();
-    sightings = new Sightings(this.number);
+    sightings = new CapturedProbes(this.number);
     proxy = round.asksProxy() ? host.proxyHealth() : ProxyHealth.UNKNOWN;
   }
 
-  RoundResult run(long token, Consumer<ProbeMessage> send, BlockingQueue<ProbeMessage> replies)
+  RoundResult run(
+      long token, Consumer<ServiceProbeMessage> send, BlockingQueue<ServiceProbeMessage> replies)
       throws IOException, InterruptedException {
     for (ServicePort port : round.guessed()) {
       if (host.isPrivate(port)) {
@@ -63,7 +64,7 @@ final class OwnRound {
     }
     ServicePort forwarded = token == 0 ? null : round.forwarded();
     var request =
-        new ProbeMessage(
+        new ServiceProbeMessage(
             false,
             number,
             round.kind(),
@@ -76,7 +77,7 @@ final class OwnRound {
         && proxy != ProxyHealth.UNHEALTHY) {
       return withoutProbes(seen);
     }
-    ProbeMessage reply = exchange(request, send, replies);
+    ServiceProbeMessage reply = exchange(request, send, replies);
     if (reply == null) {
       return withoutProbes(seen);
     }
@@ -97,7 +98,7 @@ final class OwnRound {
   private List<Entry> describe(List<ServicePort> ports) throws IOException {
     List<Entry> entries = new ArrayList<>();
     for (ServicePort port : ports) {
-      ProbedHost.Station station = host.stationFor(port.ip());
+      ServiceProbeHost.Station station = host.stationFor(port.ip());
       if (station != null) {
         entries.add(host.describe(port, station, compares));
       }
@@ -105,8 +106,10 @@ final class OwnRound {
     return entries;
   }
 
-  private @Nullable ProbeMessage exchange(
-      ProbeMessage request, Consumer<ProbeMessage> send, BlockingQueue<ProbeMessage> replies)
+  private @Nullable ServiceProbeMessage exchange(
+      ServiceProbeMessage request,
+      Consumer<ServiceProbeMessage> send,
+      BlockingQueue<ServiceProbeMessage> replies)
       throws IOException, InterruptedException {
     try (TcpTap probes = TcpTap.ofProbes(number);
         TcpTap accepts =
@@ -117,7 +120,7 @@ final class OwnRound {
       long endNanos = Instants.after(System.nanoTime(), REPLY_MILLIS);
       replies.clear();
       send.accept(request);
-      ProbeMessage reply = null;
+      ServiceProbeMessage reply = null;
       while (reply == null && !Instants.hasCome(endNanos, System.nanoTime())) {
         reply = replies.poll(compares ? READ_MILLIS : REPLY_MILLIS, TimeUnit.MILLISECONDS);
         reply = reply != null && reply.round() == number ? reply : null;
@@ -130,8 +133,8 @@ final class OwnRound {
     }
   }
 
-  private Map<ServicePort, Observation> observe(ProbeMessage request, ProbeMessage reply)
-      throws IOException {
+  private Map<ServicePort, Observation> observe(
+      ServiceProbeMessage request, ServiceProbeMessage reply) throws IOException {
     List<Entry> controls = new ArrayList<>();
     for (Entry own : request.entries()) {
       for (Entry theirs : reply.entries()) {

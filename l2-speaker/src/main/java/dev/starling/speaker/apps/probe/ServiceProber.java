@@ -2,13 +2,13 @@ package dev.starling.speaker.apps.probe;
 
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
-import dev.starling.core.health.serviceprobe.ProbeRound;
 import dev.starling.core.health.serviceprobe.RoundResult;
 import dev.starling.core.health.serviceprobe.RoundResult.ProxyHealth;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.membership.MemberId;
 import dev.starling.netfilter.probe.TcpTap;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.apps.probe.ServiceProbeMessage.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +37,8 @@ public final class ServiceProber {
 
   private final Executor rounds = thread("service-probes");
   private final Executor requests = thread("peer-probes");
-  private final BlockingQueue<ProbeMessage> replies = new LinkedBlockingQueue<>(WAITING_MAX);
-  private final ProbedHost host;
+  private final BlockingQueue<ServiceProbeMessage> replies = new LinkedBlockingQueue<>(WAITING_MAX);
+  private final ServiceProbeHost host;
   private final ClientWatch clients;
   private final LongSupplier token;
   private final BiConsumer<MemberId, byte[]> send;
@@ -50,7 +50,7 @@ public final class ServiceProber {
       LongSupplier token,
       BiConsumer<MemberId, byte[]> send,
       Consumer<Event> events) {
-    host = new ProbedHost(config.bind(), config.kubernetes() != null);
+    host = new ServiceProbeHost(config.bind(), config.kubernetes() != null);
     clients = new ClientWatch(host);
     this.token = token;
     this.send = send;
@@ -83,7 +83,7 @@ public final class ServiceProber {
   }
 
   /** Hands a round over. */
-  public void run(ProbeRound round) {
+  public void run(ServiceProbeRound round) {
     rounds.execute(
         () -> {
           RoundResult result = resultOf(round);
@@ -94,11 +94,11 @@ public final class ServiceProber {
         });
   }
 
-  private RoundResult resultOf(ProbeRound round) {
+  private RoundResult resultOf(ServiceProbeRound round) {
     var own = new OwnRound(host, round, ThreadLocalRandom.current().nextInt());
     clients.closeIfIdle();
     try {
-      if (round.kind() == ProbeRound.Kind.WATCH) {
+      if (round.kind() == ServiceProbeRound.Kind.WATCH) {
         return own.withoutProbes(clients.read(round.ports()));
       }
       RoundResult result =
@@ -137,7 +137,8 @@ public final class ServiceProber {
 
   /** Takes a member's message if it is meant for the probes. Does not block. */
   public boolean accept(MemberId from, byte[] payload) {
-    ProbeMessage message = ProbeMessage.isOne(payload) ? ProbeMessage.parse(payload) : null;
+    ServiceProbeMessage message =
+        ServiceProbeMessage.isOne(payload) ? ServiceProbeMessage.parse(payload) : null;
     if (message != null && message.reply()) {
       var _ = replies.offer(message);
     } else if (message != null) {
@@ -146,7 +147,7 @@ public final class ServiceProber {
     return message != null;
   }
 
-  private void answer(MemberId peer, ProbeMessage request) {
+  private void answer(MemberId peer, ServiceProbeMessage request) {
     try (var sender = new SynSender(host, request.round())) {
       for (Entry each : request.forwarded()) {
         sender.testForwarding(each, request.token(), request.kind());
@@ -154,7 +155,7 @@ public final class ServiceProber {
       List<Entry> entries = new ArrayList<>();
       List<Entry> results = sender.probe(request.entries(), request.kind());
       for (Entry each : results) {
-        ProbedHost.Station station = host.beside(each.address(), each.port().ip());
+        ServiceProbeHost.Station station = host.beside(each.address(), each.port().ip());
         // The peer needs this host's facts only to probe it in return.
 
         entries.add(
@@ -171,7 +172,8 @@ public final class ServiceProber {
           request.proxy() == ProxyHealth.UNHEALTHY ? host.proxyHealth() : ProxyHealth.UNKNOWN;
       send.accept(
           peer,
-          new ProbeMessage(true, request.round(), request.kind(), proxy, 0, entries, List.of())
+          new ServiceProbeMessage(
+                  true, request.round(), request.kind(), proxy, 0, entries, List.of())
               .encode());
     } catch (IOException e) {
       host.doubt();

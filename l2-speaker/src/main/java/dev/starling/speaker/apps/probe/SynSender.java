@@ -1,6 +1,6 @@
 package dev.starling.speaker.apps.probe;
 
-import dev.starling.core.health.serviceprobe.ProbeRound;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.MutedPorts;
@@ -8,7 +8,7 @@ import dev.starling.netfilter.probe.PathPacket;
 import dev.starling.netfilter.probe.TcpFrame;
 import dev.starling.netfilter.probe.TcpFrame.End;
 import dev.starling.netfilter.probe.TcpTap;
-import dev.starling.speaker.apps.probe.ProbeMessage.Entry;
+import dev.starling.speaker.apps.probe.ServiceProbeMessage.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class SynSender implements AutoCloseable {
 
   private record Syn(TcpFrame frame, int link) {}
 
-  private final ProbedHost host;
+  private final ServiceProbeHost host;
   private final int round;
   private final TcpTap tap;
   private final MutedPorts muted = new MutedPorts();
@@ -45,7 +45,7 @@ final class SynSender implements AutoCloseable {
   private int triedPorts;
   private int sent;
 
-  SynSender(ProbedHost host, int round) throws IOException {
+  SynSender(ServiceProbeHost host, int round) throws IOException {
     this.host = host;
     this.round = round;
     tap = TcpTap.ofReplies(round);
@@ -55,8 +55,8 @@ final class SynSender implements AutoCloseable {
    * Returns how many SYNs go to the node's own address, which stands in for an IP that a host
    * lacks.
    */
-  static int countAtNode(Entry target, ProbeRound.Kind kind, int answeredAtIp) {
-    return answeredAtIp >= kind.count && kind == ProbeRound.Kind.CONFIRM
+  static int countAtNode(Entry target, ServiceProbeRound.Kind kind, int answeredAtIp) {
+    return answeredAtIp >= kind.count && kind == ServiceProbeRound.Kind.CONFIRM
         ? 0
         : switch (target.listening()) {
           case UNKNOWN, ON_THE_IP, BUSY, ONLY_ON_LOOPBACK -> 0;
@@ -64,22 +64,22 @@ final class SynSender implements AutoCloseable {
         };
   }
 
-  static int countAtIp(Entry target, ProbeRound.Kind kind) {
+  static int countAtIp(Entry target, ServiceProbeRound.Kind kind) {
     return target.hasIp() ? kind.count : 0;
   }
 
   /** Returns the targets on this host's subnets, each with the SYNs that it has answered. */
-  List<Entry> probe(List<Entry> targets, ProbeRound.Kind kind) throws IOException {
-    sent = Sightings.FORWARDING_PROBES;
-    Map<Entry, ProbedHost.Station> stations = new LinkedHashMap<>();
+  List<Entry> probe(List<Entry> targets, ServiceProbeRound.Kind kind) throws IOException {
+    sent = CapturedProbes.FORWARDING_PROBES;
+    Map<Entry, ServiceProbeHost.Station> stations = new LinkedHashMap<>();
     for (Entry each : targets) {
-      ProbedHost.Station station = host.beside(each.address(), each.port().ip());
+      ServiceProbeHost.Station station = host.beside(each.address(), each.port().ip());
       if (station != null) {
         stations.put(each, station);
       }
     }
     // A host gets a SYN at its own address only if the IP has not answered.
-    if (kind == ProbeRound.Kind.CONFIRM) {
+    if (kind == ServiceProbeRound.Kind.CONFIRM) {
       exchange(stations, kind, List.of(false));
       exchange(stations, kind, List.of(true));
     } else {
@@ -100,7 +100,9 @@ final class SynSender implements AutoCloseable {
   }
 
   private void exchange(
-      Map<Entry, ProbedHost.Station> stations, ProbeRound.Kind kind, List<Boolean> atNode)
+      Map<Entry, ServiceProbeHost.Station> stations,
+      ServiceProbeRound.Kind kind,
+      List<Boolean> atNode)
       throws IOException {
     for (int wave = 0; wave < kind.count; wave++) {
       Set<End> done = new HashSet<>();
@@ -132,13 +134,13 @@ final class SynSender implements AutoCloseable {
     open.clear();
   }
 
-  private void send(End to, ProbedHost.Station station, int wave) throws IOException {
+  private void send(End to, ServiceProbeHost.Station station, int wave) throws IOException {
     TcpFrame syn = frame(to, station, wave, TcpFrame.SYN);
     open.put(syn.sequence(), new Syn(syn, station.link()));
     tap.send(syn, 0, station.link());
   }
 
-  private TcpFrame frame(End to, ProbedHost.Station station, int wave, int flags)
+  private TcpFrame frame(End to, ServiceProbeHost.Station station, int wave, int flags)
       throws IOException {
     List<End> free = sources.computeIfAbsent(station.address().ip(), _ -> new ArrayList<>());
     while (free.size() <= wave) {
@@ -174,11 +176,11 @@ final class SynSender implements AutoCloseable {
   }
 
   /**
-   * Sends the segments that {@link Sightings#forwarding} looks for. They must be the first of the
-   * round.
+   * Sends the segments that {@link CapturedProbes#forwarding} looks for. They must be the first of
+   * the round.
    */
-  void testForwarding(Entry target, long token, ProbeRound.Kind kind) throws IOException {
-    ProbedHost.Station station = host.beside(target.address(), target.port().ip());
+  void testForwarding(Entry target, long token, ServiceProbeRound.Kind kind) throws IOException {
+    ServiceProbeHost.Station station = host.beside(target.address(), target.port().ip());
     if (station != null) {
       int wave = kind.count;
       var unused = new End(target.mac(), target.port().ip(), PathPacket.PORT);

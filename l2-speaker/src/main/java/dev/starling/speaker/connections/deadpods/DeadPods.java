@@ -3,14 +3,14 @@ package dev.starling.speaker.connections.deadpods;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
+import dev.starling.kube.deadnode.DeadNodeProber;
 import dev.starling.kube.deadnode.DeadNodeProblems;
-import dev.starling.kube.deadnode.HostProber;
 import dev.starling.kube.deadnode.rules.Action;
 import dev.starling.kube.deadnode.rules.Avoidance;
+import dev.starling.kube.deadnode.rules.HostProbeResult;
+import dev.starling.kube.deadnode.rules.NodeZone;
 import dev.starling.kube.deadnode.rules.PodProbe;
-import dev.starling.kube.deadnode.rules.ProbeResult;
 import dev.starling.kube.deadnode.rules.Scope;
-import dev.starling.kube.deadnode.rules.Topology;
 import dev.starling.kube.inputs.CountedSlice;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.Snapshot;
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 public final class DeadPods implements Membership.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(DeadPods.class);
 
-  private record Result(Action.Probe probe, ProbeResult result) {}
+  private record Result(Action.Probe probe, HostProbeResult result) {}
 
   private final String node;
   private final Upkeep upkeep = new Upkeep("dead-pods");
@@ -66,7 +66,7 @@ public final class DeadPods implements Membership.Listener {
   private volatile Set<String> speakers = Set.of();
   private volatile BooleanSupplier hasApi = () -> false;
   private volatile boolean refuses;
-  private volatile Topology self;
+  private volatile NodeZone self;
   private volatile Map<String, List<ServiceIp>> expected = Map.of();
   private volatile Supplier<List<CountedSlice>> slices = List::of;
   private volatile List<Problem> problems = List.of();
@@ -86,12 +86,12 @@ public final class DeadPods implements Membership.Listener {
   public DeadPods(
       String node, String cluster, BiConsumer<String, List<Conntrack.Connection>> prompt) {
     this.node = node;
-    self = new Topology(node, "");
+    self = new NodeZone(node, "");
     rules = new PodRules(cluster, new PodFlows(this::resets, prompt));
   }
 
   /** Supplies the probes. {@code connected} tests this node's own port, and may block briefly. */
-  public synchronized void prepare(HostProber prober, BooleanSupplier connected) {
+  public synchronized void prepare(DeadNodeProber prober, BooleanSupplier connected) {
     task =
         new Upkeep.Keeper() {
           @Override
@@ -157,7 +157,7 @@ public final class DeadPods implements Membership.Listener {
   public void snapshot(
       Snapshot snapshot, Supplier<List<CountedSlice>> allSlices, BooleanSupplier watching) {
     hasApi = watching;
-    self = Topology.of(node, snapshot);
+    self = NodeZone.of(node, snapshot);
     speakers = Scope.nodesOf(snapshot).keySet();
     slices = allSlices;
     services = snapshot.services().values();
@@ -204,7 +204,7 @@ public final class DeadPods implements Membership.Listener {
     };
   }
 
-  private long turn(HostProber prober, BooleanSupplier connected) throws IOException {
+  private long turn(DeadNodeProber prober, BooleanSupplier connected) throws IOException {
     // Without a view this may be a second speaker, and the host belongs to the first.
     if (members.isEmpty()) {
       return Long.MAX_VALUE;
@@ -285,14 +285,14 @@ public final class DeadPods implements Membership.Listener {
     Thread.ofVirtual().name("dead-pods-probe").start(work);
   }
 
-  private void send(Action.Probe probe, HostProber prober) {
+  private void send(Action.Probe probe, DeadNodeProber prober) {
     Runnable work =
         () -> {
           try {
             results.add(new Result(probe, prober.probe(probe.addresses(), 1)));
           } catch (InterruptedException | RuntimeException e) {
             LOG.warn("cannot probe {}", probe.node(), e);
-            results.add(new Result(probe, new ProbeResult(Set.of(), null)));
+            results.add(new Result(probe, new HostProbeResult(Set.of(), null)));
           }
           upkeep.wake();
         };

@@ -42,7 +42,7 @@ final class CardSurvey {
   private static final long FOREVER = 0xffff_ffffL;
 
   /** The cards by name, and why a service's link is not among them or loses packets. */
-  record Result(Map<String, Card> cards, List<Problem> problems) {}
+  record Result(Map<String, ClientLink> cards, List<Problem> problems) {}
 
   private final Netlink host = new Netlink();
   private final LinkStack stack = new LinkStack();
@@ -58,7 +58,7 @@ final class CardSurvey {
 
   /** Reads the host, whose speaker answers on the links {@code ports}. */
   Result read(Event.PlanChanged plan, List<String> ports) throws IOException {
-    Map<String, Card> all = addressedLinks(plan);
+    Map<String, ClientLink> all = addressedLinks(plan);
     Set<String> named = namedLinks(plan);
     Set<String> wanted = new LinkedHashSet<>(named);
     wanted.addAll(
@@ -70,7 +70,7 @@ final class CardSurvey {
     wanted.addAll(towardsRouters(plan, all));
     wanted.addAll(having(all, own -> own.ip().address().equals(bind)));
     wanted.addAll(ports);
-    Map<String, Card> cards = new TreeMap<>(all);
+    Map<String, ClientLink> cards = new TreeMap<>(all);
     cards.keySet().retainAll(wanted.stream().filter(all::containsKey).limit(CARDS_MAX).toList());
     List<Problem> problems = new ArrayList<>();
     named.stream()
@@ -81,7 +81,8 @@ final class CardSurvey {
   }
 
   /** Leaves out the cards that no drained IP uses, such as one for heartbeats. */
-  private List<Problem> hazards(Event.PlanChanged plan, Map<String, Card> all, Set<String> cards) {
+  private List<Problem> hazards(
+      Event.PlanChanged plan, Map<String, ClientLink> all, Set<String> cards) {
     List<ServiceIp> drained =
         plan.connections().entrySet().stream()
             .filter(it -> it.getValue().drains())
@@ -128,7 +129,7 @@ final class CardSurvey {
     return links;
   }
 
-  private List<String> towardsRouters(Event.PlanChanged plan, Map<String, Card> all)
+  private List<String> towardsRouters(Event.PlanChanged plan, Map<String, ClientLink> all)
       throws IOException {
     List<String> links = new ArrayList<>();
     for (Neighbor router : plan.bgp().peering().router().neighbors()) {
@@ -145,14 +146,14 @@ final class CardSurvey {
     return links;
   }
 
-  private static List<String> having(Map<String, Card> all, Predicate<LinkAddress> address) {
+  private static List<String> having(Map<String, ClientLink> all, Predicate<LinkAddress> address) {
     return all.entrySet().stream()
         .filter(it -> it.getValue().addresses().stream().anyMatch(address))
         .map(Map.Entry::getKey)
         .toList();
   }
 
-  private Map<String, Card> addressedLinks(Event.PlanChanged plan) throws IOException {
+  private Map<String, ClientLink> addressedLinks(Event.PlanChanged plan) throws IOException {
     Set<ServiceIp> services = new HashSet<>(plan.connections().keySet());
     plan.plan().services().forEach(service -> services.addAll(service.ips()));
     plan.bgp().services().forEach(service -> services.addAll(service.ips()));
@@ -161,11 +162,11 @@ final class CardSurvey {
             .filter(it -> it.device() != HostNetwork.LOOPBACK && !it.managed() && !it.hostScope())
             .filter(it -> !services.contains(new ServiceIp(it.ip())))
             .collect(Collectors.groupingBy(HostNetwork.Address::device));
-    Map<String, Card> cards = new TreeMap<>();
+    Map<String, ClientLink> cards = new TreeMap<>();
     for (HostRouting.Card link : routing.cards().values()) {
       List<LinkAddress> own = select(byLink.getOrDefault(link.index(), List.of()));
       if (!own.stream().allMatch(LinkAddress::isLinkLocal)) {
-        cards.put(link.name(), new Card(link.index(), link.mac(), own));
+        cards.put(link.name(), new ClientLink(link.index(), link.mac(), own));
       }
     }
     return cards;

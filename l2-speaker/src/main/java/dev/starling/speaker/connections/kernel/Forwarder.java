@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class Forwarder implements Upkeep.Keeper {
   private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
-  private record Setup(Set<Family> families, Map<String, Card> cards, long probeToken) {}
+  private record Setup(Set<Family> families, Map<String, ClientLink> cards, long probeToken) {}
 
   private record Wish(KernelRequest.Forward request, long madeNanos) {}
 
@@ -81,7 +81,7 @@ final class Forwarder implements Upkeep.Keeper {
   }
 
   /** Sets the families that need a table, and the token of the path probes; 0 for no probes. */
-  void configure(Set<Family> families, Map<String, Card> cards, long probeToken) {
+  void configure(Set<Family> families, Map<String, ClientLink> cards, long probeToken) {
     var next = new Setup(families, cards, probeToken);
     if (!next.equals(wanted)) {
       wanted = next;
@@ -276,7 +276,7 @@ final class Forwarder implements Upkeep.Keeper {
             .minusNanos(System.nanoTime() - last.madeNanos);
   }
 
-  private List<Detour> detours(Map<String, Card> cards) {
+  private List<Detour> detours(Map<String, ClientLink> cards) {
     List<Detour> detours = new ArrayList<>();
     for (var rule : rules().entrySet()) {
       Hop hop = rule.getKey();
@@ -290,7 +290,7 @@ final class Forwarder implements Upkeep.Keeper {
       if (hop.onward() != null) {
         gateways.add(new Detour.Gateway(1, Hop.TTL_BASE - 1, hop.onward()));
       }
-      Card card = cards.get(hop.link());
+      ClientLink card = cards.get(hop.link());
       if (card == null) {
         continue;
       }

@@ -40,7 +40,11 @@ public final class KernelWorker {
       Supplier<List<String>> ports) {}
 
   private record Parts(
-      Forwarder forwarder, Divider divider, Inspector inspector, Prober prober, PathProber paths) {}
+      Forwarder forwarder,
+      Divider divider,
+      KernelInspector inspector,
+      AbsentHostProber prober,
+      PathProber paths) {}
 
   private final Host host;
   private final Consumer<Event> events;
@@ -67,8 +71,9 @@ public final class KernelWorker {
       var forwarder = new Forwarder(host, () -> hasPort, this::report, divider::verify);
       var paths =
           new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
-      var inspector = new Inspector(host, forwarder, paths, this::report);
-      var prober = new Prober(inspector::cards, () -> forwarder.rules().keySet(), this::report);
+      var inspector = new KernelInspector(host, forwarder, paths, this::report);
+      var prober =
+          new AbsentHostProber(inspector::cards, () -> forwarder.rules().keySet(), this::report);
       parts = new Parts(forwarder, divider, inspector, prober, paths);
       forwarder.onChange(inspector.routine::wake);
       forwarder.upkeep.start(forwarder);

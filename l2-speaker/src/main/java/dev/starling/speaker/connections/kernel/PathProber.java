@@ -9,7 +9,7 @@ import dev.starling.core.connections.requests.PathProbe.Reach;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Family;
-import dev.starling.netfilter.ProbeGateways;
+import dev.starling.netfilter.PathProbePeers;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Map;
@@ -27,7 +27,7 @@ final class PathProber {
   private static final Logger LOG = LoggerFactory.getLogger(PathProber.class);
 
   /** The {@code tracked} families have a table, and so conntrack. */
-  private record Setup(Set<Family> tracked, Map<String, Card> cards) {}
+  private record Setup(Set<Family> tracked, Map<String, ClientLink> cards) {}
 
   final Routine routine = new Routine();
   private final SecureRandom random = new SecureRandom();
@@ -37,7 +37,7 @@ final class PathProber {
 
   private final AtomicReference<KernelRequest.@Nullable TestPaths> pending =
       new AtomicReference<>();
-  private final ProbeGateways gateways;
+  private final PathProbePeers gateways;
   private final BooleanSupplier hasRules;
   private final Consumer<KernelReport> reports;
   private volatile Setup setup = new Setup(Set.of(), Map.of());
@@ -46,7 +46,7 @@ final class PathProber {
   private @Nullable PathRound round;
 
   PathProber(String table, BooleanSupplier hasRules, Consumer<KernelReport> reports) {
-    gateways = new ProbeGateways(table);
+    gateways = new PathProbePeers(table);
     this.hasRules = hasRules;
     this.reports = reports;
   }
@@ -61,7 +61,7 @@ final class PathProber {
         });
   }
 
-  void configure(Set<Family> tracked, Map<String, Card> cards) {
+  void configure(Set<Family> tracked, Map<String, ClientLink> cards) {
     setup = new Setup(tracked, cards);
   }
 

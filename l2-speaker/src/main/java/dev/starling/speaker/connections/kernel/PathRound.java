@@ -6,7 +6,7 @@ import dev.starling.core.connections.requests.PathProbe;
 import dev.starling.core.connections.requests.PathProbe.Reach;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Family;
-import dev.starling.netfilter.ProbeGateways;
+import dev.starling.netfilter.PathProbePeers;
 import dev.starling.netfilter.probe.PathPacket;
 import dev.starling.netfilter.probe.PathSocket;
 import java.io.IOException;
@@ -31,14 +31,14 @@ final class PathRound {
 
   private record Way(String link, boolean ipv6) {}
 
-  private record Target(PathProbe probe, PathPacket packet, Card card) {}
+  private record Target(PathProbe probe, PathPacket packet, ClientLink card) {}
 
   private final List<Target> targets = new ArrayList<>();
-  private final Map<Way, ProbeSockets> hosts = new HashMap<>();
+  private final Map<Way, HostProbeSockets> hosts = new HashMap<>();
   private final Set<Neighbour> present = new HashSet<>();
   private final Map<Neighbour, MacAddress> macs = new HashMap<>();
   private final Map<Family, Map<Integer, ServiceIp>> peers = new EnumMap<>(Family.class);
-  private final ProbeGateways gateways;
+  private final PathProbePeers gateways;
   private final PathSocket socket;
   private final long nonce;
   private long dueNanos = System.nanoTime();
@@ -46,15 +46,15 @@ final class PathRound {
 
   PathRound(
       Set<PathProbe> probes,
-      Map<String, Card> cards,
-      ProbeGateways gateways,
+      Map<String, ClientLink> cards,
+      PathProbePeers gateways,
       long token,
       long nonce)
       throws IOException {
     this.nonce = nonce;
     this.gateways = gateways;
     for (PathProbe probe : probes) {
-      Card card = cards.get(probe.peer().link());
+      ClientLink card = cards.get(probe.peer().link());
       if (card != null) {
         int port = FIRST_PORT + targets.size();
         ServiceIp peer = probe.peer().address();
@@ -103,16 +103,16 @@ final class PathRound {
       return;
     }
     if (tries > 0 && !present.contains(peer)) {
-      ProbeSockets open =
+      HostProbeSockets open =
           hosts.computeIfAbsent(
               new Way(peer.link(), peer.address().isIpv6()),
-              way -> new ProbeSockets(target.card, way.ipv6, nonce));
+              way -> new HostProbeSockets(target.card, way.ipv6, nonce));
       open.solicit(peer.address(), null);
       open.ping(peer.address(), number);
     }
   }
 
-  private void read(Way way, ProbeSockets open) {
+  private void read(Way way, HostProbeSockets open) {
     open.read(
         (ip, mac) ->
             targets.stream()
@@ -154,7 +154,7 @@ final class PathRound {
 
   void close() {
     socket.close();
-    hosts.values().forEach(ProbeSockets::close);
+    hosts.values().forEach(HostProbeSockets::close);
     try {
       for (Family family : peers.keySet()) {
         gateways.set(family, Map.of());

@@ -23,7 +23,7 @@ record ReturnRouteSurvey(HostRouting routing) {
 
   private static final ServiceIp REMOTE_IPV6 = ServiceIp.of("3fff::");
 
-  KernelReport.ReturnRoutes read(Event.PlanChanged plan, Collection<Card> cards)
+  KernelReport.ReturnRoutes read(Event.PlanChanged plan, Collection<ClientLink> cards)
       throws IOException {
     SortedSet<ServiceIp> ips = new TreeSet<>();
     plan.connections()
@@ -36,16 +36,16 @@ record ReturnRouteSurvey(HostRouting routing) {
   private boolean returns(
       SortedSet<ServiceIp> all,
       boolean ipv6,
-      Collection<Card> cards,
+      Collection<ClientLink> cards,
       Map<ServiceIp, ServiceIp> gateways)
       throws IOException {
     List<ServiceIp> ips = all.stream().filter(ip -> ip.isIpv6() == ipv6).toList();
     if (ips.isEmpty()) {
       return false;
     }
-    List<Card> onLink =
+    List<ClientLink> onLink =
         cards.stream().filter(card -> ips.stream().anyMatch(ip -> isOn(card, ip))).toList();
-    for (Card card : onLink.isEmpty() ? cards : onLink) {
+    for (ClientLink card : onLink.isEmpty() ? cards : onLink) {
       // A lookup would miss the gateway's rules, which need a mark or a local source.
       if (ips.stream()
           .map(gateways::get)
@@ -68,7 +68,7 @@ record ReturnRouteSurvey(HostRouting routing) {
     return false;
   }
 
-  private static boolean isOn(Card card, ServiceIp ip) {
+  private static boolean isOn(ClientLink card, ServiceIp ip) {
     return card.addresses().stream().anyMatch(it -> !it.isHostRoute() && it.subnet().contains(ip));
   }
 }

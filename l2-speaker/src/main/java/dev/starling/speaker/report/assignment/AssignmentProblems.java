@@ -3,7 +3,7 @@ package dev.starling.speaker.report.assignment;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.status.why.KubernetesReasons;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
     DELETED(
         ProblemCode.IP_KEPT,
         "keeps its IP after its deletion",
-        KubernetesReasons.finding(Finding.Cause.DELETION_BLOCKED.word()).remedy()),
+        KubernetesReasons.finding(AssignmentFinding.Cause.DELETION_BLOCKED.word()).remedy()),
     UNMET(
         ProblemCode.REQUEST_INVALID,
         "keeps its IP, but its request is invalid",
@@ -58,7 +58,7 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
     EXTERNAL(
         ProblemCode.EXTERNAL_IP,
         "has an external IP in a pool that is not announced",
-        KubernetesReasons.finding(Finding.Cause.EXTERNAL_IP.word()).remedy());
+        KubernetesReasons.finding(AssignmentFinding.Cause.EXTERNAL_IP.word()).remedy());
 
     private final ProblemCode cause;
     private final String predicate;
@@ -111,8 +111,8 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
         .limit(POOLS_MAX)
         .map(pool -> faultyPool(pool.getKey(), pool.getValue()))
         .forEach(problems::add);
-    Map<Kind, List<Finding>> byKind = new EnumMap<>(Kind.class);
-    for (Finding finding : status.findings()) {
+    Map<Kind, List<AssignmentFinding>> byKind = new EnumMap<>(Kind.class);
+    for (AssignmentFinding finding : status.findings()) {
       Kind kind = kindOf(finding);
       if (kind != null) {
         byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(finding);
@@ -128,7 +128,7 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
         "Correct the pool. Until then every Service keeps its IPs.");
   }
 
-  private static @Nullable Kind kindOf(Finding finding) {
+  private static @Nullable Kind kindOf(AssignmentFinding finding) {
     return switch (finding.cause()) {
       case NO_ADDRESS, INVALID_REQUEST, CONFLICT -> finding.pending() ? Kind.PENDING : Kind.UNMET;
       case REQUEST_FAILED -> Kind.FAILING;
@@ -140,8 +140,8 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
     };
   }
 
-  private static Problem summary(Kind kind, List<Finding> findings) {
-    Finding first = findings.getFirst();
+  private static Problem summary(Kind kind, List<AssignmentFinding> findings) {
+    AssignmentFinding first = findings.getFirst();
     String more = findings.size() == 1 ? "" : " (and " + (findings.size() - 1) + " more)";
     String head = "Service " + first.service() + more + " " + kind.predicate + ". ";
     if (kind != Kind.KEPT) {

@@ -4,9 +4,9 @@ import dev.starling.core.pipeline.explain.MappedList;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.Subnet;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.Role;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.ipam.model.Usage;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.AssignReview;
@@ -25,7 +25,7 @@ public final class AssignmentReport {
   private AssignmentReport() {}
 
   /** Returns the word for a role in the status and the metrics. */
-  public static String word(Role role) {
+  public static String word(AllocatorRole role) {
     return switch (role) {
       case NONE -> "none";
       case STANDBY -> "standby";
@@ -40,7 +40,7 @@ public final class AssignmentReport {
       return null;
     }
     var kubernetes = Objects.requireNonNull(config.kubernetes());
-    List<Finding> findings =
+    List<AssignmentFinding> findings =
         status.findings().stream()
             .sorted(Comparator.comparingInt(AssignmentReport::urgency))
             .toList();
@@ -57,7 +57,7 @@ public final class AssignmentReport {
             .distinct()
             .map(name -> pool(name, status))
             .toList(),
-        findings.stream().filter(Finding::pending).count(),
+        findings.stream().filter(AssignmentFinding::pending).count(),
         findings.size(),
         new MappedList<>(findings, AssignmentReport::finding));
   }
@@ -84,14 +84,14 @@ public final class AssignmentReport {
   }
 
   /* The Services of another allocator must not push a pending one off the list. */
-  private static int urgency(Finding finding) {
-    if (finding.cause() == Finding.Cause.FOREIGN) {
+  private static int urgency(AssignmentFinding finding) {
+    if (finding.cause() == AssignmentFinding.Cause.FOREIGN) {
       return 2;
     }
     return finding.pending() ? 0 : 1;
   }
 
-  private static AssignmentStatus.Finding finding(Finding it) {
+  private static AssignmentStatus.Finding finding(AssignmentFinding it) {
     return new AssignmentStatus.Finding(
         it.service().toString(), it.cause().word(), it.pending(), it.text());
   }

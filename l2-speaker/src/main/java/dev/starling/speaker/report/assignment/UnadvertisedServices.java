@@ -2,8 +2,8 @@ package dev.starling.speaker.report.assignment;
 
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.Role;
 import dev.starling.status.why.KubernetesReasons;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +62,7 @@ public final class UnadvertisedServices implements Supplier<List<Problem>> {
 
   private Map<String, String> find() {
     AllocatorStatus status = allocator.get();
-    return status != null && status.role() == Role.LEADER ? services.get() : Map.of();
+    return status != null && status.role() == AllocatorRole.LEADER ? services.get() : Map.of();
   }
 
   private static Problem withdrawn(List<String> services, String detail) {

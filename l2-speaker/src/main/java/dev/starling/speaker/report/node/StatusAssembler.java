@@ -5,7 +5,7 @@ import dev.starling.core.SpeakerStatus;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.linkcheck.LinkEvidence;
-import dev.starling.core.health.serviceprobe.ProbeStatus;
+import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.ownership.damping.FailbackDelay;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.pipeline.explain.MappedList;
@@ -136,7 +136,7 @@ public final class StatusAssembler {
   /** Returns the status. It converts an IP only when it is read, so thousands need no memory. */
   public NodeStatus build() {
     long leaseMillis = core.permit().remainingMillis();
-    ProbeStatus probes = diagnosis.probes();
+    ServiceProbeStatus probes = diagnosis.probes();
     return new NodeStatus(
         process.version,
         process.uptimeMillis,

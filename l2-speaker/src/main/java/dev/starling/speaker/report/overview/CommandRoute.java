@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.overview;
 
 import dev.starling.speaker.serve.http.BadRequest;
+import dev.starling.speaker.serve.http.HttpReply;
+import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.Query;
-import dev.starling.speaker.serve.http.Reply;
-import dev.starling.speaker.serve.http.Route;
 import dev.starling.status.answer.Answer;
 import dev.starling.status.answer.NagiosLine;
 import dev.starling.status.answer.Ownership;
@@ -25,10 +25,10 @@ public record CommandRoute(
     Supplier<NodeStatus.Config> config,
     Supplier<NodeStatus> status,
     Supplier<@Nullable Verdict> verdict)
-    implements Route {
+    implements HttpRoute {
 
   @Override
-  public Reply answer(Query query) {
+  public HttpReply answer(Query query) {
     UsualLine line = UsualLine.parse(List.of(query.get("line").split(" ", -1)));
     if (line == null) {
       throw new BadRequest("line must be a usual form of 'owns' or of 'status -o nagios'");
@@ -38,11 +38,11 @@ public record CommandRoute(
     }
     if (line.asksForNagiosLine()) {
       Verdict now = verdict.get();
-      return now == null ? Reply.loopIsLate() : reply(NagiosLine.of(now).answer());
+      return now == null ? HttpReply.loopIsLate() : reply(NagiosLine.of(now).answer());
     }
     return Ownership.of(status.get(), line.subject()) instanceof Ownership.Known known
         ? reply(known.answer(line.quiet(), line.json()))
-        : Reply.unavailable("there is no yes or no; 'starling owns' tells why");
+        : HttpReply.unavailable("there is no yes or no; 'starling owns' tells why");
   }
 
   /**
@@ -55,7 +55,7 @@ public record CommandRoute(
         || (settings.startsWith("/") && settings.equals(own.file()) && own.good());
   }
 
-  private static Reply reply(Answer answer) {
-    return Reply.text(200, answer.body());
+  private static HttpReply reply(Answer answer) {
+    return HttpReply.text(200, answer.body());
   }
 }

@@ -3,9 +3,9 @@ package dev.starling.speaker.report.overview;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.membership.PeerQueries;
 import dev.starling.speaker.serve.http.BadRequest;
+import dev.starling.speaker.serve.http.HttpReply;
+import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.Query;
-import dev.starling.speaker.serve.http.Reply;
-import dev.starling.speaker.serve.http.Route;
 import dev.starling.status.cluster.DrainCheck;
 import dev.starling.status.json.Json;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * {@code /api/drain-check}: returns a node's last check, and has it begin another. The core runs at
  * most one a second, and a client repeats its request until the check is new enough.
  */
-public final class DrainCheckRoute implements Route {
+public final class DrainCheckRoute implements HttpRoute {
   /** The kind of the question between speakers. */
   public static final String KIND = "drain-check";
 
@@ -42,7 +42,7 @@ public final class DrainCheckRoute implements Route {
   }
 
   @Override
-  public Reply answer(Query query) {
+  public HttpReply answer(Query query) {
     String node = query.get("node");
     if (node.isEmpty()) {
       throw new BadRequest("name the node to check with node=NAME");
@@ -50,7 +50,7 @@ public final class DrainCheckRoute implements Route {
     String text =
         node.equals(self) ? answerPeer(node) : peers.ask(KIND, node, node::equals).get(node);
     return text == null
-        ? Reply.unavailable("that node is not a member, or is late")
-        : Reply.json(text.getBytes(StandardCharsets.UTF_8));
+        ? HttpReply.unavailable("that node is not a member, or is late")
+        : HttpReply.json(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -6,9 +6,9 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
 import dev.starling.speaker.serve.http.BadRequest;
+import dev.starling.speaker.serve.http.HttpReply;
+import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.Query;
-import dev.starling.speaker.serve.http.Reply;
-import dev.starling.speaker.serve.http.Route;
 import dev.starling.status.cluster.ClusterAssembler;
 import dev.starling.status.cluster.ClusterState;
 import dev.starling.status.cluster.ClusterStatus;
@@ -65,7 +65,7 @@ public final class Overview {
   private final LoopCache<Cached> cache = new LoopCache<>(System::nanoTime, this::read);
 
   private record Cached(
-      ClusterAssembler assembler, ClusterState state, Verdict verdict, Reply cluster) {}
+      ClusterAssembler assembler, ClusterState state, Verdict verdict, HttpReply cluster) {}
 
   /** {@code election} returns null if the event loop does not answer within the given time. */
   public Overview(
@@ -94,7 +94,7 @@ public final class Overview {
   }
 
   /** Returns the HTTP routes, by path. */
-  public Map<String, Route> routes() {
+  public Map<String, HttpRoute> routes() {
     return Map.of(
         "/api/cluster", _ -> answer(Cached::cluster),
         "/api/ips", query -> answer(now -> ips(now.state(), query)),
@@ -113,22 +113,22 @@ public final class Overview {
     return now == null ? null : now.verdict();
   }
 
-  private static Reply ips(ClusterState state, Query query) {
+  private static HttpReply ips(ClusterState state, Query query) {
     int offset = query.number("offset", 0, 1_000_000);
     int limit = query.number("limit", IpPage.LIMIT_DEFAULT, IpPage.LIMIT_MAX);
     var filter =
         new IpPage.Filter(
             query.get("q"), query.get("service"), query.get("node"), query.flag("problem"));
-    return Reply.json(Json.bytes(IpPage.of(state, offset, limit, filter)));
+    return HttpReply.json(Json.bytes(IpPage.of(state, offset, limit, filter)));
   }
 
   /* One at a time: the lists of 5,000 IPs take megabytes until they are written. */
-  private Reply simulate(ClusterState state, Query query) {
+  private HttpReply simulate(ClusterState state, Query query) {
     SortedSet<String> down = nodes(state, query.get("down"));
     boolean drain = query.flag("drain");
     int limit = query.number("limit", Simulation.LIMIT_DEFAULT, Simulation.LIMIT_MAX);
     synchronized (simulating) {
-      return Reply.json(Json.bytes(Simulation.of(state, down, drain, limit)));
+      return HttpReply.json(Json.bytes(Simulation.of(state, down, drain, limit)));
     }
   }
 
@@ -155,9 +155,9 @@ public final class Overview {
     cache.clear();
   }
 
-  private Reply answer(Function<Cached, Reply> route) {
+  private HttpReply answer(Function<Cached, HttpReply> route) {
     Cached now = cache.get();
-    return now == null ? Reply.loopIsLate() : route.apply(now);
+    return now == null ? HttpReply.loopIsLate() : route.apply(now);
   }
 
   private LoopCache.@Nullable Reading<Cached> read(@Nullable Cached last) {
@@ -193,7 +193,7 @@ public final class Overview {
             peers.failovers(began),
             time);
     ClusterStatus whole = ClusterStatus.of(state, peers.awaitsHistory(), peers.dropped());
-    Reply cluster = Reply.json(Json.bytes(whole));
+    HttpReply cluster = HttpReply.json(Json.bytes(whole));
     long restNanos = (System.nanoTime() - began) * REST_FACTOR;
     return new LoopCache.Reading<>(
         new Cached(assembler, state, whole.verdict(), cluster),

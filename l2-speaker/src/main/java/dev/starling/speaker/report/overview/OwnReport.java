@@ -10,7 +10,7 @@ import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.cluster.NodeReporter;
-import dev.starling.status.cluster.RouteTable;
+import dev.starling.status.cluster.RoutedIps;
 import dev.starling.status.node.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +26,7 @@ public final class OwnReport {
   private final Instant started;
   private final Supplier<SpeakerSettings> settings;
   private final Supplier<BgpReport> bgp;
-  private RouteTable routes = new RouteTable(List.of());
+  private RoutedIps routes = new RoutedIps(List.of());
   private BgpReport encodedFrom = BgpReport.NONE;
   private NodeReport.Routes encoded = routes.encode(_ -> false);
 
@@ -42,14 +42,14 @@ public final class OwnReport {
         status, election, started, values(config), failbacks(config), delivered(bgp.get()));
   }
 
-  RouteTable routes() {
+  RoutedIps routes() {
     return routes(bgp.get());
   }
 
   /** Returns the routed IPs of a plan; the same object while the routes are the same. */
-  private synchronized RouteTable routes(BgpReport bgp) {
+  private synchronized RoutedIps routes(BgpReport bgp) {
     if (!routes.isOf(bgp.status().routes())) {
-      routes = new RouteTable(bgp.status().routes());
+      routes = new RoutedIps(bgp.status().routes());
     }
     return routes;
   }

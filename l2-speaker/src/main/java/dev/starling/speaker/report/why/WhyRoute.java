@@ -2,9 +2,9 @@ package dev.starling.speaker.report.why;
 
 import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.serve.http.BadRequest;
+import dev.starling.speaker.serve.http.HttpReply;
+import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.Query;
-import dev.starling.speaker.serve.http.Reply;
-import dev.starling.speaker.serve.http.Route;
 import dev.starling.status.json.Json;
 import dev.starling.status.why.Explainer;
 import dev.starling.status.why.Explanation;
@@ -24,7 +24,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /api/why}: asks every member about an IP or a service, and explains the answers. */
-public final class WhyRoute implements Route {
+public final class WhyRoute implements HttpRoute {
   /** The kind of the question between speakers. */
   public static final String KIND = "why";
 
@@ -55,15 +55,15 @@ public final class WhyRoute implements Route {
   }
 
   @Override
-  public Reply answer(Query query) {
+  public HttpReply answer(Query query) {
     String typed = query.get("q");
     if (typed.isEmpty() || typed.length() > QUERY_MAX) {
       throw new BadRequest("give an IP or a service's name of 1 to " + QUERY_MAX + " characters");
     }
     try {
-      return Reply.json(Json.bytes(explain(Subject.of(typed))));
+      return HttpReply.json(Json.bytes(explain(Subject.of(typed))));
     } catch (LoopIsLate _) {
-      return Reply.loopIsLate();
+      return HttpReply.loopIsLate();
     }
   }
 

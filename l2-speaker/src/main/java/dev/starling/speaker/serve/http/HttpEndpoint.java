@@ -52,7 +52,7 @@ public final class HttpEndpoint implements AutoCloseable {
       """;
 
   private final InetSocketAddress wanted;
-  private final Function<URI, Reply> pages;
+  private final Function<URI, HttpReply> pages;
   private final ThreadPoolExecutor threads = threads("http-");
 
   /** The routes under /api may wait for peers, and must not delay a probe or a scrape. */
@@ -63,7 +63,7 @@ public final class HttpEndpoint implements AutoCloseable {
   private @Nullable HttpServer server;
 
   private HttpEndpoint(
-      InetSocketAddress wanted, Supplier<HostGuard> guard, Function<URI, Reply> pages) {
+      InetSocketAddress wanted, Supplier<HostGuard> guard, Function<URI, HttpReply> pages) {
     this.guard = guard;
     this.wanted = wanted;
     this.pages = pages;
@@ -80,13 +80,13 @@ public final class HttpEndpoint implements AutoCloseable {
   public static HttpEndpoint start(
       InetSocketAddress address,
       NodePages sources,
-      Map<String, Route> routes,
+      Map<String, HttpRoute> routes,
       Supplier<HostGuard> guard) {
     return serve(
         address,
         guard,
         uri -> {
-          Route route = routes.get(uri.getPath());
+          HttpRoute route = routes.get(uri.getPath());
           return route == null ? answerTo(uri.getPath(), sources) : answerBy(route, uri);
         });
   }
@@ -98,7 +98,7 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   private static HttpEndpoint serve(
-      InetSocketAddress address, Supplier<HostGuard> guard, Function<URI, Reply> pages) {
+      InetSocketAddress address, Supplier<HostGuard> guard, Function<URI, HttpReply> pages) {
     setLimits();
     HttpEndpoint endpoint = new HttpEndpoint(address, guard, pages);
     try {
@@ -235,7 +235,7 @@ public final class HttpEndpoint implements AutoCloseable {
     } catch (RejectedExecutionException _) {
       try (exchange) {
         exchange.getResponseHeaders().set("Retry-After", "1");
-        send(exchange, Reply.unavailable("too many requests are waiting; try again"));
+        send(exchange, HttpReply.unavailable("too many requests are waiting; try again"));
       }
     }
   }
@@ -258,11 +258,11 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private Reply replyTo(HttpExchange exchange) throws IOException {
+  private HttpReply replyTo(HttpExchange exchange) throws IOException {
     String method = exchange.getRequestMethod();
     if (!method.equals("GET") && !method.equals("HEAD")) {
       exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-      return Reply.text(405, "only GET and HEAD\n");
+      return HttpReply.text(405, "only GET and HEAD\n");
     }
     String path = exchange.getRequestURI().getPath();
     Headers request = exchange.getRequestHeaders();
@@ -270,38 +270,38 @@ public final class HttpEndpoint implements AutoCloseable {
     InetAddress local = exchange.getLocalAddress().getAddress();
     InetAddress client = exchange.getRemoteAddress().getAddress();
     if (!probe && !path.equals("/metrics") && !guard.get().showsStatusTo(client, local)) {
-      return Reply.text(403, HostGuard.METRICS_ONLY);
+      return HttpReply.text(403, HostGuard.METRICS_ONLY);
     }
     if (!probe && !guard.get().allows(local, request)) {
-      return Reply.text(403, HostGuard.REFUSAL);
+      return HttpReply.text(403, HostGuard.REFUSAL);
     }
-    Reply file = PageFiles.find(path, request);
+    HttpReply file = PageFiles.find(path, request);
     return file == null ? pages.apply(exchange.getRequestURI()) : file;
   }
 
-  private static Reply answerBy(Route route, URI uri) {
+  private static HttpReply answerBy(HttpRoute route, URI uri) {
     try {
       return route.answer(Query.of(uri.getRawQuery()));
     } catch (BadRequest e) {
-      return Reply.refusal(e);
+      return HttpReply.refusal(e);
     }
   }
 
-  private static Reply answerTo(String path, NodePages sources) {
+  private static HttpReply answerTo(String path, NodePages sources) {
     return switch (path) {
-      case "/" -> Reply.text(200, INDEX);
+      case "/" -> HttpReply.text(200, INDEX);
       case "/healthz" -> health(sources.health().get());
       case "/readyz" -> health(sources.readiness().get());
-      case "/metrics" -> Reply.of(200, METRICS, sources.metrics().get());
+      case "/metrics" -> HttpReply.of(200, METRICS, sources.metrics().get());
       // Streamed, because a few readers of 20,000 IPs would otherwise fill the heap.
-      case "/status" -> new Reply(200, Reply.JSON, CHUNKED, sources.status().get());
-      default -> Reply.text(404, NO_PAGE);
+      case "/status" -> new HttpReply(200, HttpReply.JSON, CHUNKED, sources.status().get());
+      default -> HttpReply.text(404, NO_PAGE);
     };
   }
 
-  private static Reply answerWhileWaiting(String path, Problem cause) {
+  private static HttpReply answerWhileWaiting(String path, Problem cause) {
     return switch (path) {
-      case "/" -> Reply.text(200, INDEX);
+      case "/" -> HttpReply.text(200, INDEX);
       case "/healthz" -> health(Health.good());
       case "/readyz",
           "/status",
@@ -310,26 +310,26 @@ public final class HttpEndpoint implements AutoCloseable {
           "/api/simulate",
           "/api/why",
           "/api/drain-check" ->
-          Reply.text(
+          HttpReply.text(
               503, WAITING_FOR_KEY + ": " + cause.message() + " Remedy: " + cause.remedy() + "\n");
       case "/metrics" ->
-          Reply.of(
+          HttpReply.of(
               200,
               METRICS,
               "# TYPE starling_problems gauge\nstarling_problems{cause=\""
                   + cause.cause()
                   + "\",peer=\"\"} 1.0\n");
-      default -> Reply.text(404, NO_PAGE);
+      default -> HttpReply.text(404, NO_PAGE);
     };
   }
 
-  private static Reply health(Health health) {
+  private static HttpReply health(Health health) {
     return health.ok()
-        ? Reply.text(200, "ok\n")
-        : Reply.text(503, String.join("\n", health.reasons()) + "\n");
+        ? HttpReply.text(200, "ok\n")
+        : HttpReply.text(503, String.join("\n", health.reasons()) + "\n");
   }
 
-  private static void send(HttpExchange exchange, Reply answer) throws IOException {
+  private static void send(HttpExchange exchange, HttpReply answer) throws IOException {
     exchange.getResponseHeaders().set("Content-Type", answer.type());
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.getResponseHeaders().set("Content-Security-Policy", PageFiles.POLICY);

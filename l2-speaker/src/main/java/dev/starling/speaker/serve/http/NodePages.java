@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 public record NodePages(
     Supplier<Health> health,
     Supplier<Health> readiness,
-    Supplier<Reply.Body> status,
+    Supplier<HttpReply.Body> status,
     Supplier<String> metrics) {
 
   /** Returns the body of {@code /status}. */
-  public static Reply.Body body(NodeStatus status) {
+  public static HttpReply.Body body(NodeStatus status) {
     return out -> {
       Json.write(status, out);
       out.write('\n');

@@ -20,7 +20,7 @@ final class PageFiles {
   private PageFiles() {}
 
   /** Returns the file that a request asks for; null if it asks for something else. */
-  static @Nullable Reply find(String path, Headers request) throws IOException {
+  static @Nullable HttpReply find(String path, Headers request) throws IOException {
     if (path.equals("/")) {
       List<String> accepted = request.getOrDefault("Accept", List.of());
       boolean wantsHtml = accepted.stream().anyMatch(types -> types.contains("text/html"));
@@ -38,9 +38,9 @@ final class PageFiles {
     return path.endsWith(".css") ? "text/css" : "image/svg+xml";
   }
 
-  private static @Nullable Reply read(String resource, String type) throws IOException {
+  private static @Nullable HttpReply read(String resource, String type) throws IOException {
     try (InputStream in = PageFiles.class.getResourceAsStream(resource)) {
-      return in == null ? null : Reply.of(200, type + "; charset=utf-8", in.readAllBytes());
+      return in == null ? null : HttpReply.of(200, type + "; charset=utf-8", in.readAllBytes());
     }
   }
 }

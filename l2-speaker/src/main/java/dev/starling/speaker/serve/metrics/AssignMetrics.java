@@ -1,7 +1,7 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.ipam.Role;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.AllocatorRole;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.speaker.report.assignment.AssignmentReport;
 import dev.starling.status.node.AssignmentStatus;
 import java.util.HashMap;
@@ -64,7 +64,7 @@ final class AssignMetrics {
     if (status == null) {
       return;
     }
-    for (Role role : Role.values()) {
+    for (AllocatorRole role : AllocatorRole.values()) {
       String word = AssignmentReport.word(role);
       sample.set(ROLE, word.equals(status.role()) ? 1 : 0, word);
     }
@@ -82,7 +82,7 @@ final class AssignMetrics {
 
   private static void findings(List<AssignmentStatus.Finding> findings, Sample sample) {
     Map<String, Long> all = new HashMap<>();
-    Stream.of(Finding.Cause.values()).forEach(cause -> all.put(cause.word(), 0L));
+    Stream.of(AssignmentFinding.Cause.values()).forEach(cause -> all.put(cause.word(), 0L));
     Map<String, Long> pending = new HashMap<>(all);
     for (AssignmentStatus.Finding finding : findings) {
       all.merge(finding.cause(), 1L, Long::sum);

@@ -2,7 +2,7 @@ package dev.starling.speaker.serve.metrics;
 
 import dev.starling.arpndp.responder.AnswerKind;
 import dev.starling.arpndp.responder.Counters;
-import dev.starling.arpndp.responder.DropReason;
+import dev.starling.arpndp.responder.FrameDropReason;
 import dev.starling.election.Subnet;
 import dev.starling.kube.deadnode.rules.MarkerStatus;
 import dev.starling.speaker.announce.link.Port;
@@ -91,7 +91,7 @@ public record EdgeCounters(
     List<Count> counts = new ArrayList<>();
     for (Port port : ports.all()) {
       Counters counters = port.responder().counters();
-      for (DropReason reason : DropReason.values()) {
+      for (FrameDropReason reason : FrameDropReason.values()) {
         String label = reason.name().toLowerCase(Locale.ROOT);
         counts.add(new Count(port.name(), label, counters.dropped(reason)));
       }

@@ -5,7 +5,7 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.writes.OwnedService;
 import dev.starling.kube.writes.Owner;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class AnnouncedRoutes {
    *
    * @param uids by {@code namespace/name}; a Service without one is left out
    */
-  static Ownership of(String node, BgpReport report, Map<String, String> uids) {
+  static ServiceOwners of(String node, BgpReport report, Map<String, String> uids) {
     var recipients = new Recipients(report);
     SortedMap<ObjectName, OwnedService> services = new TreeMap<>();
     report.status().routes().stream()
@@ -42,7 +42,7 @@ final class AnnouncedRoutes {
                     service(node, uid, routes, recipients));
               }
             });
-    return new Ownership(services);
+    return new ServiceOwners(services);
   }
 
   private static OwnedService service(

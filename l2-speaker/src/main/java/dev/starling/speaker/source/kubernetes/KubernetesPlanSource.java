@@ -28,7 +28,7 @@ import dev.starling.kube.termination.Termination;
 import dev.starling.kube.writes.Conflict;
 import dev.starling.kube.writes.IgnoredAnnotations;
 import dev.starling.kube.writes.Members;
-import dev.starling.kube.writes.Ownership;
+import dev.starling.kube.writes.ServiceOwners;
 import dev.starling.membership.View;
 import dev.starling.membership.threads.GuardedExecutor;
 import dev.starling.settings.config.KubernetesSection;
@@ -36,7 +36,7 @@ import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.files.BackgroundWriter;
 import dev.starling.settings.plan.PlanTargets;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.announce.link.AddressProbe;
+import dev.starling.speaker.announce.link.AddressUseProbe;
 import dev.starling.speaker.announce.link.HostInterfaces;
 import dev.starling.speaker.connections.deadpods.DeadPods;
 import dev.starling.speaker.source.KubernetesReport;
@@ -92,7 +92,7 @@ public final class KubernetesPlanSource implements PlanSource {
     this.fatalErrors = fatalErrors;
     assign =
         config.assigns()
-            ? new AssignFeed(config, AssignFeed::hostNetwork, AddressProbe::hostsUsing)
+            ? new AssignFeed(config, AssignFeed::hostNetwork, AddressUseProbe::hostsUsing)
             : null;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
@@ -384,7 +384,7 @@ public final class KubernetesPlanSource implements PlanSource {
   /** Forwards records to the connection, once it exists. */
   private final class Recorder implements ClusterPlanner.Records {
     @Override
-    public void owners(Members members, Ownership ownership) {
+    public void owners(Members members, ServiceOwners ownership) {
       ClusterConnection open = connection;
       if (open != null) {
         open.owners(members, ownership);

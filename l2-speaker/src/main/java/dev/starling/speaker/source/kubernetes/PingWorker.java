@@ -1,7 +1,7 @@
 package dev.starling.speaker.source.kubernetes;
 
 import dev.starling.arpndp.netlink.NetlinkException;
-import dev.starling.arpndp.netlink.RefusedException;
+import dev.starling.arpndp.netlink.NetlinkRefusedException;
 import dev.starling.core.announce.l2.ReservedAddresses;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
@@ -97,7 +97,7 @@ final class PingWorker implements Upkeep.Keeper {
   }
 
   private static Problem refusal(Exception e) {
-    boolean denied = e instanceof RefusedException it && it.errno == NetlinkException.EPERM;
+    boolean denied = e instanceof NetlinkRefusedException it && it.errno == NetlinkException.EPERM;
     return ProblemCode.PING_NOT_ANSWERED.of(
         "Service IPs answer no ping on this node, because "
             + (denied

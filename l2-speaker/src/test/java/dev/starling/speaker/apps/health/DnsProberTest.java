@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.health.CheckResult;
 import dev.starling.settings.ServiceFiles;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -86,7 +86,7 @@ class DnsProberTest {
 
   @Test
   void eachTypeAndEachFormOfANameIsEncoded() {
-    assertThat(Probe.Dns.TYPES.stream().map(type -> question(".", type)))
+    assertThat(CheckProbe.Dns.TYPES.stream().map(type -> question(".", type)))
         .containsExactlyElementsOf(
             Stream.of("01", "1c", "05", "0f", "02", "0c", "06", "21", "10")
                 .map(code -> "0000" + code + "0001")
@@ -114,7 +114,7 @@ class DnsProberTest {
   }
 
   private static String question(String name, String type) {
-    var probe = new Probe.Dns(new Probe.Endpoint("127.0.0.1", 53), name, type);
+    var probe = new CheckProbe.Dns(new CheckProbe.Endpoint("127.0.0.1", 53), name, type);
     return HEX.formatHex(new DnsQuery(probe, 1).bytes()).substring(24);
   }
 
@@ -147,7 +147,7 @@ class DnsProberTest {
             .replace(" ", ""));
   }
 
-  private static Prober prober(String server, String timeout) {
+  private static CheckProber prober(String server, String timeout) {
     String check = "{dns: example.com, server: '" + server + "', timeout: " + timeout + "}";
     return Probers.of(check, Path.of("."));
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.health.CheckResult;
 import dev.starling.membership.tls.Pem;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -18,17 +18,17 @@ final class HealthCheck {
   static void reply(byte[] bytes) {
     var in = new ByteArrayInputStream(bytes);
     try {
-      int status = StatusLine.read(in);
+      int status = HttpStatusLine.read(in);
       assertThat(status).isBetween(200, 599);
       assertThat(new String(bytes, ISO_8859_1)).startsWith("HTTP/1.").contains(" " + status);
     } catch (IOException e) {
       assertThat(e).hasMessageContaining("reply");
     }
-    assertThat(bytes.length - in.available()).isLessThanOrEqualTo(StatusLine.BYTES_MAX);
+    assertThat(bytes.length - in.available()).isLessThanOrEqualTo(HttpStatusLine.BYTES_MAX);
   }
 
   static void dns(byte[] bytes) {
-    var dns = new Probe.Dns(new Probe.Endpoint("127.0.0.1", 53), "example.com", "A");
+    var dns = new CheckProbe.Dns(new CheckProbe.Endpoint("127.0.0.1", 53), "example.com", "A");
     CheckResult result = new DnsQuery(dns, 0x1234).judge(bytes);
     boolean isReply = bytes.length > 2 && bytes[0] == 0x12 && bytes[1] == 0x34 && bytes[2] < 0;
     assertThat(result != null).isEqualTo(isReply);

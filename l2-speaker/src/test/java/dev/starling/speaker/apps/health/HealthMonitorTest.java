@@ -11,7 +11,7 @@ import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.Reruns;
 import dev.starling.settings.Configs;
-import dev.starling.settings.config.health.Probe;
+import dev.starling.settings.config.health.CheckProbe;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -37,8 +37,10 @@ class HealthMonitorTest {
   private final HealthMonitor monitor =
       new HealthMonitor(test -> queue(portOf(test.probe()))::take);
 
-  private static int portOf(Probe probe) {
-    return (probe instanceof Probe.Http http ? http.endpoint() : ((Probe.Tcp) probe).endpoint())
+  private static int portOf(CheckProbe probe) {
+    return (probe instanceof CheckProbe.Http http
+            ? http.endpoint()
+            : ((CheckProbe.Tcp) probe).endpoint())
         .port();
   }
 

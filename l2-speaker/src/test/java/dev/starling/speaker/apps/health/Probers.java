@@ -9,9 +9,9 @@ final class Probers {
   private Probers() {}
 
   /** Returns the prober of a check in YAML, from a settings file in {@code folder}. */
-  static Prober of(String yaml, Path folder) {
+  static CheckProber of(String yaml, Path folder) {
     SpeakerSettings config = ServiceFiles.config(ServiceFiles.web("checks: " + yaml));
     Check check = config.services().getFirst().checks().getFirst();
-    return Prober.of(check.test(), config.bind(), folder.resolve("starling.yaml"));
+    return CheckProber.of(check.test(), config.bind(), folder.resolve("starling.yaml"));
   }
 }

@@ -112,7 +112,7 @@ class TlsProberTest {
   void renewedFilesAreReadAgain()
       throws IOException, GeneralSecurityException, InterruptedException {
     try (ScriptedServer server = server(true)) {
-      Prober prober = prober(server, "certFile: live.crt, keyFile: live.key");
+      CheckProber prober = prober(server, "certFile: live.crt, keyFile: live.key");
       assertThat(prober.run().error().reveal()).contains("no such file");
       for (String name : new String[] {"ec", "rsa"}) {
         Files.copy(folder.resolve(name + ".crt"), folder.resolve("live.crt"), REPLACE_EXISTING);
@@ -123,7 +123,7 @@ class TlsProberTest {
     }
   }
 
-  private static Prober prober(ScriptedServer server, String options) {
+  private static CheckProber prober(ScriptedServer server, String options) {
     String url = "https://127.0.0.1:" + server.socket().getLocalPort() + "/readyz";
     return Probers.of("{http: '" + url + "', timeout: 20s, " + options + "}", folder);
   }

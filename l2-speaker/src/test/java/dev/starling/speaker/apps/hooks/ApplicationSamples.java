@@ -1,8 +1,8 @@
 package dev.starling.speaker.apps.hooks;
 
+import dev.starling.core.health.CheckVerdict;
 import dev.starling.core.health.Penalty;
 import dev.starling.core.health.PrivateText;
-import dev.starling.core.health.Verdict;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.apps.health.CheckState;
 import dev.starling.status.node.ApplicationStatus;
@@ -15,7 +15,8 @@ public final class ApplicationSamples {
   /** Returns a role check that finds a replica. */
   public static ApplicationStatus replica() {
     var state =
-        new CheckState(new Verdict(Verdict.State.REPLICA, 0), 0, 1, 0, 0, PrivateText.NONE, 0);
+        new CheckState(
+            new CheckVerdict(CheckVerdict.State.REPLICA, 0), 0, 1, 0, 0, PrivateText.NONE, 0);
     return new ApplicationStatus(
         List.of(state.report("db", "role", new Penalty(256), true, 0)), List.of());
   }
@@ -25,7 +26,7 @@ public final class ApplicationSamples {
     long now = System.nanoTime();
     var state =
         new CheckState(
-            new Verdict(Verdict.State.FAILING, 0),
+            new CheckVerdict(CheckVerdict.State.FAILING, 0),
             now,
             7,
             2,

@@ -2,7 +2,7 @@ package dev.starling.speaker.apps.primary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.absence.primary.edge.Notice;
+import dev.starling.core.absence.primary.edge.DemotionNotice;
 import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
 import dev.starling.core.absence.primary.protocol.Memory;
 import dev.starling.core.absence.primary.protocol.Term;
@@ -46,7 +46,7 @@ class AbdicationTest {
     abdication().abdicate(Set.of(IP), Set.of(IP));
 
     assertThat(removed).containsExactly(IP);
-    assertThat(told).containsExactly(new Echo(PEER, null, Notice.of(42, IP), 0));
+    assertThat(told).containsExactly(new Echo(PEER, null, DemotionNotice.of(42, IP), 0));
     assertThat(storedWhenTold).isEqualTo(Map.of(IP, PRIMARY.withToken(0), OTHER, PRIMARY));
     assertThat(folder.resolve("restart-a%2Fb")).doesNotExist();
     assertThat(abdication().among(Set.of(IP, OTHER))).containsExactly(OTHER);

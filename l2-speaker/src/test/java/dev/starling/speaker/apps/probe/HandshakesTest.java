@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.health.serviceprobe.Observation.Clients;
-import dev.starling.core.health.serviceprobe.ProbeRound;
 import dev.starling.core.health.serviceprobe.RoundResult;
 import dev.starling.core.health.serviceprobe.ServicePort;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.probe.TcpFrame;
 import dev.starling.netfilter.probe.TcpFrame.End;
@@ -51,19 +51,20 @@ class HandshakesTest {
   @Test
   void anOlderSpeakerTakesTheComparisonOfHostsForItsOwn() {
     var request =
-        new ProbeMessage(
+        new ServiceProbeMessage(
             false,
             0,
-            ProbeRound.Kind.CONFIRM,
+            ServiceProbeRound.Kind.CONFIRM,
             RoundResult.ProxyHealth.UNKNOWN,
             0,
             List.of(),
             List.of());
     byte[] bytes = request.encode();
-    assertThat(ProbeMessage.parse(bytes)).isEqualTo(request);
+    assertThat(ServiceProbeMessage.parse(bytes)).isEqualTo(request);
     assertThat(
-            Objects.requireNonNull(ProbeMessage.parse(Arrays.copyOf(bytes, bytes.length - 1)))
+            Objects.requireNonNull(
+                    ServiceProbeMessage.parse(Arrays.copyOf(bytes, bytes.length - 1)))
                 .kind())
-        .isEqualTo(ProbeRound.Kind.COMPARE);
+        .isEqualTo(ServiceProbeRound.Kind.COMPARE);
   }
 }

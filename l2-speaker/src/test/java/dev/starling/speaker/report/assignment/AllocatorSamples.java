@@ -1,9 +1,9 @@
 package dev.starling.speaker.report.assignment;
 
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.Role;
-import dev.starling.ipam.model.Finding;
-import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.AssignmentFinding;
+import dev.starling.ipam.model.AssignmentFinding.Cause;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.model.Usage;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class AllocatorSamples {
   /** A leader with a full pool, a faulty pool, a pending Service and a kept IP. */
   public static AllocatorStatus troubled() {
     return new AllocatorStatus(
-        Role.LEADER,
+        AllocatorRole.LEADER,
         "",
         false,
         new TreeMap<>(
@@ -35,21 +35,21 @@ public final class AllocatorSamples {
   }
 
   /** A leader without pools. */
-  public static AllocatorStatus leader(List<Finding> findings) {
+  public static AllocatorStatus leader(List<AssignmentFinding> findings) {
     return new AllocatorStatus(
-        Role.LEADER, "", false, new TreeMap<>(), new TreeMap<>(), findings, 0, 0, 0);
+        AllocatorRole.LEADER, "", false, new TreeMap<>(), new TreeMap<>(), findings, 0, 0, 0);
   }
 
-  public static AllocatorStatus idle(Role role, String waitingFor) {
+  public static AllocatorStatus idle(AllocatorRole role, String waitingFor) {
     return idle(role, waitingFor, false);
   }
 
-  static AllocatorStatus idle(Role role, String waitingFor, boolean metallbRuns) {
+  static AllocatorStatus idle(AllocatorRole role, String waitingFor, boolean metallbRuns) {
     return new AllocatorStatus(
         role, waitingFor, metallbRuns, new TreeMap<>(), new TreeMap<>(), List.of(), 0, 0, 0);
   }
 
-  public static Finding finding(String name, Cause cause, boolean pending, String text) {
-    return new Finding(new ServiceKey("shop", name), cause, pending, text);
+  public static AssignmentFinding finding(String name, Cause cause, boolean pending, String text) {
+    return new AssignmentFinding(new ServiceKey("shop", name), cause, pending, text);
   }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.starling.core.step.problems.Problem;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.Role;
-import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.AssignmentFinding.Cause;
 import dev.starling.ipam.model.ServiceKey;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,19 +24,20 @@ class AssignmentProblemsTest {
   @Test
   void aHealthyOrAbsentAllocatorHasNoProblem() {
     assertThat(lasting(null)).isEmpty();
-    assertThat(lasting(AllocatorSamples.idle(Role.LEADER, ""))).isEmpty();
-    assertThat(lasting(AllocatorSamples.idle(Role.NONE, ""))).isEmpty();
+    assertThat(lasting(AllocatorSamples.idle(AllocatorRole.LEADER, ""))).isEmpty();
+    assertThat(lasting(AllocatorSamples.idle(AllocatorRole.NONE, ""))).isEmpty();
   }
 
   @Test
   void aWaitIsAProblemOnlyAfterTenSecondsWithoutABreak() {
-    AllocatorStatus waiting = AllocatorSamples.idle(Role.LEADER, "MetalLB's controller runs");
+    AllocatorStatus waiting =
+        AllocatorSamples.idle(AllocatorRole.LEADER, "MetalLB's controller runs");
     assertThat(lasting(waiting))
         .extracting(Problem::cause, Problem::message)
         .containsExactly(
             tuple("assign_waiting", "This speaker assigns no IPs: MetalLB's controller runs."));
 
-    status = AllocatorSamples.idle(Role.LEADER, "");
+    status = AllocatorSamples.idle(AllocatorRole.LEADER, "");
     assertThat(problems.get()).isEmpty();
     assertThat(problems.isQuiet()).isTrue();
     status = waiting;
@@ -50,7 +51,7 @@ class AssignmentProblemsTest {
   @CsvSource({"true, Remove MetalLB", "false, Check the API server"})
   void theRemedyFitsTheWait(boolean metallbRuns, String remedy) {
     assertThat(
-            lasting(AllocatorSamples.idle(Role.LEADER, "any words", metallbRuns))
+            lasting(AllocatorSamples.idle(AllocatorRole.LEADER, "any words", metallbRuns))
                 .getFirst()
                 .remedy())
         .startsWith(remedy);

@@ -3,8 +3,8 @@ package dev.starling.speaker.report.assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.step.problems.Problem;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.ipam.AllocatorStatus;
-import dev.starling.ipam.Role;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class UnadvertisedServicesTest {
-  private @Nullable AllocatorStatus status = AllocatorSamples.idle(Role.LEADER, "");
+  private @Nullable AllocatorStatus status = AllocatorSamples.idle(AllocatorRole.LEADER, "");
   private List<String> services = List.of("shop/web");
   private final Map<String, String> details = new HashMap<>();
   private long nanos;
@@ -80,7 +80,7 @@ class UnadvertisedServicesTest {
   void onlyTheLeaderOfTheAllocatorsReports() {
     status = null;
     assertThat(lasting()).isEmpty();
-    status = AllocatorSamples.idle(Role.STANDBY, "");
+    status = AllocatorSamples.idle(AllocatorRole.STANDBY, "");
     assertThat(lasting()).isEmpty();
   }
 

@@ -7,7 +7,7 @@ import dev.starling.core.connections.buckets.BalanceStatus.Alone;
 import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus;
-import dev.starling.core.health.serviceprobe.ProbeStatus;
+import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Samples;
@@ -84,7 +84,7 @@ public final class BalanceSamples {
         List.of(),
         PathStatus.NONE,
         balance,
-        ProbeStatus.NONE,
+        ServiceProbeStatus.NONE,
         List.of());
   }
 }

@@ -6,7 +6,7 @@ import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.health.linkcheck.LinkEvidence;
 import dev.starling.core.health.linkcheck.Reach;
-import dev.starling.core.health.serviceprobe.ProbeStatus;
+import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.ownership.damping.FailbackDelay;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.step.problems.Problem;
@@ -99,7 +99,7 @@ public final class NodeSamples {
               List.of(),
               null),
           Map.of(),
-          ProbeStatus.NONE,
+          ServiceProbeStatus.NONE,
           List.of());
   private static final List<Problem> PROBLEMS =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));

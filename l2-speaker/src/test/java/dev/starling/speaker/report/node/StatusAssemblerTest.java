@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.connections.buckets.BalanceStatus.Alone;
 import dev.starling.election.ServiceIp;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
@@ -93,11 +93,13 @@ class StatusAssemblerTest {
 
   @Test
   void amongThousandsOfFindingsThePendingServiceIsWritten() throws IOException {
-    List<Finding> findings = new ArrayList<>();
+    List<AssignmentFinding> findings = new ArrayList<>();
     for (int i = 0; i < 5_000; i++) {
-      findings.add(AllocatorSamples.finding("s" + i, Finding.Cause.FOREIGN, true, "Left alone"));
+      findings.add(
+          AllocatorSamples.finding("s" + i, AssignmentFinding.Cause.FOREIGN, true, "Left alone"));
     }
-    findings.add(AllocatorSamples.finding("web", Finding.Cause.CONFLICT, true, "Both use TCP/80"));
+    findings.add(
+        AllocatorSamples.finding("web", AssignmentFinding.Cause.CONFLICT, true, "Both use TCP/80"));
 
     byte[] json = Json.bytes(NodeSamples.assignment(AllocatorSamples.leader(findings)));
 

@@ -10,7 +10,7 @@ import dev.starling.status.cluster.ClusterAssembler;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.cluster.PeerReport;
-import dev.starling.status.cluster.RouteTable;
+import dev.starling.status.cluster.RoutedIps;
 import dev.starling.status.cluster.Verdict;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.ApplicationStatus;
@@ -55,7 +55,7 @@ public final class Verdicts {
       reports.put(each.config.node(), new PeerReport(report, 0, 0L));
     }
     reports.keySet().retainAll(asked.election.facts().keySet());
-    RouteTable routes = asked.report().routes();
+    RoutedIps routes = asked.report().routes();
     return ClusterStatus.of(
             new ClusterAssembler()
                 .assemble(

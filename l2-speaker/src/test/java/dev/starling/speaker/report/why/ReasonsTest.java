@@ -6,7 +6,7 @@ import dev.starling.core.Silence;
 import dev.starling.core.connections.buckets.BalanceStatus;
 import dev.starling.core.ownership.ledger.Reservation;
 import dev.starling.election.Exclusion;
-import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.plan.Absence;
@@ -65,7 +65,8 @@ class ReasonsTest {
   @Test
   void everyFindingOfTheAllocatorIsExplained() {
     assertExplained(
-        Stream.of(Finding.Cause.values()).map(Finding.Cause::word), KubernetesReasons::finding);
+        Stream.of(AssignmentFinding.Cause.values()).map(AssignmentFinding.Cause::word),
+        KubernetesReasons::finding);
   }
 
   @Test

@@ -74,8 +74,8 @@ final class HttpCheck {
     return answer;
   }
 
-  private static Reply echo(Query query) {
-    return Reply.json(
+  private static HttpReply echo(Query query) {
+    return HttpReply.json(
         Json.bytes(
             Map.of(
                 "q",

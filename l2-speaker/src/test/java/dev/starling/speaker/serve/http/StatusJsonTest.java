@@ -84,7 +84,7 @@ class StatusJsonTest {
             "\"permit\":{\"held\":false,\"remainingMillis\":null},\"view\":null,\"links\":[]");
   }
 
-  static Reply.Body body(SpeakerStatus core) {
+  static HttpReply.Body body(SpeakerStatus core) {
     return NodePages.body(
         new StatusAssembler(core)
             .process("0.1.0", 2_100, Instant.parse("2026-11-30T03:15:27.041Z"), "normal")

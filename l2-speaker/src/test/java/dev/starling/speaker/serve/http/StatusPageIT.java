@@ -26,7 +26,7 @@ class StatusPageIT {
       new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
   private static final String HTML = "Accept: text/html,*/*;q=0.8";
 
-  private final CompletableFuture<Reply> peers = new CompletableFuture<>();
+  private final CompletableFuture<HttpReply> peers = new CompletableFuture<>();
   private final HttpEndpoint endpoint =
       HttpEndpoint.start(
           ANY_PORT,
@@ -101,7 +101,7 @@ class StatusPageIT {
     assertThat(get("/metrics")).endsWith("up 1\n");
     assertThat(get("/api/slow")).startsWith("HTTP/1.1 503").contains("try again");
 
-    peers.complete(Reply.json(Json.bytes(Map.of())));
+    peers.complete(HttpReply.json(Json.bytes(Map.of())));
     List<String> answers = new ArrayList<>();
     for (Socket client : clients) {
       answers.add(read(client));

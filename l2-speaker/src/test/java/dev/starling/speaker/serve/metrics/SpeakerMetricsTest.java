@@ -8,7 +8,7 @@ import dev.starling.core.Silence;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.ipam.Role;
+import dev.starling.ipam.AllocatorRole;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.settings.PageTable;
 import dev.starling.speaker.Samples;
@@ -103,7 +103,8 @@ class SpeakerMetricsTest {
     status.assignment(NodeSamples.assignment(AllocatorSamples.troubled()));
     assertThat(metrics.scrape()).contains("starling_pool", "starling_allocator_pending");
 
-    status.assignment(NodeSamples.assignment(AllocatorSamples.idle(Role.LEADER, "no connection")));
+    status.assignment(
+        NodeSamples.assignment(AllocatorSamples.idle(AllocatorRole.LEADER, "no connection")));
     assertThat(metrics.scrape())
         .contains("starling_allocator_active 0.0", "starling_allocator_role{role=\"leader\"} 1.0")
         .doesNotContain("starling_pool", "starling_allocator_pending");

@@ -31,7 +31,7 @@ public final class ExclusionDetector {
 
   /** Records a hello from another view, and returns whether to leave {@code current}. */
   public boolean heard(Address sender, View current, long now) {
-    return Addresses.member(sender)
+    return JGroupsAddresses.member(sender)
         .map(MemberId::node)
         .filter(NeighbourRefresh.nodes(current)::contains)
         .filter(node -> heard(node, current.size() - 1, now))

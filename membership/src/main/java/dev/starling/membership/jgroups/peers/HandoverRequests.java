@@ -43,7 +43,7 @@ public final class HandoverRequests {
             ? own.size() < otherSize
             : own.getCreator().compareTo(other.getCreator()) > 0;
     boolean due = nowNanos - sinceNanos >= (smaller ? WAIT_NANOS : 2 * WAIT_NANOS);
-    if (known != null || waits.size() < Hosts.PEERS_MAX) {
+    if (known != null || waits.size() < ExpectedHosts.PEERS_MAX) {
       waits.put(other, new Wait(due ? nowNanos : sinceNanos, nowNanos));
     }
     return due;

@@ -36,7 +36,7 @@ public final class HelloTargets {
   /** Records the nodes of a newly installed view. */
   public synchronized void viewInstalled(Set<Long> present) {
     views++;
-    if (lastViews.size() > Hosts.PEERS_MAX) {
+    if (lastViews.size() > ExpectedHosts.PEERS_MAX) {
       lastViews.clear();
     }
     present.forEach(node -> lastViews.put(node, views));
@@ -48,10 +48,11 @@ public final class HelloTargets {
    * @param creators the nodes that have created the views of recently heard outsiders. The creators
    *     must keep hearing each other until a merge has begun
    */
-  public Set<Hosts.Host> round(List<Hosts.Host> absent, Set<Long> creators) {
-    List<Hosts.Host> creatorHosts =
+  public Set<ExpectedHosts.Host> round(List<ExpectedHosts.Host> absent, Set<Long> creators) {
+    List<ExpectedHosts.Host> creatorHosts =
         absent.stream().filter(host -> creators.contains(host.node())).toList();
-    Set<Hosts.Host> greeted = new LinkedHashSet<>(creatorTurns.next(creatorHosts, CREATORS));
+    Set<ExpectedHosts.Host> greeted =
+        new LinkedHashSet<>(creatorTurns.next(creatorHosts, CREATORS));
     greeted.addAll(turns.next(absent, IN_TURN));
     return greeted;
   }
@@ -68,8 +69,8 @@ public final class HelloTargets {
   }
 
   /** Returns the absent hosts up to a limit, the most recent members first. */
-  public synchronized Set<Hosts.Host> all(List<Hosts.Host> absent) {
-    Comparator<Hosts.Host> byLastView =
+  public synchronized Set<ExpectedHosts.Host> all(List<ExpectedHosts.Host> absent) {
+    Comparator<ExpectedHosts.Host> byLastView =
         Comparator.comparing(host -> lastViews.getOrDefault(host.node(), 0L));
     return new LinkedHashSet<>(
         absent.stream().sorted(byLastView.reversed()).limit(AT_ONCE).toList());

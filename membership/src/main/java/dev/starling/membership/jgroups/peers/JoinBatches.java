@@ -29,7 +29,7 @@ public final class JoinBatches {
 
   /** Records the nodes of a new view. */
   public synchronized void viewInstalled(Set<Long> nodes, long nowNanos) {
-    if (known.size() > 2 * Hosts.PEERS_MAX) {
+    if (known.size() > 2 * ExpectedHosts.PEERS_MAX) {
       known.clear();
     }
     members = nodes.size();

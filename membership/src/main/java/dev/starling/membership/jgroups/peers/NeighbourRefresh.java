@@ -23,20 +23,20 @@ public final class NeighbourRefresh {
   /** The number of returning members that one round refreshes. The others wait for later rounds. */
   private static final int AT_ONCE = 50;
 
-  private final Hosts hosts;
+  private final ExpectedHosts hosts;
   private final Membership.Seeker seeker;
   private final RoundRobin turns = new RoundRobin();
   private final AtomicInteger rounds = new AtomicInteger();
-  private final Queue<Hosts.Host> returning = new ConcurrentLinkedQueue<>();
+  private final Queue<ExpectedHosts.Host> returning = new ConcurrentLinkedQueue<>();
 
-  public NeighbourRefresh(Hosts hosts, Membership.Seeker seeker) {
+  public NeighbourRefresh(ExpectedHosts hosts, Membership.Seeker seeker) {
     this.hosts = hosts;
     this.seeker = seeker;
   }
 
   /** The {@link MemberId#node} of each member of {@code view}. */
   public static Set<Long> nodes(View view) {
-    return Addresses.members(view.getMembers().stream()).stream()
+    return JGroupsAddresses.members(view.getMembers().stream()).stream()
         .map(MemberId::node)
         .collect(Collectors.toUnmodifiableSet());
   }
@@ -57,7 +57,7 @@ public final class NeighbourRefresh {
   /** Refreshes the next batch of returning members. */
   public void round() {
     for (int i = 0; i < AT_ONCE; i++) {
-      Hosts.Host host = returning.poll();
+      ExpectedHosts.Host host = returning.poll();
       if (host == null) {
         return;
       }
@@ -77,16 +77,17 @@ public final class NeighbourRefresh {
    * @param present the nodes in the view
    * @return the refreshed host, if any
    */
-  public List<Hosts.Host> roundForAbsent(Set<Long> present, List<Hosts.Host> absent) {
+  public List<ExpectedHosts.Host> roundForAbsent(
+      Set<Long> present, List<ExpectedHosts.Host> absent) {
     if (hasQuorum(present) || !isOwnTurn(absent.size())) {
       return List.of();
     }
-    List<Hosts.Host> found = turns.next(absent, 1);
+    List<ExpectedHosts.Host> found = turns.next(absent, 1);
     found.forEach(this::seek);
     return found;
   }
 
-  private void seek(Hosts.Host host) {
+  private void seek(ExpectedHosts.Host host) {
     seeker.seek(host.address().getIpAddress());
   }
 

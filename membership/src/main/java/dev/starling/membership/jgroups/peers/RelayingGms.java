@@ -123,7 +123,7 @@ public final class RelayingGms extends GMS {
 
   /** Returns whether {@code joiner} must wait for its batch, and if so schedules it. */
   private boolean holds(Address joiner) {
-    MemberId member = Addresses.member(joiner).orElse(null);
+    MemberId member = JGroupsAddresses.member(joiner).orElse(null);
     long millis =
         member == null || !starved.getAsBoolean()
             ? 0
@@ -136,7 +136,7 @@ public final class RelayingGms extends GMS {
         var _ = timer.schedule(this::admit, millis, TimeUnit.MILLISECONDS);
       }
       // A joiner that does not fit repeats its request.
-      if (heldJoiners.size() < Hosts.PEERS_MAX) {
+      if (heldJoiners.size() < ExpectedHosts.PEERS_MAX) {
         heldJoiners.add(joiner);
       }
       return true;

@@ -13,16 +13,16 @@ import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.Test;
 
 class HelloTargetsTest {
-  private static final List<Hosts.Host> MANY =
+  private static final List<ExpectedHosts.Host> MANY =
       IntStream.range(0, 1_000).mapToObj(HelloTargetsTest::host).toList();
 
   private final HelloTargets greetings = new HelloTargets();
 
   @Test
   void allAreGreetedInTurnAndFewInARound() {
-    Set<Hosts.Host> greeted = new HashSet<>();
+    Set<ExpectedHosts.Host> greeted = new HashSet<>();
     for (int round = 0; round < MANY.size() / 2; round++) {
-      Set<Hosts.Host> now = greetings.round(MANY, Set.of());
+      Set<ExpectedHosts.Host> now = greetings.round(MANY, Set.of());
       assertThat(now).hasSize(2);
       greeted.addAll(now);
     }
@@ -42,7 +42,7 @@ class HelloTargetsTest {
     Set<Long> makers = LongStream.range(500, 600).boxed().collect(Collectors.toSet());
     Set<Long> greeted = new HashSet<>();
     for (int round = 0; round < makers.size() / 2; round++) {
-      Set<Hosts.Host> now = greetings.round(MANY, makers);
+      Set<ExpectedHosts.Host> now = greetings.round(MANY, makers);
       assertThat(now).hasSizeLessThanOrEqualTo(4);
       greeted.addAll(nodes(now));
     }
@@ -62,12 +62,12 @@ class HelloTargetsTest {
     assertThat(greetings.all(MANY.subList(0, 50))).hasSize(50);
   }
 
-  private static Set<Long> nodes(Set<Hosts.Host> hosts) {
-    return hosts.stream().map(Hosts.Host::node).collect(Collectors.toSet());
+  private static Set<Long> nodes(Set<ExpectedHosts.Host> hosts) {
+    return hosts.stream().map(ExpectedHosts.Host::node).collect(Collectors.toSet());
   }
 
-  private static Hosts.Host host(int number) {
-    return new Hosts.Host(
+  private static ExpectedHosts.Host host(int number) {
+    return new ExpectedHosts.Host(
         number, "n" + number, new IpAddress(InetAddress.getLoopbackAddress(), 1_000 + number));
   }
 }

@@ -69,8 +69,8 @@ public final class AssignReader {
     return new ServiceAllocation(
         section.integer(AssignTable.PRIORITY),
         namespaces(section),
-        new SelectorReader(AssignTable.NAMESPACE_SELECTORS).read(section),
-        new SelectorReader(AssignTable.SERVICE_SELECTORS).read(section));
+        new SelectorListReader(AssignTable.NAMESPACE_SELECTORS).read(section),
+        new SelectorListReader(AssignTable.SERVICE_SELECTORS).read(section));
   }
 
   private static Set<String> namespaces(Section allocation) {

@@ -3,7 +3,7 @@ package dev.starling.settings.config.assign;
 import dev.starling.ipam.syntax.Limits;
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
-import dev.starling.settings.config.Table;
+import dev.starling.settings.config.SettingsTable;
 import dev.starling.settings.config.Variables;
 import java.util.List;
 
@@ -13,7 +13,7 @@ public final class AssignTable {
   static final String ALLOCATION = "serviceAllocation";
   private static final String OF_ALLOCATION = "pools[]." + ALLOCATION + ".";
 
-  private static final Table ROWS = new Table("kubernetes.");
+  private static final SettingsTable ROWS = new SettingsTable("kubernetes.");
 
   static final Setting AUTO_ASSIGN =
       ROWS.row("pools[].autoAssign", Kind.FLAG)

@@ -3,7 +3,7 @@ package dev.starling.settings.config.bgp;
 import dev.starling.frr.model.Export;
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
-import dev.starling.settings.config.Table;
+import dev.starling.settings.config.SettingsTable;
 import java.util.List;
 
 /** The rows {@code announce} and {@code bgp} of a service or a pool in the table of settings. */
@@ -20,7 +20,7 @@ public record AnnounceTable(
 
   /** Returns the rows for the elements of a list, such as {@code services[].}. */
   public static AnnounceTable under(String prefix) {
-    Table rows = new Table(prefix);
+    SettingsTable rows = new SettingsTable(prefix);
     return new AnnounceTable(
         rows.row("announce", Kind.NAMES, 1, 3)
             .byDefault("l2")

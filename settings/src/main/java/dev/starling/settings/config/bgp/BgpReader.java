@@ -57,8 +57,8 @@ public final class BgpReader {
   }
 
   /** Returns the rules that services must follow to be reached through this section's routers. */
-  public RouteRules routeRules() {
-    return new RouteRules(complete);
+  public ReachabilityRules routeRules() {
+    return new ReachabilityRules(complete);
   }
 
   private BgpSection section(Section fields, @Nullable String socketsVariable) {

@@ -2,7 +2,7 @@ package dev.starling.settings.config.bgp;
 
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
-import dev.starling.settings.config.Table;
+import dev.starling.settings.config.SettingsTable;
 import java.util.List;
 
 /** The rows of the section {@code bgp} in the table of settings. */
@@ -17,7 +17,7 @@ public final class BgpTable {
   /** The path of a Unix socket has at most 107 bytes. */
   private static final int SOCKETS_MAX = 88;
 
-  private static final Table ROWS = new Table("bgp.");
+  private static final SettingsTable ROWS = new SettingsTable("bgp.");
 
   static final Setting LOCAL_AS =
       ROWS.row("localAs", Kind.INTEGER, 1, UNSIGNED_32_MAX)
@@ -191,7 +191,7 @@ public final class BgpTable {
         .doc("Local address of the session, or `bind` for each node's own.");
   }
 
-  private static Table.Row interval(String name, String defaultText) {
+  private static SettingsTable.Row interval(String name, String defaultText) {
     return ROWS.row("bfdProfiles[]." + name, Kind.DURATION, 10, 60_000).byDefault(defaultText);
   }
 }

@@ -3,7 +3,7 @@ package dev.starling.settings.config.bgp;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.RemoteAs;
-import dev.starling.settings.config.Addresses;
+import dev.starling.settings.config.AddressReader;
 import dev.starling.settings.config.Nearest;
 import dev.starling.settings.config.Value;
 import dev.starling.settings.config.yaml.YamlNode;
@@ -72,7 +72,7 @@ final class BgpValues {
   }
 
   static @Nullable ServiceIp routerId(Value value) {
-    ServiceIp id = Addresses.any(value);
+    ServiceIp id = AddressReader.any(value);
     if (id != null && (id.isIpv6() || id.address().isAnyLocalAddress())) {
       value.refuse(
           "is not a router ID",
@@ -100,7 +100,7 @@ final class BgpValues {
           "give the router's global address, or for an unnumbered peer interface instead of address");
       return null;
     }
-    InetAddress address = Addresses.ofSpeaker(value);
+    InetAddress address = AddressReader.ofSpeaker(value);
     return address == null ? null : new ServiceIp(address);
   }
 

@@ -2,7 +2,7 @@ package dev.starling.settings.config.bgp;
 
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
-import dev.starling.settings.config.Table;
+import dev.starling.settings.config.SettingsTable;
 import java.util.List;
 
 /** The rows for BGP on Kubernetes in the table of settings. */
@@ -19,8 +19,8 @@ public final class ClusterTable {
 
   static final AnnounceTable POOLS = AnnounceTable.under(POOL_PREFIX);
 
-  private static final Table ROWS = new Table("bgp.");
-  private static final Table POOL_ROWS = new Table(POOL_PREFIX);
+  private static final SettingsTable ROWS = new SettingsTable("bgp.");
+  private static final SettingsTable POOL_ROWS = new SettingsTable(POOL_PREFIX);
 
   static {
     POOLS.all().forEach(ClusterTable::addToPool);
@@ -73,7 +73,7 @@ public final class ClusterTable {
         .doc("Key of the annotation that gives `" + field + "` if no label does.");
   }
 
-  private static Setting selector(Table rows, String prefix, String effect) {
+  private static Setting selector(SettingsTable rows, String prefix, String effect) {
     return rows.row(prefix + "nodeSelector", Kind.NAMES, 1, TERMS_MAX)
         .otherwise("every node")
         .doc(
@@ -88,11 +88,11 @@ public final class ClusterTable {
   }
 
   private static Setting fallback(Setting ofPeer) {
-    Table.Row row = like(ofPeer, ROWS, "autodiscovery[].defaults." + ofPeer.name());
+    SettingsTable.Row row = like(ofPeer, ROWS, "autodiscovery[].defaults." + ofPeer.name());
     return (ofPeer.required() ? row.otherwise("none") : row).doc("As `" + ofPeer.key() + "`.");
   }
 
-  private static Table.Row like(Setting model, Table table, String key) {
+  private static SettingsTable.Row like(Setting model, SettingsTable table, String key) {
     return table
         .row(key, model.kind(), model.min(), model.max())
         .byDefault(model.defaultText(), model.fallback());

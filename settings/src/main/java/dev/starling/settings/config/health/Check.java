@@ -42,14 +42,14 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight,
    * @param role whether it tells the primary from the replicas
    */
   public record Test(
-      Probe probe,
+      CheckProbe probe,
       Duration interval,
       Duration timeout,
       Thresholds thresholds,
       @Nullable Owner owner,
       boolean role) {
     /** A test that every node runs. */
-    public Test(Probe probe, Duration interval, Duration timeout, Thresholds thresholds) {
+    public Test(CheckProbe probe, Duration interval, Duration timeout, Thresholds thresholds) {
       this(probe, interval, timeout, thresholds, null, false);
     }
 

@@ -56,7 +56,7 @@ public final class ChecksReader {
       Section parent, Value item, Set<String> names, String service) {
     int before = parent.faultCount();
     Section fields = item.section();
-    Probe probe = new ProbeReader(fields).read();
+    CheckProbe probe = new CheckProbeReader(fields).read();
     if (probe == null && fields.faultCount() == before) {
       item.fault("has nothing to check", "give tcp, http, dns or exec, such as {tcp: 80}");
     }
@@ -64,7 +64,7 @@ public final class ChecksReader {
     Duration timeout =
         requireNonNullElse(
             fields.get(HealthSettings.TIMEOUT).duration(),
-            probe instanceof Probe.Exec ? EXEC_TIMEOUT : TIMEOUT);
+            probe instanceof CheckProbe.Exec ? EXEC_TIMEOUT : TIMEOUT);
     String when = fields.get(HealthSettings.WHEN).choice("always", "owner", "standby");
     boolean standby = "standby".equals(when);
     Thresholds thresholds = thresholds(fields, standby);
@@ -104,11 +104,11 @@ public final class ChecksReader {
     }
   }
 
-  private static boolean isRole(Section fields, @Nullable Probe probe) {
+  private static boolean isRole(Section fields, @Nullable CheckProbe probe) {
     if (!Boolean.TRUE.equals(fields.get(HealthSettings.ROLE).flag())) {
       return false;
     }
-    if (probe instanceof Probe.Tcp || probe instanceof Probe.Dns) {
+    if (probe instanceof CheckProbe.Tcp || probe instanceof CheckProbe.Dns) {
       fields.refuse(
           HealthSettings.ROLE, "needs an answer that tells the role", "give http or exec");
     }
@@ -143,13 +143,14 @@ public final class ChecksReader {
   }
 
   /** The name has no path and no argument: they may hold secrets, and the status is public. */
-  private static String unusedName(Probe probe, Set<String> names) {
+  private static String unusedName(CheckProbe probe, Set<String> names) {
     String base =
         switch (probe) {
-          case Probe.Tcp tcp -> "tcp " + tcp.endpoint();
-          case Probe.Http http -> (http.tls() == null ? "http://" : "https://") + http.endpoint();
-          case Probe.Dns dns -> "dns " + Faults.visible(dns.name(), 60) + " " + dns.type();
-          case Probe.Exec exec ->
+          case CheckProbe.Tcp tcp -> "tcp " + tcp.endpoint();
+          case CheckProbe.Http http ->
+              (http.tls() == null ? "http://" : "https://") + http.endpoint();
+          case CheckProbe.Dns dns -> "dns " + Faults.visible(dns.name(), 60) + " " + dns.type();
+          case CheckProbe.Exec exec ->
               "exec " + Faults.visible(exec.program().file().replaceFirst(".*/", ""), 60);
         };
     String name = base;

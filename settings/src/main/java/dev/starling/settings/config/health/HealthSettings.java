@@ -3,7 +3,7 @@ package dev.starling.settings.config.health;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
-import dev.starling.settings.config.Table;
+import dev.starling.settings.config.SettingsTable;
 import java.util.List;
 
 /** The rows of the settings table for health checks and commands. */
@@ -20,7 +20,7 @@ public final class HealthSettings {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final long TIMEOUT_MILLIS_MAX = 600_000;
 
-  private static final Table ROWS = new Table("services[].");
+  private static final SettingsTable ROWS = new SettingsTable("services[].");
 
   static final Setting CHECKS =
       ROWS.row("checks", Kind.SECTIONS, 0, CHECKS_MAX)
@@ -130,7 +130,10 @@ public final class HealthSettings {
   static final Setting TYPE =
       ROWS.row("checks[].type", Kind.TEXT, 1, 16)
           .otherwise("`A`")
-          .doc("For `dns`: the record type, one of " + String.join(", ", Probe.Dns.TYPES) + ".");
+          .doc(
+              "For `dns`: the record type, one of "
+                  + String.join(", ", CheckProbe.Dns.TYPES)
+                  + ".");
   static final Setting USER =
       ROWS.row("checks[].user", Kind.NAME, 1, 65)
           .otherwise("the speaker's user")
@@ -180,7 +183,7 @@ public final class HealthSettings {
   /** The rows, in the order of the table. */
   public static final List<Setting> ALL = ROWS.all();
 
-  private static final Table TOP = new Table("");
+  private static final SettingsTable TOP = new SettingsTable("");
 
   public static final Setting FENCE_COMMAND =
       TOP.row("fenceCommand", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)

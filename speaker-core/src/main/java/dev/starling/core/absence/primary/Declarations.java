@@ -1,7 +1,7 @@
 package dev.starling.core.absence.primary;
 
 import dev.starling.core.absence.delay.HeldIps;
-import dev.starling.core.absence.primary.probe.Card;
+import dev.starling.core.absence.primary.probe.ProbedCard;
 import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.State;
 import dev.starling.election.ServiceIp;
@@ -36,7 +36,7 @@ final class Declarations {
     }
   }
 
-  void update(List<Replica> replicas, Fences fences, List<Card> cards) {
+  void update(List<Replica> replicas, Fences fences, List<ProbedCard> cards) {
     Map<ServiceIp, Declared> entries = new HashMap<>();
     SortedMap<ServiceIp, HeldIps.Entry> active = new TreeMap<>();
     Map<ServiceIp, Integer> services = new HashMap<>();
@@ -69,7 +69,7 @@ final class Declarations {
     return wanted != null;
   }
 
-  boolean hasCards(List<Card> cards) {
+  boolean hasCards(List<ProbedCard> cards) {
     return wanted != null && wanted.cards().equals(cards);
   }
 

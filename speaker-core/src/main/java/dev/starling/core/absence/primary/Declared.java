@@ -1,7 +1,7 @@
 package dev.starling.core.absence.primary;
 
-import dev.starling.core.absence.primary.protocol.Obstacle;
-import dev.starling.core.absence.primary.protocol.Report;
+import dev.starling.core.absence.primary.protocol.PromotionObstacle;
+import dev.starling.core.absence.primary.protocol.ReplicaReport;
 
 /**
  * What a host declares about one IP.
@@ -12,20 +12,21 @@ import dev.starling.core.absence.primary.protocol.Report;
  * @param obstacle why it is not promoted, if it is chosen
  */
 record Declared(
-    Report report,
+    ReplicaReport report,
     long delayNanos,
     boolean candidate,
     boolean lagging,
-    Obstacle.Reason obstacle,
+    PromotionObstacle.Reason obstacle,
     Wish wish) {
   /** The entry of a host that does not know the IP. */
-  static final Declared NONE = of(Report.NONE, 0, /* candidate= */ false);
+  static final Declared NONE = of(ReplicaReport.NONE, 0, /* candidate= */ false);
 
-  static Declared of(Report report, long delayNanos, boolean candidate) {
-    return new Declared(report, delayNanos, candidate, false, Obstacle.Reason.NONE, Wish.NONE);
+  static Declared of(ReplicaReport report, long delayNanos, boolean candidate) {
+    return new Declared(
+        report, delayNanos, candidate, false, PromotionObstacle.Reason.NONE, Wish.NONE);
   }
 
-  /** See {@link Report#afterReturn}. */
+  /** See {@link ReplicaReport#afterReturn}. */
   Declared afterReturn() {
     return new Declared(report.afterReturn(), delayNanos, candidate, lagging, obstacle, wish);
   }

@@ -1,11 +1,11 @@
 package dev.starling.core.absence.primary;
 
 import dev.starling.core.absence.delay.HeldIps;
-import dev.starling.core.absence.primary.edge.Notice;
-import dev.starling.core.absence.primary.probe.HostProbe;
-import dev.starling.core.absence.primary.protocol.Peer;
-import dev.starling.core.absence.primary.protocol.Peer.Contact;
-import dev.starling.core.absence.primary.protocol.Report;
+import dev.starling.core.absence.primary.edge.DemotionNotice;
+import dev.starling.core.absence.primary.probe.PrimaryHostProbe;
+import dev.starling.core.absence.primary.protocol.KnownHost;
+import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
+import dev.starling.core.absence.primary.protocol.ReplicaReport;
 import dev.starling.election.ServiceIp;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ final class KnownPeer {
           .thenComparing(Declared::candidate);
 
   final String node;
-  final HostProbe probe;
+  final PrimaryHostProbe probe;
 
   private boolean member;
   private boolean described;
@@ -50,7 +50,7 @@ final class KnownPeer {
   /** The IPs whose demotion the host has confirmed since it left. */
   private final Set<ServiceIp> confirmed = new HashSet<>();
 
-  KnownPeer(String node, HostProbe probe, long nowNanos) {
+  KnownPeer(String node, PrimaryHostProbe probe, long nowNanos) {
     this.node = node;
     this.probe = probe;
     leftNanos = nowNanos;
@@ -130,8 +130,10 @@ final class KnownPeer {
   boolean noticed(long message) {
     boolean any = false;
     for (var each : entries.entrySet()) {
-      Report report = each.getValue().report();
-      if (!member && report.isActive() && Notice.of(report.token(), each.getKey()) == message) {
+      ReplicaReport report = each.getValue().report();
+      if (!member
+          && report.isActive()
+          && DemotionNotice.of(report.token(), each.getKey()) == message) {
         any |= confirmed.add(each.getKey());
       }
     }
@@ -204,8 +206,8 @@ final class KnownPeer {
   }
 
   /** A host that was never heard is assumed to have the same settings as this one. */
-  Peer.Setup setup(boolean ownFences) {
+  KnownHost.Setup setup(boolean ownFences) {
     boolean fences = field == null ? ownFences : field.fences();
-    return new Peer.Setup(!knowsTerms() || probe.isObservable(), fences, knowsTerms());
+    return new KnownHost.Setup(!knowsTerms() || probe.isObservable(), fences, knowsTerms());
   }
 }

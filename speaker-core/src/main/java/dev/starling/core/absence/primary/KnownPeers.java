@@ -3,9 +3,9 @@ package dev.starling.core.absence.primary;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Event;
 import dev.starling.core.absence.delay.HeldIps;
-import dev.starling.core.absence.primary.probe.Card;
-import dev.starling.core.absence.primary.probe.Probes;
-import dev.starling.core.absence.primary.protocol.Peer;
+import dev.starling.core.absence.primary.probe.PrimaryHostProbes;
+import dev.starling.core.absence.primary.probe.ProbedCard;
+import dev.starling.core.absence.primary.protocol.KnownHost;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
 import dev.starling.core.health.linkcheck.LinkChecks;
@@ -30,7 +30,7 @@ final class KnownPeers {
   private final StepContext step;
   private final MemberTable members;
   private final LinkChecks linkChecks;
-  private final Probes probes;
+  private final PrimaryHostProbes probes;
   private final PeerField<PrimaryField> fields =
       new PeerField<>(FieldCodec.PRIMARIES, PrimaryField::parse, PrimaryField.UNKNOWN);
   private final PeerField<HeldIps> held =
@@ -38,7 +38,8 @@ final class KnownPeers {
   private final SortedMap<String, KnownPeer> peers = new TreeMap<>();
   private long membersRevision = -1;
 
-  KnownPeers(StepContext step, MemberTable members, LinkChecks linkChecks, Probes probes) {
+  KnownPeers(
+      StepContext step, MemberTable members, LinkChecks linkChecks, PrimaryHostProbes probes) {
     this.step = step;
     this.members = members;
     this.linkChecks = linkChecks;
@@ -109,10 +110,12 @@ final class KnownPeers {
    * Release 0.4 demotes itself when it loses the witness on the link of its heartbeats, and sends
    * no notice. Its answers on other links matter only if that link has no witness.
    */
-  private List<Card> cardsOfTermless(String node) {
+  private List<ProbedCard> cardsOfTermless(String node) {
     return probes.isHeartbeatLinkWitnessed()
         ? List.of()
-        : linkChecks.addressesOf(node).values().stream().map(ip -> new Card(ip, false)).toList();
+        : linkChecks.addressesOf(node).values().stream()
+            .map(ip -> new ProbedCard(ip, false))
+            .toList();
   }
 
   void fenced(String node) {
@@ -179,7 +182,7 @@ final class KnownPeers {
   /** Returns the same for the members alone. */
   SortedMap<String, Declared> declaredByMembers(Replica replica) {
     SortedMap<String, Declared> byNode = declared(replica);
-    byNode.keySet().removeIf(node -> get(node).contact(replica) != Peer.Contact.MEMBER);
+    byNode.keySet().removeIf(node -> get(node).contact(replica) != KnownHost.Contact.MEMBER);
     return byNode;
   }
 }

@@ -5,8 +5,8 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.absence.primary.protocol.Facts;
 import dev.starling.core.absence.primary.protocol.Facts.StandbyCheck;
-import dev.starling.core.absence.primary.protocol.Obstacle;
-import dev.starling.core.absence.primary.protocol.Peer;
+import dev.starling.core.absence.primary.protocol.KnownHost;
+import dev.starling.core.absence.primary.protocol.PromotionObstacle;
 import dev.starling.core.ownership.placement.LocalHealth;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.Takeover;
@@ -84,21 +84,21 @@ final class Observer {
             .orElse(replica.takeover().delayNanos());
   }
 
-  List<Peer> peers(Replica replica, Map<String, Declared> declared, long nowNanos) {
+  List<KnownHost> peers(Replica replica, Map<String, Declared> declared, long nowNanos) {
     long delayNanos = delayNanos(replica, declared);
-    List<Peer> all = new ArrayList<>();
+    List<KnownHost> all = new ArrayList<>();
     for (KnownPeer peer : peers.all()) {
       Declared entry = declared.get(peer.node);
       // A peer with a longer delay may take that much longer to demote itself.
       long extraNanos = entry == null ? 0 : Math.max(0, entry.delayNanos() - delayNanos);
       var silence =
-          new Peer.Silence(
+          new KnownHost.Silence(
               Math.max(0, peer.probe.hostSilentNanos(nowNanos) - extraNanos),
               Math.max(0, peer.probe.speakerSilentNanos(nowNanos) - extraNanos),
               // Release 0.4 ignores the probes, and holds back only while it has no speaker.
               peer.knowsTerms() ? peer.probe.hearsUs(nowNanos) : restarts.test(peer.node));
       all.add(
-          new Peer(
+          new KnownHost(
               peer.node,
               peer.contact(replica),
               entry == null ? null : entry.report(),
@@ -121,10 +121,10 @@ final class Observer {
   }
 
   /** The machine cannot tell a host that answers from one whose silence has just begun. */
-  Obstacle.Reason shown(Obstacle obstacle, long nowNanos) {
+  PromotionObstacle.Reason shown(PromotionObstacle obstacle, long nowNanos) {
     boolean justSilent =
-        obstacle.reason() == Obstacle.Reason.HOST_ANSWERS
+        obstacle.reason() == PromotionObstacle.Reason.HOST_ANSWERS
             && !peers.get(obstacle.peer()).probe.answers(nowNanos);
-    return justSilent ? Obstacle.Reason.SILENCE : obstacle.reason();
+    return justSilent ? PromotionObstacle.Reason.SILENCE : obstacle.reason();
   }
 }

@@ -5,7 +5,7 @@ import dev.starling.core.absence.primary.protocol.Decision;
 import dev.starling.core.absence.primary.protocol.Facts;
 import dev.starling.core.absence.primary.protocol.Facts.Election;
 import dev.starling.core.absence.primary.protocol.Facts.Outcome;
-import dev.starling.core.absence.primary.protocol.Peer;
+import dev.starling.core.absence.primary.protocol.KnownHost;
 import dev.starling.core.absence.primary.protocol.State;
 import dev.starling.core.health.Mandate;
 import dev.starling.core.health.Mandate.Order;
@@ -105,7 +105,7 @@ final class Orders {
       lastPrimary = node;
     }
     stalled &= next.state().unbackedNanos() > 0;
-    for (Peer peer : cause.facts.peers()) {
+    for (KnownHost peer : cause.facts.peers()) {
       if (peer.isMember() && peer.report() != null && peer.report().role().leads()) {
         lastPrimary = next.state().role().leads() ? lastPrimary : peer.name();
       }

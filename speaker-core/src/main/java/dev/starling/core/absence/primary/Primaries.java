@@ -4,10 +4,10 @@ import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.delay.HeldIps;
-import dev.starling.core.absence.primary.edge.Notice;
+import dev.starling.core.absence.primary.edge.DemotionNotice;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
-import dev.starling.core.absence.primary.probe.Probes;
+import dev.starling.core.absence.primary.probe.PrimaryHostProbes;
 import dev.starling.core.absence.primary.protocol.Decision;
 import dev.starling.core.absence.primary.protocol.Facts;
 import dev.starling.core.absence.primary.protocol.Memory;
@@ -65,14 +65,14 @@ public final class Primaries implements ElectionPart, FieldSource {
   private final StepContext step;
   private final LocalNode local;
   private final Surroundings around;
-  private final Probes probes;
+  private final PrimaryHostProbes probes;
   private final KnownPeers peers;
-  private final Terms terms = new Terms();
+  private final StoredTerms terms = new StoredTerms();
   private final Tokens tokens = new Tokens();
   private final Fences fences;
   private final Replicas replicas;
   private final Observer observer;
-  private final Findings findings;
+  private final ReplicaFindings findings;
   private final StepClock clock = new StepClock();
   private final Declarations declarations = new Declarations();
 
@@ -95,12 +95,12 @@ public final class Primaries implements ElectionPart, FieldSource {
     this.step = step;
     this.local = local;
     this.around = around;
-    probes = new Probes(step.node(), around.links, around.linkChecks);
+    probes = new PrimaryHostProbes(step.node(), around.links, around.linkChecks);
     peers = new KnownPeers(step, local.members(), around.linkChecks, probes);
     fences = new Fences(step.node());
     replicas = new Replicas(step.node(), terms);
     observer = new Observer(peers, fences, around.placement.health(), around.restarts::isInGrace);
-    findings = new Findings(step.node(), fences);
+    findings = new ReplicaFindings(step.node(), fences);
   }
 
   @Override
@@ -289,7 +289,8 @@ public final class Primaries implements ElectionPart, FieldSource {
                         ? !it.decision().suspects().isEmpty()
                         : !it.state().memory().sole());
     var group =
-        new Probes.Group(peers.members(), step.hasLease(), peers.hosts(), needed, breaksTies());
+        new PrimaryHostProbes.Group(
+            peers.members(), step.hasLease(), peers.hosts(), needed, breaksTies());
     probes.update(group, pausedNanos, nowNanos, out);
   }
 
@@ -353,7 +354,7 @@ public final class Primaries implements ElectionPart, FieldSource {
     } else if (updateRule() || moved) {
       clock.stepAgainIn(0, nowNanos);
     } else if (timing) {
-      clock.stepAgainIn(Probes.TICK_NANOS, nowNanos);
+      clock.stepAgainIn(PrimaryHostProbes.TICK_NANOS, nowNanos);
     } else {
       clock.rest(nowNanos);
     }
@@ -419,7 +420,9 @@ public final class Primaries implements ElectionPart, FieldSource {
     if (service != null && role != before.state().role()) {
       out.note(
           new Note.RoleChanged(
-              service.name(), Findings.word(role), replica.state().memory().served().number()));
+              service.name(),
+              ReplicaFindings.word(role),
+              replica.state().memory().served().number()));
     }
   }
 
@@ -447,7 +450,7 @@ public final class Primaries implements ElectionPart, FieldSource {
         given.compute(ip, (_, _) -> order);
       }
       if (replica.decision().notice() != 0) {
-        notices.add(Notice.of(replica.decision().notice(), replica.ips().getFirst()));
+        notices.add(DemotionNotice.of(replica.decision().notice(), replica.ips().getFirst()));
       }
     }
     if (replicas.all().stream().anyMatch(it -> it.report().token() == tokens.current())) {

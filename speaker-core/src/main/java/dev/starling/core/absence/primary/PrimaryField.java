@@ -1,9 +1,9 @@
 package dev.starling.core.absence.primary;
 
-import dev.starling.core.absence.primary.probe.Card;
+import dev.starling.core.absence.primary.probe.ProbedCard;
 import dev.starling.core.absence.primary.protocol.Fitness;
-import dev.starling.core.absence.primary.protocol.Obstacle;
-import dev.starling.core.absence.primary.protocol.Report;
+import dev.starling.core.absence.primary.protocol.PromotionObstacle;
+import dev.starling.core.absence.primary.protocol.ReplicaReport;
 import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.Term;
 import dev.starling.core.ownership.placement.IpListCodec;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public record PrimaryField(
     boolean partial,
     boolean fences,
-    List<Card> cards,
+    List<ProbedCard> cards,
     List<String> fenced,
     Map<ServiceIp, Declared> entries,
     Map<ServiceIp, Integer> services) {
@@ -104,7 +104,7 @@ public record PrimaryField(
 
     List<Byte> write(PrimaryField field) {
       out.put((byte) 0).put((byte) field.cards.size());
-      for (Card card : field.cards) {
+      for (ProbedCard card : field.cards) {
         FieldCodec.putIp(out, card.ip());
         out.put(bits(card.witnessed()));
       }
@@ -144,7 +144,7 @@ public record PrimaryField(
       return fits;
     }
 
-    private void report(Report it) {
+    private void report(ReplicaReport it) {
       out.put(number(it.role())).put(number(it.fitness()));
       out.put(
           bits(
@@ -180,9 +180,11 @@ public record PrimaryField(
   private record Reader(ByteBuffer in, List<String> names) {
     PrimaryField read() {
       byte flags = in.get();
-      List<Card> cards = new ArrayList<>();
-      for (int left = below(Card.COUNT_MAX + 1, Byte.toUnsignedInt(in.get())); left > 0; left--) {
-        cards.add(new Card(FieldCodec.getIp(in), isSet(in.get(), 0)));
+      List<ProbedCard> cards = new ArrayList<>();
+      for (int left = below(ProbedCard.COUNT_MAX + 1, Byte.toUnsignedInt(in.get()));
+          left > 0;
+          left--) {
+        cards.add(new ProbedCard(FieldCodec.getIp(in), isSet(in.get(), 0)));
       }
       List<String> fenced =
           Stream.generate(this::name).limit(Byte.toUnsignedInt(in.get())).toList();
@@ -199,25 +201,25 @@ public record PrimaryField(
     }
 
     private Declared entry() {
-      Report report = report();
+      ReplicaReport report = report();
       long delayNanos = Integer.toUnsignedLong(in.getInt()) * MILLI;
-      Obstacle.Reason obstacle = oneOf(Obstacle.Reason.values());
+      PromotionObstacle.Reason obstacle = oneOf(PromotionObstacle.Reason.values());
       byte flags = in.get();
       var wish = new Wish(name(), isSet(flags, 2));
       return new Declared(report, delayNanos, isSet(flags, 0), isSet(flags, 1), obstacle, wish);
     }
 
-    private Report report() {
+    private ReplicaReport report() {
       Role role = oneOf(Role.values());
       Fitness fitness = oneOf(Fitness.values());
       byte flags = in.get();
-      return new Report(
+      return new ReplicaReport(
           role,
           fitness,
           isSet(flags, 0),
           term(),
           in.getLong(),
-          new Report.Vote(term(), in.getLong(), isSet(flags, 1)),
+          new ReplicaReport.Vote(term(), in.getLong(), isSet(flags, 1)),
           term(),
           in.getLong(),
           isSet(flags, 2),

@@ -4,8 +4,8 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.primary.protocol.Decision;
 import dev.starling.core.absence.primary.protocol.Facts;
 import dev.starling.core.absence.primary.protocol.Fitness;
-import dev.starling.core.absence.primary.protocol.Obstacle;
-import dev.starling.core.absence.primary.protocol.Report;
+import dev.starling.core.absence.primary.protocol.PromotionObstacle;
+import dev.starling.core.absence.primary.protocol.ReplicaReport;
 import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.State;
 import dev.starling.core.ownership.placement.Takeover;
@@ -117,7 +117,7 @@ final class Replica {
     return decision.state();
   }
 
-  Report report() {
+  ReplicaReport report() {
     return decision.report();
   }
 
@@ -155,7 +155,7 @@ final class Replica {
     }
   }
 
-  private boolean hasFailed(Report target, Collection<Declared> members) {
+  private boolean hasFailed(ReplicaReport target, Collection<Declared> members) {
     return (target.fitness() == Fitness.FAILING && target.role().leads())
         || (!target.fitness().allowsPromotion() && !wish.forced())
         || members.stream().anyMatch(it -> it.report().role() == Role.UNDEMOTED);
@@ -166,7 +166,7 @@ final class Replica {
    *
    * @param obstacle the reason to show
    */
-  void decided(Decision next, Facts facts, Obstacle.Reason obstacle) {
+  void decided(Decision next, Facts facts, PromotionObstacle.Reason obstacle) {
     decision = next;
     String node = facts.self().name();
     declared =
@@ -180,16 +180,17 @@ final class Replica {
   }
 
   /** Without tokens the standbys of many services have equal reports, which share their bytes. */
-  private static Report withoutSpentTokens(Report it, Facts facts) {
+  private static ReplicaReport withoutSpentTokens(ReplicaReport it, Facts facts) {
     boolean voting =
         facts.peers().stream().anyMatch(peer -> peer.report() != null && peer.report().bids());
-    return new Report(
+    return new ReplicaReport(
         it.role(),
         it.fitness(),
         it.chosen(),
         it.bid(),
         it.isActive() ? it.token() : 0,
-        new Report.Vote(it.vote().term(), voting ? it.vote().token() : 0, it.vote().stored()),
+        new ReplicaReport.Vote(
+            it.vote().term(), voting ? it.vote().token() : 0, it.vote().stored()),
         it.served(),
         it.copy(),
         it.sole(),

@@ -30,10 +30,10 @@ final class Replicas {
   private static final Comparator<Replica> GRAVITY =
       Comparator.comparing((Replica it) -> it.state().role().mayWrite())
           .thenComparing(it -> it.service() != null)
-          .thenComparing(it -> it.state().memory(), Terms.AGE);
+          .thenComparing(it -> it.state().memory(), StoredTerms.AGE);
 
   private final String node;
-  private final Terms terms;
+  private final StoredTerms terms;
   private List<Replica> all = new ArrayList<>();
   private final Map<ServiceIp, Replica> byIp = new HashMap<>();
 
@@ -42,7 +42,7 @@ final class Replicas {
 
   private boolean planned;
 
-  Replicas(String node, Terms terms) {
+  Replicas(String node, StoredTerms terms) {
     this.node = node;
     this.terms = terms;
   }

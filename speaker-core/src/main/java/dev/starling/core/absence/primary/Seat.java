@@ -1,7 +1,7 @@
 package dev.starling.core.absence.primary;
 
 import dev.starling.core.Silence;
-import dev.starling.core.absence.primary.protocol.Report;
+import dev.starling.core.absence.primary.protocol.ReplicaReport;
 import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.Successors;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ record Seat(
    * @param termless those of them that run release 0.4
    */
   static Seat of(Replica replica, SortedMap<String, Declared> members, Set<String> termless) {
-    Map<String, Report> reports = new HashMap<>();
+    Map<String, ReplicaReport> reports = new HashMap<>();
     members.forEach((host, entry) -> reports.put(host, entry.report()));
     Successors successors =
         termless.isEmpty() ? Successors.of(reports, wish(members).host()) : byRelease04(reports);
@@ -41,7 +41,7 @@ record Seat(
     Set<String> unable = new HashSet<>();
     members.forEach(
         (host, entry) -> {
-          Report report = entry.report();
+          ReplicaReport report = entry.report();
           boolean leads =
               termless.contains(host) ? report.role().mayWrite() : report.role().leads();
           if (entry.candidate() && !leads) {
@@ -66,7 +66,7 @@ record Seat(
   }
 
   /** All members must elect one host, and release 0.4 only prefers an undemoted primary. */
-  private static Successors byRelease04(Map<String, Report> reports) {
+  private static Successors byRelease04(Map<String, ReplicaReport> reports) {
     List<String> writers =
         reports.entrySet().stream()
             .filter(it -> it.getValue().role().mayWrite())

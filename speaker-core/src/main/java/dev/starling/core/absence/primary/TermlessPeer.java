@@ -2,7 +2,7 @@ package dev.starling.core.absence.primary;
 
 import dev.starling.core.absence.delay.HeldIps;
 import dev.starling.core.absence.primary.protocol.Memory;
-import dev.starling.core.absence.primary.protocol.Report;
+import dev.starling.core.absence.primary.protocol.ReplicaReport;
 import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.Term;
 import dev.starling.election.ServiceIp;
@@ -18,15 +18,17 @@ import org.jspecify.annotations.Nullable;
 record TermlessPeer(String node, @Nullable HeldIps held, boolean draining) {
   Declared declared(List<ServiceIp> ips, Memory memory, boolean anyActive) {
     if (held == null) {
-      return Declared.of(Report.of(Role.STANDBY, Term.NONE, draining), 0, /* candidate= */ false);
+      return Declared.of(
+          ReplicaReport.of(Role.STANDBY, Term.NONE, draining), 0, /* candidate= */ false);
     }
     long delayNanos = ips.stream().mapToLong(held::delayNanos).max().orElse(0);
     if (ips.stream().noneMatch(held::has)) {
       Role role = held.partial() ? Role.STARTING : Role.STANDBY;
-      return Declared.of(Report.of(role, Term.NONE, draining), delayNanos, /* candidate= */ true);
+      return Declared.of(
+          ReplicaReport.of(role, Term.NONE, draining), delayNanos, /* candidate= */ true);
     }
     Role role = ips.stream().anyMatch(held::isUndemoted) ? Role.UNDEMOTED : Role.PRIMARY;
-    Report report = Report.of(role, anyActive ? Term.NONE : term(memory), draining);
+    ReplicaReport report = ReplicaReport.of(role, anyActive ? Term.NONE : term(memory), draining);
     return Declared.of(report, delayNanos, /* candidate= */ true);
   }
 

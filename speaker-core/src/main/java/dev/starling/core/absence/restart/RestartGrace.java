@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link OwnRestart}: the old speaker declares its restart and leaves, or it crashes.
  *   <li>{@link AbsentNodes}: each peer begins a grace, and ends it if the host dies, the time is
- *       up, or {@link GraceProbes} finds its ports silent. {@link MissedRestarts} covers the peers
- *       that were cut off.
+ *       up, or {@link GraceServiceProbes} finds its ports silent. {@link MissedRestarts} covers the
+ *       peers that were cut off.
  *   <li>{@code Ballot.Retention}: the election leaves each IP with the absent node if the {@link
  *       ProxyAdvertiser} names a proxy for it.
  *   <li>{@link Resumption}: the new speaker learns its IPs, while {@link StartWaits} delays its

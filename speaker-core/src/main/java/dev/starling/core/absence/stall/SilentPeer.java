@@ -1,7 +1,7 @@
 package dev.starling.core.absence.stall;
 
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.cluster.nodes.HostFacts;
+import dev.starling.core.cluster.nodes.DescribedHost;
 import dev.starling.core.cluster.nodes.HostMonitor;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -90,7 +90,7 @@ final class SilentPeer {
   }
 
   /** Begins to probe its kernel. Without a known MAC address its links would only seem silent. */
-  void monitor(HostFacts host, long gapNanos, long listeningNanos) {
+  void monitor(DescribedHost host, long gapNanos, long listeningNanos) {
     if (!host.macs().isEmpty()) {
       host.addresses()
           .forEach(

@@ -9,7 +9,7 @@ import dev.starling.core.absence.stall.SilentPeer.Grace;
 import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.UniqueGuard;
-import dev.starling.core.cluster.nodes.HostFacts;
+import dev.starling.core.cluster.nodes.DescribedHost;
 import dev.starling.core.cluster.nodes.HostMonitor;
 import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.health.linkcheck.LinkChecks;
@@ -227,10 +227,10 @@ public final class StallGrace implements ElectionPart, RoutinePart, FieldSource 
         new SilentPeer(
             member, members.nameOf(member), history.at(sinceNanos + step.leaseNanos() / 3));
     // A merge discards the descriptions. Of several links, that of the heartbeats is then unknown.
-    HostFacts host = nodes.host(peer.node);
+    DescribedHost host = nodes.host(peer.node);
     if (host == null || members.hasFields(member) || host.addresses().size() != 1) {
       Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
-      host = new HostFacts(peer.node, macs, linkChecks.addressesOf(peer.node));
+      host = new DescribedHost(peer.node, macs, linkChecks.addressesOf(peer.node));
     }
     peer.monitor(host, step.probeGapNanos(), step.listening().at(nowNanos));
     return peer;

@@ -3,7 +3,7 @@ package dev.starling.core.announce.l2;
 import static dev.starling.core.step.time.Instants.NEVER;
 
 import dev.starling.core.Silence;
-import dev.starling.core.announce.l2.ProbeState.Phase;
+import dev.starling.core.announce.l2.DuplicateProbeState.Phase;
 import dev.starling.core.ownership.ClaimRequest;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
@@ -85,10 +85,10 @@ public final class DuplicateAddressProbe {
    */
   static final long SECOND_ROUND_NANOS = 500_000_000L;
 
-  private final SortedMap<ServiceIp, ProbeState> checks = new TreeMap<>();
+  private final SortedMap<ServiceIp, DuplicateProbeState> checks = new TreeMap<>();
   private final ClaimReportThrottle reportThrottle = new ClaimReportThrottle();
-  private final NavigableSet<ProbeState> scheduled = new TreeSet<>();
-  private final ProbeQueue waiting = new ProbeQueue();
+  private final NavigableSet<DuplicateProbeState> scheduled = new TreeSet<>();
+  private final DuplicateProbeQueue waiting = new DuplicateProbeQueue();
   private List<ServiceIp> repeated = new ArrayList<>();
   private final List<ServiceIp> silent = new ArrayList<>();
   private final SplittableRandom jitter;
@@ -139,7 +139,7 @@ public final class DuplicateAddressProbe {
 
   /** Returns why the probes forbid a claim of the IP, or null if they do not. */
   @Nullable Silence silenceOf(ServiceIp ip) {
-    ProbeState check = checks.get(ip);
+    DuplicateProbeState check = checks.get(ip);
     if (check == null || check.isClear()) {
       return null;
     }
@@ -148,13 +148,13 @@ public final class DuplicateAddressProbe {
 
   /** Whether the IP was probed, and no host answers for it. */
   boolean isUnanswered(ServiceIp ip) {
-    ProbeState check = checks.get(ip);
+    DuplicateProbeState check = checks.get(ip);
     return check != null && check.isClear();
   }
 
   /** Returns the MAC address of the host whose answers keep this speaker from an IP, or null. */
   @Nullable String answeredElsewhereBy(ServiceIp ip) {
-    ProbeState check = checks.get(ip);
+    DuplicateProbeState check = checks.get(ip);
     return check != null && check.phase == Phase.ELSEWHERE ? check.answeredBy : null;
   }
 
@@ -163,7 +163,7 @@ public final class DuplicateAddressProbe {
    * it ends.
    */
   boolean awaits(ServiceIp ip) {
-    ProbeState check = checks.get(ip);
+    DuplicateProbeState check = checks.get(ip);
     if (check == null || check.phase != Phase.PROBING) {
       return false;
     }
@@ -185,7 +185,7 @@ public final class DuplicateAddressProbe {
 
   /** Resets the back-offs: a host that answered may have left, or may be a member now. */
   public void viewInstalled(long nowNanos) {
-    for (ProbeState check : checks.values()) {
+    for (DuplicateProbeState check : checks.values()) {
       check.waitNanos = WAIT_MIN_NANOS;
       if (check.phase == Phase.ELSEWHERE && check.probes == 0) {
         at(check, nowNanos);
@@ -205,13 +205,14 @@ public final class DuplicateAddressProbe {
    * @return false if the IPs are too many for one burst, so that an overlap would last
    */
   boolean verify(long nowNanos) {
-    List<ProbeState> claimed = checks.values().stream().filter(each -> each.claimed).toList();
-    for (ProbeState check : claimed) {
+    List<DuplicateProbeState> claimed =
+        checks.values().stream().filter(each -> each.claimed).toList();
+    for (DuplicateProbeState check : claimed) {
       check.probes = 0;
       check.waitNanos = WAIT_MIN_NANOS / 4;
       at(check, nowNanos);
     }
-    return claimed.size() <= ProbeQueue.BURST;
+    return claimed.size() <= DuplicateProbeQueue.BURST;
   }
 
   /** Gives up the ties just won, because a host of a larger group may not yield in them. */
@@ -234,7 +235,7 @@ public final class DuplicateAddressProbe {
    * keeps the owner among them busy, so it may miss the whole first burst.
    */
   void presumeLargeOwner(long nowNanos) {
-    if (newlyWanted > ProbeQueue.BURST) {
+    if (newlyWanted > DuplicateProbeQueue.BURST) {
       largeOwners.presume(clock.when(nowNanos));
     }
   }
@@ -244,14 +245,14 @@ public final class DuplicateAddressProbe {
    * answer ends that. Otherwise each thousand IPs would wait a second longer.
    */
   void trustSample() {
-    sampleLeft = ProbeQueue.BURST;
+    sampleLeft = DuplicateProbeQueue.BURST;
   }
 
   /** Ends an election, and forgets the IPs that it did not request. */
   public void end() {
-    List<ProbeState> unrequested =
+    List<DuplicateProbeState> unrequested =
         checks.values().stream().filter(each -> each.election != election).toList();
-    for (ProbeState check : unrequested) {
+    for (DuplicateProbeState check : unrequested) {
       answeredElsewhere -= check.phase == Phase.ELSEWHERE ? 1 : 0;
       scheduled.remove(check);
       waiting.remove(check.ip);
@@ -268,9 +269,9 @@ public final class DuplicateAddressProbe {
   public boolean admits(
       ServiceIp ip, ClaimRequest.Previous previous, boolean claimable, long nowNanos) {
     boolean continues = previous != ClaimRequest.Previous.UNKNOWN && claimable;
-    ProbeState check = checks.get(ip);
+    DuplicateProbeState check = checks.get(ip);
     if (check == null) {
-      check = new ProbeState(ip);
+      check = new DuplicateProbeState(ip);
       checks.put(ip, check);
       if (continues) {
         check.phase = Phase.CLEAR;
@@ -302,7 +303,7 @@ public final class DuplicateAddressProbe {
    * the view gets a second round of probes when it falls silent.
    */
   void answeredBy(ServiceIp ip, String mac, boolean member, boolean lastOwner, long nowNanos) {
-    ProbeState check = checks.get(ip);
+    DuplicateProbeState check = checks.get(ip);
     if (check != null) {
       check.answeredBy = mac;
       // Any other host must answer twice: it may be a speaker that yielded at once.
@@ -323,7 +324,7 @@ public final class DuplicateAddressProbe {
   public boolean heard(ServiceIp ip, boolean lower, long nowNanos) {
     reportThrottle.reported(ip, nowNanos);
     sampleLeft = 0;
-    ProbeState check = checks.get(ip);
+    DuplicateProbeState check = checks.get(ip);
     if (check == null) {
       return true;
     }
@@ -353,7 +354,7 @@ public final class DuplicateAddressProbe {
 
   /** Delays the next probe for a yielded IP, so that a peer that yielded too claims it first. */
   void standBack(ServiceIp ip) {
-    ProbeState check = Objects.requireNonNull(checks.get(ip));
+    DuplicateProbeState check = Objects.requireNonNull(checks.get(ip));
     // The due time has the jitter that separates two speakers that both stand back.
     at(check, check.dueNanos + SECOND_ROUND_NANOS);
   }
@@ -378,7 +379,7 @@ public final class DuplicateAddressProbe {
       clearOrphans(nowNanos);
     }
     while (!scheduled.isEmpty() && Instants.hasCome(scheduled.first().dueNanos, nowNanos)) {
-      ProbeState check = scheduled.removeFirst();
+      DuplicateProbeState check = scheduled.removeFirst();
       if (check.probes == 0) {
         enqueue(check);
       } else if (nowNanos - check.firstNanos >= PROBES * gapNanos) {
@@ -406,7 +407,7 @@ public final class DuplicateAddressProbe {
     List<ServiceIp> probes = repeated;
     repeated = new ArrayList<>();
     for (ServiceIp ip = waiting.first(); ip != null; ip = waiting.first()) {
-      ProbeState check =
+      DuplicateProbeState check =
           Objects.requireNonNull(checks.get(ip), "what is forgotten is not asked for");
       long quietUntilNanos = reportThrottle.endsNanos(ip, nowNanos);
       if (quietUntilNanos - nowNanos > 0) {
@@ -433,7 +434,7 @@ public final class DuplicateAddressProbe {
     return cleared ? Instants.earlier(next, batchEndNanos) : next;
   }
 
-  private void repeat(ProbeState check, long nowNanos) {
+  private void repeat(DuplicateProbeState check, long nowNanos) {
     // Under the rate limit, first probes go before repetitions of the same or a lower priority.
     if (waiting.isFreeFor(reason(check)) && waiting.tryAcquire(nowNanos)) {
       repeated.add(check.ip);
@@ -442,7 +443,7 @@ public final class DuplicateAddressProbe {
     at(check, check.firstNanos + Math.min(check.probes, PROBES) * gapNanos);
   }
 
-  private void unanswered(ProbeState check, long nowNanos) {
+  private void unanswered(DuplicateProbeState check, long nowNanos) {
     boolean tooLate = nowNanos - check.firstNanos > PROBES * gapNanos + LATE_NANOS;
     check.probes = 0;
     if ((tooLate || check.gaps != clock.gaps()) && check.lateRounds < LATE_ROUNDS_MAX) {
@@ -485,7 +486,7 @@ public final class DuplicateAddressProbe {
    * second for each thousand IPs.
    */
   private void clearOrphans(long nowNanos) {
-    for (ProbeState check : checks.values()) {
+    for (DuplicateProbeState check : checks.values()) {
       check.needsSecondRound = false;
       if (check.silentRounds > 0 && !largeOwners.mayOwn(check.answeredBy)) {
         free(check, nowNanos);
@@ -493,13 +494,13 @@ public final class DuplicateAddressProbe {
     }
   }
 
-  private void free(ProbeState check, long nowNanos) {
+  private void free(DuplicateProbeState check, long nowNanos) {
     waiting.remove(check.ip);
     check.probes = 0;
     clear(check, nowNanos);
   }
 
-  private void clear(ProbeState check, long nowNanos) {
+  private void clear(DuplicateProbeState check, long nowNanos) {
     boolean again = check.isClear();
     check.waitNanos = again ? Math.min(2 * check.waitNanos, CLAIMED_MAX_NANOS) : WAIT_MIN_NANOS;
     cleared |= !again;
@@ -507,7 +508,7 @@ public final class DuplicateAddressProbe {
     at(check, nowNanos + check.waitNanos);
   }
 
-  private void markAnsweredElsewhere(ProbeState check, long nowNanos) {
+  private void markAnsweredElsewhere(DuplicateProbeState check, long nowNanos) {
     boolean again = check.phase == Phase.ELSEWHERE && !onCards.contains(check.ip);
     check.waitNanos = again ? Math.min(2 * check.waitNanos, ELSEWHERE_MAX_NANOS) : WAIT_MIN_NANOS;
     // Add jitter after yielding an IP. Two speakers that yielded to each other, as on two links,
@@ -522,35 +523,35 @@ public final class DuplicateAddressProbe {
     at(check, nowNanos + check.waitNanos + jitterNanos);
   }
 
-  private void restart(ProbeState check) {
+  private void restart(DuplicateProbeState check) {
     check.claimed = false;
     enter(check, Phase.PROBING);
     startProbing(check);
   }
 
-  private void startProbing(ProbeState check) {
+  private void startProbing(DuplicateProbeState check) {
     scheduled.remove(check);
     check.probes = 0;
     enqueue(check);
   }
 
-  private void enqueue(ProbeState check) {
+  private void enqueue(DuplicateProbeState check) {
     waiting.add(check.ip, reason(check));
   }
 
-  private ProbeQueue.Reason reason(ProbeState check) {
+  private DuplicateProbeQueue.Reason reason(DuplicateProbeState check) {
     // While no host answers, retries get a lower priority, so that other IPs get their first round.
     if (check.silentRounds > 0 && !largeOwners.anyHeardAfter(clock.when(check.firstNanos))) {
-      return ProbeQueue.Reason.ELSEWHERE;
+      return DuplicateProbeQueue.Reason.ELSEWHERE;
     }
     return switch (check.phase) {
-      case PROBING -> ProbeQueue.Reason.WANTED;
-      case ELSEWHERE -> ProbeQueue.Reason.ELSEWHERE;
-      case CLEAR -> ProbeQueue.Reason.CLAIMED;
+      case PROBING -> DuplicateProbeQueue.Reason.WANTED;
+      case ELSEWHERE -> DuplicateProbeQueue.Reason.ELSEWHERE;
+      case CLEAR -> DuplicateProbeQueue.Reason.CLAIMED;
     };
   }
 
-  private void enter(ProbeState check, Phase next) {
+  private void enter(DuplicateProbeState check, Phase next) {
     answeredElsewhere +=
         (next == Phase.ELSEWHERE ? 1 : 0) - (check.phase == Phase.ELSEWHERE ? 1 : 0);
     check.phase = next;
@@ -559,7 +560,7 @@ public final class DuplicateAddressProbe {
     check.silentRounds = 0;
   }
 
-  private void at(ProbeState check, long nanos) {
+  private void at(DuplicateProbeState check, long nanos) {
     scheduled.remove(check);
     check.dueNanos = nanos;
     scheduled.add(check);

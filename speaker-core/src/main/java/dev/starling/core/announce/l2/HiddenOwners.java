@@ -4,7 +4,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.cluster.LocalNode;
-import dev.starling.core.cluster.nodes.HostFacts;
+import dev.starling.core.cluster.nodes.DescribedHost;
 import dev.starling.core.cluster.nodes.NodeRecords;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.ledger.Evidence;
@@ -56,7 +56,7 @@ public final class HiddenOwners implements Part {
 
   /** Whether the node had this MAC address when it was last a member. */
   private boolean hasMac(@Nullable String node, String mac) {
-    HostFacts host = nodes.host(node);
+    DescribedHost host = nodes.host(node);
     return host != null && host.hasMac(mac);
   }
 
@@ -123,7 +123,7 @@ public final class HiddenOwners implements Part {
     if (table.serviceOf(claim.ip()) == null || local.members().memberWithMac(claim.mac()) != null) {
       return;
     }
-    for (HostFacts host : nodes.hosts()) {
+    for (DescribedHost host : nodes.hosts()) {
       if (host.hasMac(claim.mac())) {
         // That node has the whole service, even if its file lacks one of the IPs.
         Stream.concat(Stream.of(claim.ip()), table.standings().together(claim.ip()).stream())
@@ -144,7 +144,7 @@ public final class HiddenOwners implements Part {
     graceEnds.values().removeIf(end -> !applies || Instants.hasCome(end, nowNanos));
     Set<String> before = withHeadStart;
     withHeadStart = new HashSet<>();
-    for (HostFacts host : nodes.hosts()) {
+    for (DescribedHost host : nodes.hosts()) {
       if ((applies || confirmed) && table.reservations.hasHeadStart(host.node())) {
         withHeadStart.add(host.node());
         if (applies && !before.contains(host.node())) {

@@ -13,10 +13,10 @@ import dev.starling.core.cluster.WeakEvidence;
 import dev.starling.core.ownership.Advertiser;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.ForeignOwnerProbe;
 import dev.starling.core.ownership.LinkIps;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.PlannedMoves;
-import dev.starling.core.ownership.SegmentProbe;
 import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
@@ -113,7 +113,7 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
   }
 
   /** Returns the claim rules of layer 2, with the probes that they need. */
-  public SegmentProbe segment() {
+  public ForeignOwnerProbe segment() {
     return segment;
   }
 

@@ -8,8 +8,8 @@ import dev.starling.core.cluster.WeakEvidence;
 import dev.starling.core.ownership.ClaimRequest;
 import dev.starling.core.ownership.ClaimRule;
 import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.ForeignOwnerProbe;
 import dev.starling.core.ownership.Proposal;
-import dev.starling.core.ownership.SegmentProbe;
 import dev.starling.core.step.StepContext;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.ViewId;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The claim rules of layer 2. This node claims no address of its own host or gateway. Without a
  * quorum it claims only the IPs that no other host on the segment answers for.
  */
-public final class SegmentCheck implements SegmentProbe {
+public final class SegmentCheck implements ForeignOwnerProbe {
   /**
    * The inputs of the segment's claim rules, except the reserved addresses of this host and its
    * gateways.

@@ -22,7 +22,7 @@ public final class NodeRecord {
   final long hash;
 
   /** Null until a speaker of the node has described itself, and once the node is not expected. */
-  @Nullable HostFacts lastKnown;
+  @Nullable DescribedHost lastKnown;
 
   /** A new speaker may join before a view has dropped the old one. Each view drops the others. */
   final Map<MemberId, SpeakerRecord> speakers = new TreeMap<>();

@@ -39,7 +39,7 @@ public final class NodeRecords implements Part {
   private final SortedMap<String, NodeRecord> byName = new TreeMap<>();
 
   // Each step reads these parts of the records, so they are listed when they change.
-  private List<HostFacts> hosts = List.of();
+  private List<DescribedHost> hosts = List.of();
   private List<InGrace> graces = List.of();
   private List<MissedGrace> missedGraces = List.of();
 
@@ -160,17 +160,18 @@ public final class NodeRecords implements Part {
   private void described(String node, Set<MacAddress> macs) {
     NodeRecord record = of(node);
     Map<String, ServiceIp> found = addresses.apply(node);
-    HostFacts before = record.lastKnown;
+    DescribedHost before = record.lastKnown;
     record.lastKnown =
-        new HostFacts(node, macs, found.isEmpty() && before != null ? before.addresses() : found);
+        new DescribedHost(
+            node, macs, found.isEmpty() && before != null ? before.addresses() : found);
   }
 
   /** Returns the hosts of the expected nodes that have ever been members, by name. */
-  public List<HostFacts> hosts() {
+  public List<DescribedHost> hosts() {
     return hosts;
   }
 
-  public @Nullable HostFacts host(@Nullable String node) {
+  public @Nullable DescribedHost host(@Nullable String node) {
     NodeRecord record = node == null ? null : byName.get(node);
     return record == null ? null : record.lastKnown;
   }

@@ -56,7 +56,7 @@ final class BalanceReports {
   }
 
   /** Follows a division. */
-  void diagnose(Division division, long nowNanos) {
+  void diagnose(BucketDivision division, long nowNanos) {
     Set<Problem> found = new LinkedHashSet<>();
     if (division.statuses.values().stream()
         .anyMatch(it -> it.alone() == BalanceStatus.Alone.FLOWS_TAKEN)) {

@@ -41,7 +41,8 @@ final class BalanceRequests {
    * @param awaitsPeers whether a speaker is restarting or settling
    * @param urgent whether there are no earlier tables, or a node has stopped taking flows since
    */
-  void set(Division next, int ringTtlMax, boolean awaitsPeers, boolean urgent, long nowNanos) {
+  void set(
+      BucketDivision next, int ringTtlMax, boolean awaitsPeers, boolean urgent, long nowNanos) {
     if (!begun) {
       inheritNanos = Instants.earlier(inheritNanos, nowNanos + INHERIT_NANOS);
       if (!urgent && (awaitsPeers || isIncomplete(next)) && inheritNanos - nowNanos > 0) {
@@ -57,7 +58,7 @@ final class BalanceRequests {
     inheritNanos = Instants.NEVER;
   }
 
-  private static boolean isIncomplete(Division division) {
+  private static boolean isIncomplete(BucketDivision division) {
     return division.causes.values().stream()
         .flatMap(Set::stream)
         .anyMatch(it -> it == LeftOut.NOT_OFFERED || it == LeftOut.PATH_UNTESTED);

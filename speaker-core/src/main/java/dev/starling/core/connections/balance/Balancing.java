@@ -68,7 +68,7 @@ public final class Balancing {
   private KernelReport.Support support = KernelReport.Support.NONE;
   private KernelReport.ReturnRoutes routes = new KernelReport.ReturnRoutes(false, false);
   private @Nullable Map<ServiceIp, List<String>> links;
-  private @Nullable Fitness fitness;
+  private @Nullable ShareFitness fitness;
   private List<PathStatus.Path> tested = List.of();
   private Map<ServiceIp, BalanceStatus> statuses = Map.of();
   private @Nullable List<Byte> field;
@@ -174,7 +174,7 @@ public final class Balancing {
     arriving = Set.copyOf(announced);
     offers.read(facts);
 
-    var now = new Fitness(node, support.forwards(), admission, table, facts, peers, offers);
+    var now = new ShareFitness(node, support.forwards(), admission, table, facts, peers, offers);
     fitness = now;
     own.choose(
         ips.stream()
@@ -264,7 +264,7 @@ public final class Balancing {
     followFirstTables(nowNanos);
   }
 
-  private void divideIfDue(Fitness known, boolean claiming, long nowNanos, StepEffects out) {
+  private void divideIfDue(ShareFitness known, boolean claiming, long nowNanos, StepEffects out) {
     if (!tested.equals(tests.status().paths())) {
       divideSoon(nowNanos);
     }
@@ -276,7 +276,7 @@ public final class Balancing {
     }
   }
 
-  private void divide(Fitness known, long nowNanos, StepEffects out) {
+  private void divide(ShareFitness known, long nowNanos, StepEffects out) {
     paths.refresh(support.cards(), admission.probes().awaitsDataPlane());
     failing.review(this::passesFlows, nowNanos);
     int groups = ips.stream().mapToInt(it -> it.balance().groups().size()).sum();
@@ -284,8 +284,8 @@ public final class Balancing {
 
     alone =
         alone == null && admission.probes().dataPlane().keepsNewFlows() ? Alone.FLOWS_TAKEN : alone;
-    var able = new Division.Own(own.offered(), routes, alone, BucketTable.bucketsFor(groups));
-    var division = new Division(able, known, paths, failing);
+    var able = new BucketDivision.Own(own.offered(), routes, alone, BucketTable.bucketsFor(groups));
+    var division = new BucketDivision(able, known, paths, failing);
     for (KeptIp ip : ips) {
       division.add(ip, linksOf(ip), table.owners().get(ip.ip()));
     }

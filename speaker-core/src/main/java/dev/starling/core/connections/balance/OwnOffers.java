@@ -50,7 +50,7 @@ final class OwnOffers {
    */
   void choose(
       List<KeptIp> ips,
-      Fitness fitness,
+      ShareFitness fitness,
       Predicate<KeptIp> holds,
       Predicate<KeptIp> resumes,
       long nowNanos) {
@@ -81,7 +81,7 @@ final class OwnOffers {
     withdrawals += offered.containsAll(before) ? 0 : 1;
   }
 
-  private boolean isChosen(KeptIp ip, Fitness fitness, boolean holds) {
+  private boolean isChosen(KeptIp ip, ShareFitness fitness, boolean holds) {
     Balance balance = ip.balance();
     if (!balance.includes(node) || fitness.obstacle(node, ip) != null) {
       return false;

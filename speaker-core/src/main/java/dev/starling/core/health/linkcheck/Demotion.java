@@ -118,7 +118,7 @@ public record Demotion(
 
   private static boolean isElsewhere(
       ServiceIp ip, List<ServiceLink> used, Collection<Subnet> foreign) {
-    return AddressCheck.contains(foreign, ip)
+    return ReplyAddressCheck.contains(foreign, ip)
         && used.stream().noneMatch(link -> link.isBare() || link.addressing.isHomeOf(ip));
   }
 
@@ -135,6 +135,7 @@ public record Demotion(
         && all.stream()
             .noneMatch(
                 other ->
-                    other.isChecked() && AddressCheck.contains(other.addressing.present(), ip));
+                    other.isChecked()
+                        && ReplyAddressCheck.contains(other.addressing.present(), ip));
   }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ServiceLink {
   final String name;
   final PathCheck path;
-  final AddressCheck addressing = new AddressCheck();
+  final ReplyAddressCheck addressing = new ReplyAddressCheck();
 
   private Event.LinkAddressed configured;
   private Event.LinkAddressed latest;
@@ -197,7 +197,8 @@ final class ServiceLink {
             ? List.of()
             : policy.speakers().stream()
                 .map(ServiceIp::new)
-                .filter(ip -> !ip.equals(bind) && AddressCheck.contains(addressing.present(), ip))
+                .filter(
+                    ip -> !ip.equals(bind) && ReplyAddressCheck.contains(addressing.present(), ip))
                 .sorted()
                 .toList();
     // On Kubernetes a service is on every interface, and most of them lead to Pods only.

@@ -83,7 +83,7 @@ public record Observation(
   }
 
   /** The user's check, with its thresholds, decides about a server that has stopped. */
-  boolean isLeftToCheck(ProbePlan.Target target) {
+  boolean isLeftToCheck(ServiceProbePlan.Target target) {
     return own.listening == Listening.NOT_AT_ALL && target.checked();
   }
 
@@ -92,13 +92,13 @@ public record Observation(
    * Pod's own host, and cannot tell a masqueraded probe from a client. So the host must reach all
    * Pods, and some probe must have crossed a node.
    */
-  boolean isExplainedByPolicy(ProbePlan.Target target) {
+  boolean isExplainedByPolicy(ServiceProbePlan.Target target) {
     return passesFromHost
         && (target.pods().remote() ? own.atIp > 0 : partner != null && partner.atIp > 0);
   }
 
   /** Compares like with like. Returns null if the round says nothing about this node. */
-  Trial.@Nullable Score score(ProbePlan.Target target, boolean partnerServes) {
+  Trial.@Nullable Score score(ServiceProbePlan.Target target, boolean partnerServes) {
     if (own.passes(Trial.COUNT)) {
       return Trial.Score.PASSED;
     }

@@ -64,7 +64,7 @@ final class Partners {
    * Takes the result of a round with ports, and returns whether the member is passed over from now
    * on.
    */
-  boolean report(ProbeRound round, RoundResult result, long nowNanos) {
+  boolean report(ServiceProbeRound round, RoundResult result, long nowNanos) {
     MemberId member = round.partner();
     if (!result.ports().isEmpty()) {
       near = member;

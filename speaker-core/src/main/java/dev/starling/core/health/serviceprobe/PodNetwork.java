@@ -1,6 +1,6 @@
 package dev.starling.core.health.serviceprobe;
 
-import dev.starling.core.health.serviceprobe.ProbePlan.Pods;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan.Pods;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -32,12 +32,12 @@ final class PodNetwork {
 
   private final String node;
   private final PortVerdicts verdicts;
-  private ProbePlan plan = ProbePlan.NONE;
+  private ServiceProbePlan plan = ServiceProbePlan.NONE;
 
   /** The ports whose probes would end the wait. */
   private List<ServicePort> candidates = List.of();
 
-  private final Trial trial = new Trial(Pace.KUBERNETES);
+  private final Trial trial = new Trial(ServiceProbePace.KUBERNETES);
   private boolean reachesAnyEndpoint;
   private boolean reachesAnyPod;
   private boolean reachesOtherNodes;
@@ -50,7 +50,7 @@ final class PodNetwork {
     this.verdicts = verdicts;
   }
 
-  void plan(ProbePlan next) {
+  void plan(ServiceProbePlan next) {
     plan = next;
     held.retainAll(plan.assigned().keySet());
     release();
@@ -87,13 +87,13 @@ final class PodNetwork {
     return pods.remote() ? reachesOtherNodes : reachesAnyPod;
   }
 
-  private ProbePlan.Target target(ServicePort port) {
+  private ServiceProbePlan.Target target(ServicePort port) {
     return Objects.requireNonNull(plan.targets().get(port));
   }
 
   /** Takes the result of any comparison. All of its SYNs together draw from every Pod. */
   void observe(ServicePort port, Observation seen) {
-    ProbePlan.Target target = plan.targets().get(port);
+    ServiceProbePlan.Target target = plan.targets().get(port);
     boolean passes = seen.own().passes(Trial.COUNT);
     if (target != null && (passes || seen.isExplainedByPolicy(target))) {
       boolean remote = passes && target.pods().remote();

@@ -38,7 +38,7 @@ final class PortVerdicts {
   final Set<ServicePort> excused = new HashSet<>();
 
   final RefusedPorts refused = new RefusedPorts();
-  Pace pace = Pace.KUBERNETES;
+  ServiceProbePace pace = ServiceProbePace.KUBERNETES;
 
   private final Map<ServicePort, Trial> trials = new HashMap<>();
   private final Set<ServicePort> running = new LinkedHashSet<>();
@@ -88,7 +88,7 @@ final class PortVerdicts {
           if (each.own().passes(1)) {
             passed.add(port);
             refused.ports().remove(port);
-          } else if (passed.remove(port) || pace == Pace.HOSTS) {
+          } else if (passed.remove(port) || pace == ServiceProbePace.HOSTS) {
             begin(port, nowNanos);
           } else if (!quiet && !running.contains(port)) {
             quietNanos = Instants.after(nowNanos, QUIET_MILLIS);

@@ -75,7 +75,7 @@ final class RefusedPorts {
   private Stream<Map.Entry<ServicePort, Refusal>> watched(Predicate<ServicePort> served) {
     return byPort.entrySet().stream()
         .filter(it -> served.test(it.getKey()))
-        .limit(ProbeRound.PORTS_MAX);
+        .limit(ServiceProbeRound.PORTS_MAX);
   }
 
   void record(ServicePort port, Observation.Clients clients, long nowNanos) {

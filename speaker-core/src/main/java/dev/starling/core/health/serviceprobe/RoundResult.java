@@ -3,7 +3,7 @@ package dev.starling.core.health.serviceprobe;
 import java.util.Map;
 
 /**
- * The outcome of a {@link ProbeRound}.
+ * The outcome of a {@link ServiceProbeRound}.
  *
  * @param ports lacks those whose SYNs did not all arrive at this node
  * @param remote whether the partner shares no subnet with this node

@@ -3,8 +3,8 @@ package dev.starling.core.health.serviceprobe;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.cluster.MemberTable;
-import dev.starling.core.health.serviceprobe.ProbeRound.Kind;
 import dev.starling.core.health.serviceprobe.RoundResult.ProxyHealth;
+import dev.starling.core.health.serviceprobe.ServiceProbeRound.Kind;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
@@ -38,16 +38,16 @@ final class Rounds {
   final RuleWaits waits = new RuleWaits();
   final Partners partners;
   final PodNetwork network;
-  Trial proxy = new Trial(Pace.KUBERNETES);
+  Trial proxy = new Trial(ServiceProbePace.KUBERNETES);
 
   private final String node;
   private final MemberTable members;
   private final OwnerTable table;
   private final Predicate<ServicePort> watched;
-  private ProbePlan plan = ProbePlan.NONE;
+  private ServiceProbePlan plan = ServiceProbePlan.NONE;
   private List<ServicePort> ports = List.of();
   private Set<ServicePort> portSet = Set.of();
-  private @Nullable ProbeRound open;
+  private @Nullable ServiceProbeRound open;
   private boolean testsNetwork;
   private boolean planned;
   private boolean kubernetes;
@@ -70,10 +70,10 @@ final class Rounds {
   }
 
   void plan(Event.PlanChanged changed, long nowNanos) {
-    ProbePlan before = plan;
+    ServiceProbePlan before = plan;
     plan = changed.probes();
     kubernetes = !changed.fromFile();
-    verdicts.pace = kubernetes ? Pace.KUBERNETES : Pace.HOSTS;
+    verdicts.pace = kubernetes ? ServiceProbePace.KUBERNETES : ServiceProbePace.HOSTS;
     ports = plan.targets().keySet().stream().filter(it -> target(it).isServedBy(node)).toList();
     portSet = new HashSet<>(ports);
     verdicts.retain(portSet);
@@ -90,7 +90,7 @@ final class Rounds {
           ports.stream().filter(it -> !before.assigned().containsKey(it.ip())).toList(), nowNanos);
     }
     if (!plan.enabled()) {
-      proxy = new Trial(Pace.KUBERNETES);
+      proxy = new Trial(ServiceProbePace.KUBERNETES);
       open = null;
       hasProxy = false;
     }
@@ -101,7 +101,7 @@ final class Rounds {
     return ports;
   }
 
-  ProbePlan.Target target(ServicePort port) {
+  ServiceProbePlan.Target target(ServicePort port) {
     return Objects.requireNonNull(plan.targets().get(port));
   }
 
@@ -185,7 +185,7 @@ final class Rounds {
     return Instants.earlier(restNanos, Instants.earlier(dataPlane.urgentNanos(), proxy.dueNanos()));
   }
 
-  private ProbeRound next(long nowNanos) {
+  private ServiceProbeRound next(long nowNanos) {
     testsNetwork = false;
     List<ServicePort> due = verdicts.due(nowNanos);
     // A stream of new Services must not keep the other rounds from running.
@@ -209,7 +209,7 @@ final class Rounds {
       List<ServicePort> batch =
           due.stream()
               .filter(it -> partnerOf(it).equals(partner))
-              .limit(ProbeRound.PORTS_MAX)
+              .limit(ServiceProbeRound.PORTS_MAX)
               .toList();
       return round(partner, verdicts.pace.comparison, batch, forwarded, asksProxy);
     }
@@ -263,24 +263,25 @@ final class Rounds {
     return sample;
   }
 
-  private ProbeRound round(
+  private ServiceProbeRound round(
       MemberId partner,
       Kind kind,
       List<ServicePort> chosen,
       @Nullable ServicePort forwarded,
       boolean asksProxy) {
-    return new ProbeRound(
+    return new ServiceProbeRound(
         ++numbers,
         partner,
         kind,
         chosen,
         forwarded,
         asksProxy,
-        having(chosen, ProbePlan.Target::guessed),
-        having(chosen, ProbePlan.Target::exposesProbes));
+        having(chosen, ServiceProbePlan.Target::guessed),
+        having(chosen, ServiceProbePlan.Target::exposesProbes));
   }
 
-  private Set<ServicePort> having(List<ServicePort> chosen, Predicate<ProbePlan.Target> test) {
+  private Set<ServicePort> having(
+      List<ServicePort> chosen, Predicate<ServiceProbePlan.Target> test) {
     return chosen.stream()
         .filter(it -> portSet.contains(it) && test.test(target(it)))
         .collect(Collectors.toSet());
@@ -296,7 +297,7 @@ final class Rounds {
 
   /** Takes the result of the open round, and returns whether a verdict may have changed. */
   boolean finish(RoundResult result, long nowNanos) {
-    ProbeRound round = open;
+    ServiceProbeRound round = open;
     if (round == null || round.number() != result.number()) {
       return false;
     }
@@ -317,7 +318,9 @@ final class Rounds {
     seen.keySet().retainAll(portSet);
     round.ports().stream()
         .filter(portSet::contains)
-        .forEach(it -> verdicts.unprobed.compute(it, (_, _) -> ProbeProblems.obstacle(result, it)));
+        .forEach(
+            it ->
+                verdicts.unprobed.compute(it, (_, _) -> ServiceProbeProblems.obstacle(result, it)));
     seen.values().removeIf(Observation.PRIVATE::equals);
     result.ports().keySet().stream()
         .filter(it -> !seen.containsKey(it))
@@ -375,12 +378,12 @@ final class Rounds {
   }
 
   private void compare(
-      ServicePort port, @Nullable Observation seen, ProbeRound round, long nowNanos) {
+      ServicePort port, @Nullable Observation seen, ServiceProbeRound round, long nowNanos) {
     if (kubernetes && seen != null && excuses(port, seen, nowNanos)) {
       verdicts.excuse(port, nowNanos);
       return;
     }
-    ProbePlan.Target target = target(port);
+    ServiceProbePlan.Target target = target(port);
     String partner = members.nameOf(round.partner());
     Trial trial = verdicts.trial(port);
     Trial.Score score =

@@ -37,7 +37,7 @@ final class RuleWaits {
   }
 
   List<ServicePort> next() {
-    return untilNanos.keySet().stream().limit(ProbeRound.PORTS_MAX).toList();
+    return untilNanos.keySet().stream().limit(ServiceProbeRound.PORTS_MAX).toList();
   }
 
   Set<ServiceIp> ips() {

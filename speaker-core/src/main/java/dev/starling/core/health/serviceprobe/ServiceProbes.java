@@ -92,7 +92,7 @@ public final class ServiceProbes implements RoutinePart {
       boolean bypassed,
       boolean keepsNewFlows,
       boolean awaitsDataPlane,
-      ProbeStatus status,
+      ServiceProbeStatus status,
       List<Problem> problems) {}
 
   private enum Start {
@@ -304,7 +304,7 @@ public final class ServiceProbes implements RoutinePart {
   }
 
   private boolean isHost() {
-    return rounds.verdicts.pace == Pace.HOSTS;
+    return rounds.verdicts.pace == ServiceProbePace.HOSTS;
   }
 
   private boolean isLikelyOwn(ServiceIp ip) {
@@ -356,9 +356,9 @@ public final class ServiceProbes implements RoutinePart {
     }
     Set<ServiceIp> held = rounds.network.held();
     Set<ServiceIp> following = rounds.network.failed();
-    notes = ProbeProblems.notes(rounds.verdicts, demoted, !following.containsAll(held));
+    notes = ServiceProbeProblems.notes(rounds.verdicts, demoted, !following.containsAll(held));
     following.removeAll(ipsOf(demoted));
-    problems = ProbeProblems.of(rounds, demoted, following, served, isHost());
+    problems = ServiceProbeProblems.of(rounds, demoted, following, served, isHost());
     Set<ServicePort> failed = Set.copyOf(demoted);
     Set<ServicePort> pending = new HashSet<>(rounds.verdicts.pending);
     pending.addAll(unsampled);
@@ -431,9 +431,9 @@ public final class ServiceProbes implements RoutinePart {
     return hasPartner && rounds.dataPlane.isUntested();
   }
 
-  public ProbeStatus status() {
+  public ServiceProbeStatus status() {
     PortVerdicts verdicts = rounds.verdicts;
-    return new ProbeStatus(
+    return new ServiceProbeStatus(
         rounds.ports().size(), verdicts.passed.size(), demoted.size(), notes, checkedNanos);
   }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Cluster each SYN reaches a random Pod, so the difference must be too large for chance.
  */
 final class Trial {
-  static final int COUNT = ProbeRound.Kind.COMPARE.count;
+  static final int COUNT = ServiceProbeRound.Kind.COMPARE.count;
 
   /** In standard deviations. Equal nodes differ so much in fewer than one of a million trials. */
   private static final double FAILING = 5;
@@ -27,7 +27,7 @@ final class Trial {
   }
 
   private final Deque<Score> scores = new ArrayDeque<>();
-  private final Pace pace;
+  private final ServiceProbePace pace;
   private int refusals;
   private boolean failed;
   private int failures;
@@ -40,7 +40,7 @@ final class Trial {
   /** Selects the partner. It grows with each round that another partner might have decided. */
   int attempts;
 
-  Trial(Pace pace) {
+  Trial(ServiceProbePace pace) {
     this.pace = pace;
   }
 

@@ -39,7 +39,7 @@ record DampingField(Count own, List<Delay> delays, List<Report> reports) {
     Count next() {
       return new Count(
           Math.min(serial, Integer.MAX_VALUE - 1) + 1,
-          Math.min(failures + 1, Backoff.FAILURES_MAX),
+          Math.min(failures + 1, FailbackBackoff.FAILURES_MAX),
           true);
     }
   }
@@ -74,7 +74,7 @@ record DampingField(Count own, List<Delay> delays, List<Report> reports) {
     for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
       byte[] ip = FieldCodec.getBytes(in);
       int failures = Byte.toUnsignedInt(in.get());
-      int leftMillis = Math.clamp(in.getInt(), Delay.UNFIT, (int) Backoff.DELAY_MILLIS_MAX);
+      int leftMillis = Math.clamp(in.getInt(), Delay.UNFIT, (int) FailbackBackoff.DELAY_MILLIS_MAX);
       delays.add(new Delay(ip.length == 0 ? null : FieldCodec.ip(ip), failures, leftMillis));
     }
     List<Report> reports = new ArrayList<>();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record FailbackDelay(String node, String service, int failures, long endNanos) {
   /** Returns how long the node must be fit. */
   public long delayMillis() {
-    return Backoff.delayMillis(failures);
+    return FailbackBackoff.delayMillis(failures);
   }
 
   /** Returns what is left of the delay; null if it has not begun. */

@@ -16,10 +16,10 @@ final class OwnFailures {
   /** A delay in force. {@code ip} belongs to its service, and is null for the whole node. */
   record Entry(FailbackDelay delay, @Nullable ServiceIp ip) {}
 
-  private record Service(ServiceIp ip, Backoff backoff) {}
+  private record Service(ServiceIp ip, FailbackBackoff backoff) {}
 
   private final String node;
-  private final Backoff whole = new Backoff();
+  private final FailbackBackoff whole = new FailbackBackoff();
   private final SortedMap<String, Service> services = new TreeMap<>();
   private int serial;
 
@@ -58,7 +58,7 @@ final class OwnFailures {
 
   /** Counts a failing check that has moved {@code ip}. */
   void checkFailed(String service, ServiceIp ip) {
-    services.computeIfAbsent(service, _ -> new Service(ip, new Backoff())).backoff.fail();
+    services.computeIfAbsent(service, _ -> new Service(ip, new FailbackBackoff())).backoff.fail();
   }
 
   /** Forgets the services for which {@code planned} fails, given the name and an IP. */
@@ -93,7 +93,8 @@ final class OwnFailures {
     return all;
   }
 
-  private void add(List<Entry> all, String service, @Nullable ServiceIp ip, Backoff backoff) {
+  private void add(
+      List<Entry> all, String service, @Nullable ServiceIp ip, FailbackBackoff backoff) {
     if (backoff.isDamped()) {
       var delay = new FailbackDelay(node, service, backoff.failures(), backoff.deadlineNanos());
       all.add(new Entry(delay, ip));

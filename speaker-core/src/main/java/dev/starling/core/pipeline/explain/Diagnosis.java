@@ -7,7 +7,7 @@ import dev.starling.core.connections.buckets.BalanceStatus;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.linkcheck.LinkEvidence;
-import dev.starling.core.health.serviceprobe.ProbeStatus;
+import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.ownership.damping.FailbackDelay;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
@@ -41,7 +41,7 @@ public record Diagnosis(
     List<Subnet> peerSubnets,
     PathStatus paths,
     Map<ServiceIp, BalanceStatus> balance,
-    ProbeStatus probes,
+    ServiceProbeStatus probes,
     List<PrimaryStatus> primaries) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
@@ -56,7 +56,7 @@ public record Diagnosis(
           List.of(),
           PathStatus.NONE,
           Map.of(),
-          ProbeStatus.NONE,
+          ServiceProbeStatus.NONE,
           List.of());
 
   /** Returns all problems. The first call may take long. */

@@ -2,10 +2,10 @@ package dev.starling.core.absence.primary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.absence.primary.probe.Card;
+import dev.starling.core.absence.primary.probe.ProbedCard;
 import dev.starling.core.absence.primary.protocol.Fitness;
-import dev.starling.core.absence.primary.protocol.Obstacle;
-import dev.starling.core.absence.primary.protocol.Report;
+import dev.starling.core.absence.primary.protocol.PromotionObstacle;
+import dev.starling.core.absence.primary.protocol.ReplicaReport;
 import dev.starling.core.absence.primary.protocol.Role;
 import dev.starling.core.absence.primary.protocol.Term;
 import dev.starling.election.ServiceIp;
@@ -19,13 +19,14 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class PrimaryFieldTest {
-  private static final List<Card> CARDS = List.of(new Card(ServiceIp.of("192.0.2.11"), true));
+  private static final List<ProbedCard> CARDS =
+      List.of(new ProbedCard(ServiceIp.of("192.0.2.11"), true));
 
   private static Declared primary(long term) {
     var held = new Term(term, "n1");
-    var vote = new Report.Vote(held, 7, true);
+    var vote = new ReplicaReport.Vote(held, 7, true);
     var report =
-        new Report(
+        new ReplicaReport(
             Role.PRIMARY,
             Fitness.FIT,
             true,
@@ -39,7 +40,7 @@ class PrimaryFieldTest {
             false,
             false);
     return new Declared(
-        report, 3_000_000_000L, true, false, Obstacle.Reason.NONE, new Wish("n2", true));
+        report, 3_000_000_000L, true, false, PromotionObstacle.Reason.NONE, new Wish("n2", true));
   }
 
   private static PrimaryField field(int services, IntUnaryOperator term) {

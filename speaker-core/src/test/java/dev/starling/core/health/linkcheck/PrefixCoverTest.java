@@ -28,7 +28,7 @@ class PrefixCoverTest {
       SortedSet<Subnet> prefixes = cover.prefixes();
 
       ips.forEach(
-          (ip, covered) -> assertThat(AddressCheck.contains(prefixes, ip)).isEqualTo(covered));
+          (ip, covered) -> assertThat(ReplyAddressCheck.contains(prefixes, ip)).isEqualTo(covered));
     }
   }
 

@@ -12,7 +12,7 @@ class PortVerdictsTest {
 
   @ParameterizedTest
   @CsvSource({"HOSTS, true", "KUBERNETES, false"})
-  void onlyKubernetesDelaysATrialForTheRefusalOfAnotherPort(Pace pace, boolean tried) {
+  void onlyKubernetesDelaysATrialForTheRefusalOfAnotherPort(ServiceProbePace pace, boolean tried) {
     var unused = new ServicePort(ServiceIp.of("192.0.2.1"), 80);
     var closed = new ServicePort(ServiceIp.of("192.0.2.1"), 443);
     var verdicts = new PortVerdicts();

@@ -41,10 +41,11 @@ class TrialTest {
             replies(own),
             replies(partner),
             clients ? Observation.Clients.ACCEPTED : Observation.Clients.NONE);
-    var trial = new Trial(Pace.KUBERNETES);
+    var trial = new Trial(ServiceProbePace.KUBERNETES);
     for (int round = 0; round < 4; round++) {
       assertThat(trial.hasFailed()).isFalse();
-      trial.record(seen.score(new ProbePlan.Target("web", null, true), true), round * SECOND);
+      trial.record(
+          seen.score(new ServiceProbePlan.Target("web", null, true), true), round * SECOND);
     }
     assertThat(trial.hasFailed()).as(what).isEqualTo(fails);
   }
@@ -56,7 +57,8 @@ class TrialTest {
             replies("true 5 0 UNKNOWN"),
             replies("true 16 0 UNKNOWN"),
             Observation.Clients.ACCEPTED);
-    assertThat(seen.score(new ProbePlan.Target("web", Set.of("n1", "n2"), false), true)).isNull();
+    assertThat(seen.score(new ServiceProbePlan.Target("web", Set.of("n1", "n2"), false), true))
+        .isNull();
   }
 
   private static Replies replies(String text) {
@@ -76,7 +78,7 @@ class TrialTest {
   @Test
   void aBrokenPodOnEqualNodesFailsNoneInADay() {
     var random = new SplittableRandom(1);
-    var trial = new Trial(Pace.KUBERNETES);
+    var trial = new Trial(ServiceProbePace.KUBERNETES);
     for (int second = 0; second < 86_400; second++) {
       int own = (int) random.ints(Trial.COUNT, 0, 3).filter(it -> it > 0).count();
       int partner = (int) random.ints(Trial.COUNT, 0, 3).filter(it -> it > 0).count();
@@ -87,7 +89,7 @@ class TrialTest {
 
   @Test
   void eachRelapseKeepsTheNodeOutForLonger() {
-    var trial = new Trial(Pace.KUBERNETES);
+    var trial = new Trial(ServiceProbePace.KUBERNETES);
     List<Long> seconds = new ArrayList<>();
     long now = 0;
     while (seconds.size() < 4) {

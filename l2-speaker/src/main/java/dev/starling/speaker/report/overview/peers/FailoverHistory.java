@@ -72,7 +72,7 @@ final class FailoverHistory {
 
   private final MemberId self;
   private final String node;
-  private final Outbox outbox;
+  private final PacedOutbox outbox;
   private final RecentViews views = new RecentViews();
   private final List<Entry> entries = new ArrayList<>();
   private final List<Supplier<Entry>> unshared = new ArrayList<>();
@@ -88,7 +88,7 @@ final class FailoverHistory {
   private long count;
   private boolean caughtUp;
 
-  FailoverHistory(MemberId self, String node, Outbox outbox) {
+  FailoverHistory(MemberId self, String node, PacedOutbox outbox) {
     this.self = self;
     this.node = node;
     this.outbox = outbox;

@@ -62,8 +62,8 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
   private final BlockingQueue<Consumer<Running>> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
   private final Map<String, UnaryOperator<String>> answerers = new ConcurrentHashMap<>();
   private final Object lock = new Object();
-  private final Outbox outbox = new Outbox();
-  private final Subscriptions subscriptions = new Subscriptions(outbox);
+  private final PacedOutbox outbox = new PacedOutbox();
+  private final ReportSubscriptions subscriptions = new ReportSubscriptions(outbox);
   private final Map<Long, Map<MemberId, String>> questions = new HashMap<>();
   private final LongAdder overflows = new LongAdder();
   private volatile @Nullable Running running;
@@ -224,7 +224,7 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
             failureLogged = true;
             LOG.error("the exchange of reports has failed, so the overview may be incomplete", e);
           }
-          Thread.sleep(Duration.ofNanos(Subscriptions.TICK_NANOS));
+          Thread.sleep(Duration.ofNanos(ReportSubscriptions.TICK_NANOS));
         }
       }
     } catch (InterruptedException _) {
@@ -252,11 +252,11 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
     if (Instants.hasCome(tickNanos(parts), System.nanoTime())) {
       tick(parts);
     }
-    List<Outbox.Letter> letters;
+    List<PacedOutbox.Letter> letters;
     synchronized (lock) {
       letters = outbox.take(System.nanoTime());
     }
-    for (Outbox.Letter letter : letters) {
+    for (PacedOutbox.Letter letter : letters) {
       byte[] payload = letter.message().encode();
       if (payload.length <= JGroupsMembership.PAYLOAD_LENGTH_MAX) {
         parts.local().send().accept(letter.to(), payload);
@@ -270,7 +270,7 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
     Local local = parts.local();
     ElectionSnapshot election = local.election().get();
     if (election == null) {
-      Thread.sleep(Duration.ofNanos(Subscriptions.TICK_NANOS));
+      Thread.sleep(Duration.ofNanos(ReportSubscriptions.TICK_NANOS));
       return;
     }
     boolean wanted;

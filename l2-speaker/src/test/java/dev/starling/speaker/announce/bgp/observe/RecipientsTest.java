@@ -3,7 +3,7 @@ package dev.starling.speaker.announce.bgp.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.kube.frrk8s.rules.Delivery;
-import dev.starling.kube.frrk8s.rules.Target;
+import dev.starling.kube.frrk8s.rules.FrrConfigurationName;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,14 @@ class RecipientsTest {
 
     Set<String> held = Set.of("198.51.100.1/32");
     var delivery =
-        new Delivery(new Target("lb", "n1"), own.frr(), null, Set.of(), held, Set.of(), List.of());
+        new Delivery(
+            new FrrConfigurationName("lb", "n1"),
+            own.frr(),
+            null,
+            Set.of(),
+            held,
+            Set.of(),
+            List.of());
     var report = new BgpReport(own.status(), own.routing(), own.frr(), delivery);
     assertThat(samples.routes)
         .map(new Recipients(report)::attractsTraffic)

@@ -32,8 +32,8 @@ class ExchangeTest {
 
   private final class Node {
     final MemberId id;
-    final Outbox outbox = new Outbox();
-    final Subscriptions subscriptions = new Subscriptions(outbox);
+    final PacedOutbox outbox = new PacedOutbox();
+    final ReportSubscriptions subscriptions = new ReportSubscriptions(outbox);
     final FailoverHistory history;
     List<Node> view = members;
     String state = "ACTIVE";
@@ -67,7 +67,7 @@ class ExchangeTest {
             now,
             wall());
       }
-      for (Outbox.Letter letter : outbox.take(now)) {
+      for (PacedOutbox.Letter letter : outbox.take(now)) {
         if (ofRelease04 && letter.message().kind() == OverviewMessage.INDEX) {
           continue;
         }
@@ -190,7 +190,7 @@ class ExchangeTest {
     members.getFirst().subscriptions.want(now);
 
     runMillis(20);
-    assertThat(members.getFirst().subscriptions.reports(now)).hasSize(Outbox.BATCH);
+    assertThat(members.getFirst().subscriptions.reports(now)).hasSize(PacedOutbox.BATCH);
     runMillis(180);
     assertThat(members.getFirst().subscriptions.reports(now)).hasSize(99);
   }

@@ -23,7 +23,7 @@ public final class OverviewMessages {
       return null;
     }
     assertThat(OverviewMessage.parse(message.encode())).isEqualTo(message);
-    FailoverHistory history = new FailoverHistory(new MemberId(1, 1), "n1", new Outbox());
+    FailoverHistory history = new FailoverHistory(new MemberId(1, 1), "n1", new PacedOutbox());
     var peer = new MemberId(2, 1);
     history.viewInstalled(new View(new ViewId(peer, 1), List.of(peer), List.of()), 0);
     history.received(message, 1);

@@ -110,7 +110,7 @@ final class OwnLink {
 
   /** Probes the witnesses, unless they have just answered a probe of another part. */
   void probe(long nowNanos, StepEffects out) {
-    if (!heard || nowNanos - heardNanos >= Probes.TICK_NANOS) {
+    if (!heard || nowNanos - heardNanos >= PrimaryHostProbes.TICK_NANOS) {
       misses = Math.min(misses + 1, BREAK_PROBES + 1);
       witnesses.forEach(witness -> out.send(new Effect.ProbeLink(name, witness, null)));
     }

@@ -78,8 +78,8 @@ final class OwnLinks {
   }
 
   /** Returns one address of each link that has the heartbeats, a service or a witness. */
-  List<Card> cards() {
-    List<Card> cards = new ArrayList<>();
+  List<ProbedCard> cards() {
+    List<ProbedCard> cards = new ArrayList<>();
     for (OwnLink link : links.values()) {
       if (isBound(link) || link.isWitnessed() || table.isNamed(link.name)) {
         link.ips().stream()
@@ -87,14 +87,14 @@ final class OwnLinks {
             .min(
                 Comparator.comparing((ServiceIp ip) -> !ip.equals(bind))
                     .thenComparing(ServiceIp::isIpv6))
-            .ifPresent(ip -> cards.add(new Card(ip, link.isWitnessed())));
+            .ifPresent(ip -> cards.add(new ProbedCard(ip, link.isWitnessed())));
       }
     }
     // A link that no service uses is not opened, so nothing else is known of it.
     if (bind != null && links.values().stream().noneMatch(this::isBound)) {
-      cards.addFirst(new Card(bind, /* witnessed= */ false));
+      cards.addFirst(new ProbedCard(bind, /* witnessed= */ false));
     }
-    return cards.stream().limit(Card.COUNT_MAX).toList();
+    return cards.stream().limit(ProbedCard.COUNT_MAX).toList();
   }
 
   private boolean isBound(OwnLink link) {

@@ -15,16 +15,18 @@ import java.util.List;
  */
 public record Decision(
     State state,
-    Report report,
+    ReplicaReport report,
     Command command,
-    Obstacle obstacle,
+    PromotionObstacle obstacle,
     boolean backed,
     List<String> suspects,
     List<String> toFence) {
   /** Returns what holds for a new speaker until its first step. */
   public static Decision atStart(State state) {
-    Report report = Report.of(state.role(), state.memory().served(), /* leaving= */ false);
-    return new Decision(state, report, Command.NONE, Obstacle.NONE, false, List.of(), List.of());
+    ReplicaReport report =
+        ReplicaReport.of(state.role(), state.memory().served(), /* leaving= */ false);
+    return new Decision(
+        state, report, Command.NONE, PromotionObstacle.NONE, false, List.of(), List.of());
   }
 
   /**

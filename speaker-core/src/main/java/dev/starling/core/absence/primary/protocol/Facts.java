@@ -12,7 +12,7 @@ import java.util.List;
 public record Facts(
     Self self,
     Time time,
-    List<Peer> peers,
+    List<KnownHost> peers,
     boolean leased,
     Network network,
     Election election,

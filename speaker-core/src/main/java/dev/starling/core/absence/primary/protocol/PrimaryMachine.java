@@ -4,8 +4,8 @@ import dev.starling.core.absence.primary.protocol.Commands.Command;
 import dev.starling.core.absence.primary.protocol.Facts.Election;
 import dev.starling.core.absence.primary.protocol.Facts.StandbyCheck;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
-import dev.starling.core.absence.primary.protocol.Obstacle.Reason;
-import dev.starling.core.absence.primary.protocol.Peer.Contact;
+import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
+import dev.starling.core.absence.primary.protocol.PromotionObstacle.Reason;
 import dev.starling.core.absence.primary.protocol.State.Watch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>One writer: no two hosts are the primary at once. See {@link Rivals}.
  *   <li>No way back: a host that has missed a promotion is not promoted until it has been a standby
- *       of the later primary. See {@link History}.
+ *       of the later primary. See {@link TermHistory}.
  * </ol>
  *
  * <p>An instance lasts for one {@link #step}, which is a pure function.
@@ -52,7 +52,7 @@ public final class PrimaryMachine {
   private Commands commands;
 
   private Command command = Command.NONE;
-  private Obstacle obstacle = Obstacle.NONE;
+  private PromotionObstacle obstacle = PromotionObstacle.NONE;
 
   private PrimaryMachine(State state, Facts facts) {
     this.facts = facts;
@@ -92,8 +92,8 @@ public final class PrimaryMachine {
     return new Rivals(facts, memory, watch);
   }
 
-  private History history() {
-    return new History(facts, proven());
+  private TermHistory history() {
+    return new TermHistory(facts, proven());
   }
 
   /** Returns the memory without a term of this host in which nothing has served yet. */
@@ -187,7 +187,7 @@ public final class PrimaryMachine {
   private void watch() {
     Rivals rivals = rivals();
     boolean heard = facts.peers().stream().anyMatch(peer -> peer.silence().hearsUs());
-    if (members().stream().anyMatch(Report::sole)) {
+    if (members().stream().anyMatch(ReplicaReport::sole)) {
       watch = Watch.LOST;
     } else if (rivals.hasMajority()) {
       watch = Watch.KEPT;
@@ -218,20 +218,20 @@ public final class PrimaryMachine {
     return facts.self().fences() && !role.mayWrite() ? Watch.KEPT : Watch.LOST;
   }
 
-  private List<Report> members() {
+  private List<ReplicaReport> members() {
     return facts.peers().stream()
         .filter(peer -> peer.contact() == Contact.MEMBER)
-        .<Report>mapMulti((peer, sink) -> sink.accept(reportOf(peer)))
+        .<ReplicaReport>mapMulti((peer, sink) -> sink.accept(reportOf(peer)))
         .toList();
   }
 
-  private static Report reportOf(Peer peer) {
-    return peer.report() == null ? Report.NONE : peer.report();
+  private static ReplicaReport reportOf(KnownHost peer) {
+    return peer.report() == null ? ReplicaReport.NONE : peer.report();
   }
 
   /** Stores each later term that a member knows to have had a primary. */
   private void learn() {
-    for (Report report : members()) {
+    for (ReplicaReport report : members()) {
       Term served = report.served();
       Memory known = proven();
       // Two hosts that began without each other have equal numbers. The one that serves wins.
@@ -282,7 +282,7 @@ public final class PrimaryMachine {
             && role == Role.STANDBY
             && application.healthy()
             && application.standbyCheck() != StandbyCheck.FAILING;
-    for (Report report : members()) {
+    for (ReplicaReport report : members()) {
       boolean serves = report.role() == Role.PRIMARY && report.served().equals(memory.served());
       // Nothing can be copied from an application that is down. But one that was down when it was
       // promoted, and has been ever since, has nothing that this host lacks.
@@ -294,8 +294,8 @@ public final class PrimaryMachine {
   }
 
   /** Whether the peer is the last primary, and may have served just now. */
-  private boolean isHeardToServe(Peer peer, long withinNanos) {
-    Report report = reportOf(peer);
+  private boolean isHeardToServe(KnownHost peer, long withinNanos) {
+    ReplicaReport report = reportOf(peer);
     // A primary that has been replaced is not probed, so its silence never grows.
     boolean replaced = report.served().number() < memory.served().number();
     boolean heard =
@@ -408,7 +408,7 @@ public final class PrimaryMachine {
       token = facts.self().nextToken();
       promise(bid);
     }
-    obstacle = Obstacle.of(Reason.TERM);
+    obstacle = PromotionObstacle.of(Reason.TERM);
     if (!memory.sole() && !history().isElected(bid, token, rivals())) {
       return;
     }
@@ -418,7 +418,7 @@ public final class PrimaryMachine {
       boolean sole = memory.sole() || (isNew && !rivals().hasSuccessor());
       memory = new Memory(bid, bid, bid.number(), sole, token);
     } else if (facts.disk().stored().token() == token) {
-      obstacle = Obstacle.NONE;
+      obstacle = PromotionObstacle.NONE;
       bid = Term.NONE;
       role = Role.PROMOTING;
       run(Command.PROMOTE);
@@ -431,27 +431,27 @@ public final class PrimaryMachine {
         && !facts.self().leaving();
   }
 
-  private Obstacle objectionToBid() {
+  private PromotionObstacle objectionToBid() {
     if (!fitness().allowsPromotion()) {
-      return Obstacle.of(Reason.UNFIT);
+      return PromotionObstacle.of(Reason.UNFIT);
     }
-    Obstacle objection = rivals().objection(host);
+    PromotionObstacle objection = rivals().objection(host);
     if (objection.exists()) {
       return objection;
     }
     if (!commands.isIdle()) {
-      return new Obstacle(Reason.DEMOTION, host);
+      return new PromotionObstacle(Reason.DEMOTION, host);
     }
     // Two hosts whose files differ may both be chosen, and would withdraw for each other for ever.
-    for (Peer peer : facts.peers()) {
+    for (KnownHost peer : facts.peers()) {
       if (peer.contact() == Contact.MEMBER
           && reportOf(peer).chosen()
           && !role.mayWrite()
           && peer.name().compareTo(host) < 0) {
-        return new Obstacle(Reason.TERM, peer.name());
+        return new PromotionObstacle(Reason.TERM, peer.name());
       }
     }
-    return Obstacle.NONE;
+    return PromotionObstacle.NONE;
   }
 
   /** A voter checks for itself that the bidder has missed nothing, and that no rival writes. */
@@ -459,8 +459,8 @@ public final class PrimaryMachine {
     if (role.mayWrite() || !bid.equals(Term.NONE) || memory.sole() || soleOnDisk) {
       return;
     }
-    for (Peer peer : facts.peers()) {
-      Report report = reportOf(peer);
+    for (KnownHost peer : facts.peers()) {
+      ReplicaReport report = reportOf(peer);
       Term term = report.bid();
       if (peer.contact() == Contact.MEMBER
           && report.bids()
@@ -509,13 +509,13 @@ public final class PrimaryMachine {
         (role.mayWrite() && commands.undemoted() && facts.application().healthy())
             || (resumes && facts.application().healthy() && facts.network().reachesClients());
     var report =
-        new Report(
+        new ReplicaReport(
             role,
             fitness(),
             isChosen(),
             bid,
             token,
-            new Report.Vote(memory.promised(), votedToken, stored),
+            new ReplicaReport.Vote(memory.promised(), votedToken, stored),
             known.served(),
             role == Role.PRIMARY ? Math.min(workedCopy, known.copy()) : known.copy(),
             soleOnDisk,

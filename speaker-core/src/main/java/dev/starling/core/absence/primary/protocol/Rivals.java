@@ -1,8 +1,8 @@
 package dev.starling.core.absence.primary.protocol;
 
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
-import dev.starling.core.absence.primary.protocol.Obstacle.Reason;
-import dev.starling.core.absence.primary.protocol.Peer.Contact;
+import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
+import dev.starling.core.absence.primary.protocol.PromotionObstacle.Reason;
 import dev.starling.core.absence.primary.protocol.State.Watch;
 import java.util.List;
 import java.util.function.Predicate;
@@ -25,9 +25,9 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
   /** A host that was heard this recently still answers. */
   private static final long ANSWERS_NANOS = 1_000_000_000L;
 
-  private int count(Predicate<Peer> test) {
+  private int count(Predicate<KnownHost> test) {
     int count = 0;
-    for (Peer peer : facts.peers()) {
+    for (KnownHost peer : facts.peers()) {
       count += test.test(peer) ? 1 : 0;
     }
     return count;
@@ -53,27 +53,27 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
   }
 
   /** Returns why this host may neither bid nor vote for {@code bidder}, or no obstacle. */
-  Obstacle objection(String bidder) {
+  PromotionObstacle objection(String bidder) {
     boolean unopposed = memory.sole() && bidder.equals(facts.self().name());
     if (!facts.leased() || (!unopposed && 2 * present() < hosts())) {
-      return Obstacle.of(Reason.NO_QUORUM);
+      return PromotionObstacle.of(Reason.NO_QUORUM);
     }
-    Obstacle tie = unopposed || hasMajority() ? Obstacle.NONE : tie();
+    PromotionObstacle tie = unopposed || hasMajority() ? PromotionObstacle.NONE : tie();
     if (tie.exists()) {
       return tie;
     }
-    for (Peer peer : facts.peers()) {
-      Obstacle missing = peer.name().equals(bidder) ? Obstacle.NONE : proof(peer);
+    for (KnownHost peer : facts.peers()) {
+      PromotionObstacle missing = peer.name().equals(bidder) ? PromotionObstacle.NONE : proof(peer);
       if (missing.exists()) {
         return missing;
       }
     }
-    return Obstacle.NONE;
+    return PromotionObstacle.NONE;
   }
 
   /** The rule Proof: returns why the peer may still be the primary. */
-  private Obstacle proof(Peer peer) {
-    Report report = peer.report();
+  private PromotionObstacle proof(KnownHost peer) {
+    ReplicaReport report = peer.report();
     Reason reason =
         switch (peer.contact()) {
           case JOINING -> Reason.DEMOTION;
@@ -81,11 +81,13 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
           case MISSING -> isSuspect(peer) ? proofOfSilence(peer) : Reason.NONE;
           case STOPPED, DISMISSED -> Reason.NONE;
         };
-    return reason == Reason.NONE ? Obstacle.NONE : new Obstacle(reason, peer.name());
+    return reason == Reason.NONE
+        ? PromotionObstacle.NONE
+        : new PromotionObstacle(reason, peer.name());
   }
 
   /** An application may have booted as a primary, so a new speaker first runs its demotion. */
-  private static Reason proofOfMember(Report report) {
+  private static Reason proofOfMember(ReplicaReport report) {
     if (report.role() == Role.UNDEMOTED) {
       return Reason.DEMOTION_FAILED;
     }
@@ -97,7 +99,7 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
   List<String> suspects() {
     return facts.peers().stream()
         .filter(peer -> peer.contact() == Contact.MISSING && isSuspect(peer))
-        .map(Peer::name)
+        .map(KnownHost::name)
         .toList();
   }
 
@@ -105,8 +107,8 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
    * Whether a missing peer may be the primary. After a boot only the disk can tell. A later primary
    * has had its proof, so a host that is up for repairs blocks no further move.
    */
-  private boolean isSuspect(Peer peer) {
-    Report report = peer.report();
+  private boolean isSuspect(KnownHost peer) {
+    ReplicaReport report = peer.report();
     if (report == null) {
       return isLastPrimary(peer);
     }
@@ -115,11 +117,11 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
     return (report.isActive() || report.sole()) && !succeeded;
   }
 
-  private boolean isLastPrimary(Peer peer) {
+  private boolean isLastPrimary(KnownHost peer) {
     return memory.promised().isHeldBy(peer.name()) || memory.served().isHeldBy(peer.name());
   }
 
-  private Reason proofOfSilence(Peer peer) {
+  private Reason proofOfSilence(KnownHost peer) {
     if (facts.self().fences()) {
       return Reason.FENCE;
     }
@@ -133,25 +135,25 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
   }
 
   /** The rule Tie: returns why the other half of the hosts may be a quorum too. */
-  private Obstacle tie() {
+  private PromotionObstacle tie() {
     if (watch != Watch.KEPT) {
-      return Obstacle.of(Reason.TIE_LOST);
+      return PromotionObstacle.of(Reason.TIE_LOST);
     }
     if (count(peer -> peer.isOut() && peer.contact() != Contact.DISMISSED) > 0) {
-      return Obstacle.NONE;
+      return PromotionObstacle.NONE;
     }
-    for (Peer peer : facts.peers()) {
+    for (KnownHost peer : facts.peers()) {
       Reason reason = peer.contact() == Contact.MISSING ? tieWith(peer) : Reason.NONE;
       if (reason != Reason.NONE) {
-        return new Obstacle(reason, peer.name());
+        return new PromotionObstacle(reason, peer.name());
       }
     }
     return count(peer -> peer.contact() == Contact.JOINING) > 0
-        ? Obstacle.of(Reason.TERM)
-        : Obstacle.NONE;
+        ? PromotionObstacle.of(Reason.TERM)
+        : PromotionObstacle.NONE;
   }
 
-  private Reason tieWith(Peer peer) {
+  private Reason tieWith(KnownHost peer) {
     if (facts.self().fences()) {
       return count(this::mayBeFenced) > 0 ? Reason.FENCE : Reason.NO_QUORUM;
     }
@@ -164,7 +166,7 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
   }
 
   /** Only a host that may be the last primary is fenced. See {@link Decision#mayBeFenced}. */
-  private boolean mayBeFenced(Peer peer) {
+  private boolean mayBeFenced(KnownHost peer) {
     boolean inTheWay = isSuspect(peer) || (!hasMajority() && memory.served().isHeldBy(peer.name()));
     return peer.contact() == Contact.MISSING && inTheWay;
   }
@@ -177,7 +179,7 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
     return facts.peers().stream()
         .filter(this::mayBeFenced)
         .filter(peer -> peer.silence().speakerNanos() > facts.time().fenceNanos())
-        .map(Peer::name)
+        .map(KnownHost::name)
         .toList();
   }
 
@@ -211,7 +213,7 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
     return 2 * count(this::isDeaf) < hosts();
   }
 
-  private boolean isDeaf(Peer peer) {
+  private boolean isDeaf(KnownHost peer) {
     return peer.contact() != Contact.DISMISSED
         && !(facts.leased() && peer.isMember())
         && !peer.silence().hearsUs();
@@ -226,7 +228,7 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
     if (facts.peers().size() != 1 || watch != Watch.KEPT) {
       return false;
     }
-    Peer peer = facts.peers().getFirst();
+    KnownHost peer = facts.peers().getFirst();
     boolean outlasted =
         peer.contact() == Contact.MISSING
             && !peer.setup().fences()
@@ -240,8 +242,8 @@ record Rivals(Facts facts, Memory memory, Watch watch) {
     return count(this::isSuccessor) > 0;
   }
 
-  private boolean isSuccessor(Peer peer) {
-    Report report = peer.report();
+  private boolean isSuccessor(KnownHost peer) {
+    ReplicaReport report = peer.report();
     boolean stays = peer.contact() == Contact.MEMBER && report != null && !report.leaving();
     return peer.candidate() && ((facts.leased() && stays) || !peer.setup().votes());
   }

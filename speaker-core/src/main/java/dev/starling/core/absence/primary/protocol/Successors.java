@@ -24,7 +24,7 @@ public record Successors(Set<String> first, Set<String> failing, Set<String> unf
    *
    * @param wanted the host that the operator has asked for, or empty
    */
-  public static Successors of(Map<String, Report> reports, String wanted) {
+  public static Successors of(Map<String, ReplicaReport> reports, String wanted) {
     Set<String> first = new HashSet<>();
     Set<String> failing = new HashSet<>();
     Set<String> unfit = new HashSet<>();
@@ -42,8 +42,8 @@ public record Successors(Set<String> first, Set<String> failing, Set<String> unf
   }
 
   /** An interrupted primary has the newest data, but it displaces no host that has taken over. */
-  private static boolean goesFirst(String host, Map<String, Report> reports) {
-    Report own = reports.getOrDefault(host, Report.NONE);
+  private static boolean goesFirst(String host, Map<String, ReplicaReport> reports) {
+    ReplicaReport own = reports.getOrDefault(host, ReplicaReport.NONE);
     boolean taken =
         reports.entrySet().stream()
             .anyMatch(it -> !it.getKey().equals(host) && it.getValue().isActive());

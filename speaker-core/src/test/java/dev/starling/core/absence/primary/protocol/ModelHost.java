@@ -1,7 +1,7 @@
 package dev.starling.core.absence.primary.protocol;
 
 import dev.starling.core.absence.primary.protocol.Commands.Command;
-import dev.starling.core.absence.primary.protocol.Peer.Contact;
+import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -24,11 +24,12 @@ final class ModelHost implements Cloneable {
   }
 
   /** What the speaker knows of one peer. */
-  record Known(Contact contact, @Nullable Report report, int hostTicks, int speakerTicks) {
+  record Known(Contact contact, @Nullable ReplicaReport report, int hostTicks, int speakerTicks) {
     static final Known NOTHING = new Known(Contact.MISSING, null, 0, 0);
 
     Known with(Contact next) {
-      Report kept = next == Contact.JOINING && report != null ? report.afterReturn() : report;
+      ReplicaReport kept =
+          next == Contact.JOINING && report != null ? report.afterReturn() : report;
       return new Known(next, kept, 0, 0);
     }
 

@@ -2,10 +2,10 @@ package dev.starling.core.absence.primary.protocol;
 
 import dev.starling.core.absence.primary.protocol.Commands.Command;
 import dev.starling.core.absence.primary.protocol.Facts.Outcome;
+import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
 import dev.starling.core.absence.primary.protocol.Model.Fault;
 import dev.starling.core.absence.primary.protocol.ModelHost.Known;
 import dev.starling.core.absence.primary.protocol.ModelHost.Life;
-import dev.starling.core.absence.primary.protocol.Peer.Contact;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -119,7 +119,7 @@ final class Moves {
   private static void deliver(World world, ModelHost from) {
     for (ModelHost to : world.hosts) {
       if (awaitsReport(world, from, to)) {
-        Report report = Objects.requireNonNull(from.last).report();
+        ReplicaReport report = Objects.requireNonNull(from.last).report();
         to.known[from.index] = new Known(Contact.MEMBER, report, 0, 0);
       }
     }

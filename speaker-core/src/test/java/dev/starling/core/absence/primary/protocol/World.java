@@ -5,11 +5,11 @@ import dev.starling.core.absence.primary.protocol.Facts.Election;
 import dev.starling.core.absence.primary.protocol.Facts.Outcome;
 import dev.starling.core.absence.primary.protocol.Facts.StandbyCheck;
 import dev.starling.core.absence.primary.protocol.Facts.Witness;
+import dev.starling.core.absence.primary.protocol.KnownHost.Contact;
 import dev.starling.core.absence.primary.protocol.Model.Fault;
 import dev.starling.core.absence.primary.protocol.Model.Rule;
 import dev.starling.core.absence.primary.protocol.ModelHost.Known;
 import dev.starling.core.absence.primary.protocol.ModelHost.Life;
-import dev.starling.core.absence.primary.protocol.Peer.Contact;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -188,7 +188,7 @@ final class World implements Cloneable {
    */
   private boolean hasJustEnded(ModelHost primary, ModelHost standby) {
     Known known = standby.known[primary.index];
-    Report report = known.report();
+    ReplicaReport report = known.report();
     return known.contact() == Contact.MEMBER
         && speakersMeet(primary, standby)
         && report != null
@@ -384,19 +384,19 @@ final class World implements Cloneable {
 
   private Facts facts(ModelHost host, long elapsedNanos, long pausedNanos, Outcome outcome) {
     boolean leased = hasLease(host);
-    List<Peer> peers = new ArrayList<>();
+    List<KnownHost> peers = new ArrayList<>();
     for (ModelHost peer : hosts) {
       if (peer != host) {
         Known known = host.known[peer.index];
         boolean probed = !known.isMember() || !leased;
         var silence =
-            new Peer.Silence(
+            new KnownHost.Silence(
                 known.hostTicks() * TICK_NANOS,
                 known.speakerTicks() * TICK_NANOS,
                 probed && !model.lacks(Rule.PROOF) && hostAnswers(host, peer));
-        var setup = new Peer.Setup(true, model.fences() && isCandidate(peer), true);
+        var setup = new KnownHost.Setup(true, model.fences() && isCandidate(peer), true);
         peers.add(
-            new Peer(
+            new KnownHost(
                 peer.name, known.contact(), known.report(), isCandidate(peer), setup, silence));
       }
     }
@@ -427,7 +427,7 @@ final class World implements Cloneable {
 
   /** Ranks as the real election does: by health, then the present primary, then a fixed order. */
   private Election election(ModelHost host, boolean leased) {
-    Map<String, Report> reports = new HashMap<>();
+    Map<String, ReplicaReport> reports = new HashMap<>();
     reports.put(host.name, Objects.requireNonNull(host.last).report());
     List<ModelHost> members = new ArrayList<>(List.of(host));
     for (ModelHost peer : hosts) {
@@ -444,8 +444,8 @@ final class World implements Cloneable {
     members.removeIf(it -> !isCandidate(it) || it.drained || it.life == Life.STOPPING);
     members.sort(
         Comparator.comparing(
-                (ModelHost it) -> !reports.getOrDefault(it.name, Report.NONE).healthy())
-            .thenComparing(it -> !reports.getOrDefault(it.name, Report.NONE).role().leads())
+                (ModelHost it) -> !reports.getOrDefault(it.name, ReplicaReport.NONE).healthy())
+            .thenComparing(it -> !reports.getOrDefault(it.name, ReplicaReport.NONE).role().leads())
             .thenComparingInt(it -> it.index));
     String winner =
         Successors.of(reports, "")

@@ -1,0 +1,27 @@
+package dev.starling.kube.assign;
+
+import dev.starling.kube.inputs.ApiStatus;
+
+/** Interprets the API server's refusals. */
+final class ApiRefusals {
+  static final String ADVICE = "apply the rights of kustomize/components/assign";
+  static final String PODS_ADVICE = "set the chart's readPods=true, or add the component read-pods";
+
+  private ApiRefusals() {}
+
+  /** Returns a refusal with its remedy, if that is known. */
+  static String explained(String why) {
+    return lacksRight(why) ? why + "; " + ADVICE : why;
+  }
+
+  /** Whether RBAC refused, as opposed to a quota, an admission policy or a closing namespace. */
+  static boolean lacksRight(String why) {
+    // The message may be truncated, so match only the start of RBAC's sentence.
+    return why.contains("403 ") && why.contains("is forbidden: User \"");
+  }
+
+  /** Whether the API server says that an object is missing. A proxy's 404 proves nothing. */
+  static boolean isMissingObject(ApiStatus status) {
+    return status.code() == ApiStatus.NOT_FOUND && status.text().endsWith("\" not found");
+  }
+}

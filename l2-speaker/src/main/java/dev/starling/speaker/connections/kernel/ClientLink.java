@@ -1,0 +1,9 @@
+package dev.starling.speaker.connections.kernel;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.step.links.LinkAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A link on which clients' packets may arrive, with the host's own addresses. */
+record ClientLink(int index, @Nullable MacAddress mac, List<LinkAddress> addresses) {}

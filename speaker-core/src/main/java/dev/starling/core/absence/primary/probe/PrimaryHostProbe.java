@@ -1,0 +1,179 @@
+package dev.starling.core.absence.primary.probe;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.Effect;
+import dev.starling.core.Event;
+import dev.starling.core.absence.primary.edge.PrimaryRequest.Echo;
+import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.time.Instants;
+import dev.starling.election.ServiceIp;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Listens for one peer's host. Its kernel answers echoes and ARP even if its speaker hangs, and its
+ * speaker sends echoes while it misses this one.
+ */
+public final class PrimaryHostProbe {
+  /** A reply shows for this long that the peer hears this host. One lost echo fits in. */
+  private static final long HEARS_NANOS = 550_000_000L;
+
+  private static final long ANSWERS_NANOS = 1_000_000_000L;
+
+  /** A card behind a router counts as reachable until it has missed this many tests. */
+  private static final int MISSES_MAX = 3;
+
+  private final OwnLinks links;
+  private @Nullable ServiceIp address;
+  private @Nullable List<ProbedCard> cards;
+  private Set<MacAddress> macs = Set.of();
+  private final Map<ServiceIp, Integer> misses = new HashMap<>();
+
+  private long hostSinceNanos;
+  private long speakerSinceNanos;
+  private long answersUntilNanos;
+  private long hearsUntilNanos;
+
+  PrimaryHostProbe(OwnLinks links, long nowNanos) {
+    this.links = links;
+    answersUntilNanos = nowNanos;
+    hearsUntilNanos = nowNanos;
+    restart(nowNanos);
+  }
+
+  /** Sets the address of the peer's speaker in this host's settings. */
+  void locate(@Nullable ServiceIp configured) {
+    address = configured;
+  }
+
+  /** Takes what the peer has declared as a member. */
+  public void declare(List<ProbedCard> declared, Set<MacAddress> itsMacs) {
+    cards = declared.stream().filter(card -> !links.isAmbiguous(card.ip())).toList();
+    macs = itsMacs;
+    misses.keySet().retainAll(targets());
+  }
+
+  private Set<ServiceIp> targets() {
+    Set<ServiceIp> targets = new TreeSet<>();
+    Objects.requireNonNullElse(cards, List.<ProbedCard>of())
+        .forEach(card -> targets.add(card.ip()));
+    if (address != null) {
+      targets.add(address);
+    }
+    return targets;
+  }
+
+  /** Begins the silence again, because the peer is a member or this host could not hear it. */
+  void restart(long nowNanos) {
+    hostSinceNanos = nowNanos;
+    speakerSinceNanos = nowNanos;
+  }
+
+  /** Leaves out of the silence a time in which this speaker has not run. */
+  void skip(long pausedNanos, long nowNanos) {
+    hostSinceNanos = Instants.earlier(hostSinceNanos + pausedNanos, nowNanos);
+    speakerSinceNanos = Instants.earlier(speakerSinceNanos + pausedNanos, nowNanos);
+  }
+
+  boolean has(ServiceIp ip) {
+    return targets().contains(ip);
+  }
+
+  void speakerHeard(long nowNanos) {
+    speakerSinceNanos = nowNanos;
+    hostHeard(nowNanos);
+  }
+
+  private void hostHeard(long nowNanos) {
+    hostSinceNanos = nowNanos;
+    answersUntilNanos = nowNanos + ANSWERS_NANOS;
+  }
+
+  void replied(ServiceIp from, long sentNanos, long nowNanos) {
+    misses.put(from, 0);
+    if (nowNanos - sentNanos >= 0 && nowNanos - sentNanos < ANSWERS_NANOS) {
+      hearsUntilNanos = Instants.later(hearsUntilNanos, sentNanos + HEARS_NANOS);
+      hostHeard(nowNanos);
+    }
+  }
+
+  /** A router with proxy ARP also answers for a dead host, but from its own MAC address. */
+  void neighbourAnswered(Event.ProbeAnswered reply, long nowNanos) {
+    if (macs.contains(reply.mac()) && has(reply.target())) {
+      hostHeard(nowNanos);
+    }
+  }
+
+  /** Probes each address. If no echo returns, it also tries ARP and the way through the witness. */
+  void probe(List<Long> messages, long nowNanos, List<Echo> echoes, StepEffects out) {
+    for (ServiceIp target : targets()) {
+      messages.forEach(message -> echoes.add(new Echo(target, null, message, nowNanos)));
+      OwnLink link = hearsUs(nowNanos) ? null : links.linkTo(target);
+      if (link != null) {
+        out.send(new Effect.ProbeLink(link.name, target, null));
+        for (ServiceIp witness : link.witnesses()) {
+          if (witness.isIpv6() == target.isIpv6()) {
+            messages.forEach(message -> echoes.add(new Echo(target, witness, message, nowNanos)));
+          }
+        }
+      }
+    }
+  }
+
+  /** Tests the cards behind a router. A firewall there would make a living host look silent. */
+  void test(long message, long nowNanos, List<Echo> echoes) {
+    for (ProbedCard card : Objects.requireNonNullElse(cards, List.<ProbedCard>of())) {
+      if (links.linkTo(card.ip()) == null) {
+        misses.compute(
+            card.ip(), (_, it) -> it == null ? MISSES_MAX : Math.min(it + 1, MISSES_MAX));
+        echoes.add(new Echo(card.ip(), null, message, nowNanos));
+      }
+    }
+  }
+
+  private boolean isReachable(ProbedCard card) {
+    return links.linkTo(card.ip()) != null
+        || misses.getOrDefault(card.ip(), MISSES_MAX) < MISSES_MAX;
+  }
+
+  boolean areAllCardsReachable() {
+    return cards == null || cards.stream().allMatch(this::isReachable);
+  }
+
+  /**
+   * See {@link Peer.Setup#observable}. If the only path leads through routers, a split between them
+   * leaves each host with its witness, and looks just like the peer's death.
+   */
+  public boolean isObservable() {
+    if (cards == null) {
+      return true;
+    }
+    List<ProbedCard> witnessed = cards.stream().filter(ProbedCard::witnessed).toList();
+    return !witnessed.isEmpty()
+        && witnessed.stream().allMatch(this::isReachable)
+        && (cards.stream().filter(this::isReachable).count() > 1
+            || links.linkTo(witnessed.getFirst().ip()) != null);
+  }
+
+  public boolean hearsUs(long nowNanos) {
+    return !Instants.hasCome(hearsUntilNanos, nowNanos);
+  }
+
+  /** Whether the host has answered within the last second. */
+  public boolean answers(long nowNanos) {
+    return !Instants.hasCome(answersUntilNanos, nowNanos);
+  }
+
+  public long hostSilentNanos(long nowNanos) {
+    return nowNanos - hostSinceNanos;
+  }
+
+  public long speakerSilentNanos(long nowNanos) {
+    return nowNanos - speakerSinceNanos;
+  }
+}

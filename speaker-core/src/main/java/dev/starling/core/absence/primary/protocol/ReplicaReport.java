@@ -1,0 +1,68 @@
+package dev.starling.core.absence.primary.protocol;
+
+/**
+ * What a host tells the members about one service.
+ *
+ * @param chosen whether the election has chosen this host
+ * @param bid the term for which it asks for votes, or {@link Term#NONE}
+ * @param token the random number of its bid, and then of its promotion
+ * @param vote its last vote
+ * @param served the last term that it knows to have had a primary
+ * @param copy see {@link Memory#copy}. A primary names its own term only once its application has
+ *     passed the checks in it
+ * @param sole whether it may promote itself without a vote, now or after a boot
+ * @param healthy whether its application passes the checks
+ * @param resumes whether it was the last primary and was interrupted, so that it goes first
+ * @param leaving whether its speaker is about to end, and so never bids again
+ */
+public record ReplicaReport(
+    Role role,
+    Fitness fitness,
+    boolean chosen,
+    Term bid,
+    long token,
+    Vote vote,
+    Term served,
+    long copy,
+    boolean sole,
+    boolean healthy,
+    boolean resumes,
+    boolean leaving) {
+  /** The report of a member that does not know the service. */
+  public static final ReplicaReport NONE = of(Role.STANDBY, Term.NONE, false);
+
+  /**
+   * A host's promise to a bidder.
+   *
+   * @param token that of the bid, so that an old vote does not count for a new bid of the same term
+   * @param stored whether the term is on the voter's disk
+   */
+  public record Vote(Term term, long token, boolean stored) {
+    public static final Vote NONE = new Vote(Term.NONE, 0, false);
+  }
+
+  /** Returns the report of a healthy host that takes no part in the vote. */
+  public static ReplicaReport of(Role role, Term served, boolean leaving) {
+    return new ReplicaReport(
+        role, Fitness.FIT, false, Term.NONE, 0, Vote.NONE, served, 0, false, true, false, leaving);
+  }
+
+  /**
+   * Returns what still holds of this report once its host has joined again. Suppose that n1 stops,
+   * returns, hears n2, and is cut off before its own report arrives. n1 is then a rival again, so
+   * n2 must not rely on the farewell of n1's previous speaker.
+   */
+  public ReplicaReport afterReturn() {
+    return new ReplicaReport(
+        role, fitness, chosen, bid, token, vote, served, copy, sole, healthy, resumes, false);
+  }
+
+  public boolean bids() {
+    return !bid.equals(Term.NONE);
+  }
+
+  /** Whether the host is a primary, or may become one without a further word. */
+  public boolean isActive() {
+    return role.mayWrite() || bids();
+  }
+}

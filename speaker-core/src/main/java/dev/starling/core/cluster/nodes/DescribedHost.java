@@ -1,0 +1,17 @@
+package dev.starling.core.cluster.nodes;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A node's host, as its speaker last described it.
+ *
+ * @param addresses its address on each local link that it shares
+ */
+public record DescribedHost(String node, Set<MacAddress> macs, Map<String, ServiceIp> addresses) {
+  public boolean hasMac(String mac) {
+    return MacAddress.parse(mac).filter(macs::contains).isPresent();
+  }
+}

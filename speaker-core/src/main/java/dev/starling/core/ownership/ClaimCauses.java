@@ -1,0 +1,176 @@
+package dev.starling.core.ownership;
+
+import dev.starling.core.Description;
+import dev.starling.core.FlightRecord;
+import dev.starling.core.Note;
+import dev.starling.core.ServicePlan;
+import dev.starling.core.ownership.placement.Standings;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Compares two elections, and derives this speaker's claims and releases with their causes. */
+final class ClaimCauses {
+  /** What caused the election. */
+  enum Trigger {
+    CONFIGURATION,
+    MERGE,
+    OTHER
+  }
+
+  /**
+   * The differences between two elections.
+   *
+   * @param claims the newly claimed IPs, by cause and previous owner (empty if there was none)
+   * @param owned all IPs that this node owns now
+   */
+  record Outcome(
+      List<Note> notes,
+      Map<FlightRecord.Cause, SortedMap<String, List<ServiceIp>>> claims,
+      SortedMap<ServiceIp, ServicePlan> owned) {}
+
+  private final String self;
+
+  private final FirstClaims firstClaims;
+  private final UnhealthyOwners unhealthy;
+  private boolean resuming;
+
+  ClaimCauses(String self, FirstClaims firstClaims) {
+    this.firstClaims = firstClaims;
+    this.self = self;
+    unhealthy = new UnhealthyOwners(self);
+  }
+
+  /**
+   * Sets whether this speaker is resuming after a restart. Its claims then name no previous owner,
+   * because the peers only answered in its name.
+   */
+  void resume(boolean resumes) {
+    resuming = resumes;
+  }
+
+  /**
+   * Compares the owners {@code before} an election with those in the table.
+   *
+   * @param leavers the last description of each node that left with the latest view
+   */
+  Outcome compare(
+      SortedMap<ServiceIp, String> before,
+      OwnerTable table,
+      SortedMap<String, NodeFacts> facts,
+      SortedMap<String, Description> leavers,
+      Trigger trigger) {
+    SortedMap<ServiceIp, String> now = table.owners();
+    List<Note> notes = new ArrayList<>();
+    before.forEach(
+        (ip, owner) -> {
+          if (owner.equals(self) && !self.equals(now.get(ip))) {
+            notes.add(released(ip, table, now.get(ip)));
+          }
+        });
+    Map<FlightRecord.Cause, SortedMap<String, List<ServiceIp>>> claims =
+        new EnumMap<>(FlightRecord.Cause.class);
+    SortedMap<ServiceIp, ServicePlan> owned = new TreeMap<>();
+    now.forEach(
+        (ip, owner) -> {
+          ServicePlan service = owner.equals(self) ? table.serviceOf(ip) : null;
+          if (service == null) {
+            return;
+          }
+          owned.put(ip, service);
+          if (!self.equals(before.get(ip))) {
+            String previous =
+                resuming || firstClaims.has(ip)
+                    ? null
+                    : before.getOrDefault(ip, table.ledger.replaced(ip));
+            previous = previous == null || wonWithoutServing(previous, ip, table) ? null : previous;
+            FlightRecord.Cause cause =
+                causeOf(previous, facts, leavers, trigger, node -> table.hasLostSubnet(node, ip));
+            if (cause == FlightRecord.Cause.RETURN
+                && previous != null
+                && isHealthierThan(previous, ip, table.standings())) {
+              cause = causeOfDemotion(previous, ip, table.standings());
+            }
+            String from = previous == null || previous.equals(self) ? "" : previous;
+            claims
+                .computeIfAbsent(cause, _ -> new TreeMap<>(Comparator.naturalOrder()))
+                .computeIfAbsent(from, _ -> new ArrayList<>())
+                .add(ip);
+            notes.add(new Note.Claimed(ip.text(), service.name(), cause, from));
+          }
+        });
+    Optional.ofNullable(unhealthy.elected(before, table)).ifPresent(notes::add);
+    return new Outcome(notes, claims, owned);
+  }
+
+  /**
+   * Whether {@code node} won the IP by hash but never served it, as happens to a new IP under
+   * {@code spread: even}. A real owner lists the IP in its allotment, the IPs that it declares as
+   * its own.
+   */
+  private boolean wonWithoutServing(String node, ServiceIp ip, OwnerTable table) {
+    Standings standings = table.standings();
+    IpRanking ranking = table.rankings().get(ip);
+    return standings.spreads(node)
+        && !standings.allotment(node).has(ip)
+        && ranking != null
+        && (standings.allotment(self).has(ip)
+            || ranking.demand().companions().stream().anyMatch(standings.allotment(self)::has));
+  }
+
+  private FlightRecord.Cause causeOfDemotion(String previous, ServiceIp ip, Standings standings) {
+    return switch (standings.demotion(previous, ip)) {
+      case null -> unhealthy.causeOfClaim(ip, previous, standings);
+      case CORDONED, NETWORK_UNAVAILABLE -> FlightRecord.Cause.DRAIN;
+      case PODS_TERMINATING, PROXY_NOT_READY -> FlightRecord.Cause.CONFIGURATION;
+    };
+  }
+
+  private boolean isHealthierThan(String node, ServiceIp ip, Standings standings) {
+    return standings.health(self, ip).compareTo(standings.health(node, ip)) < 0
+        || standings.weight(self, ip) < standings.weight(node, ip);
+  }
+
+  private static Note released(ServiceIp ip, OwnerTable table, @Nullable String newOwner) {
+    ServicePlan service = table.serviceOf(ip);
+    String reason = newOwner != null ? "moved" : service == null ? "not-configured" : "silent";
+    return new Note.Released(
+        ip.text(), service == null ? "" : service.name(), reason, newOwner == null ? "" : newOwner);
+  }
+
+  private FlightRecord.Cause causeOf(
+      @Nullable String previous,
+      SortedMap<String, NodeFacts> facts,
+      SortedMap<String, Description> leavers,
+      Trigger trigger,
+      Predicate<NodeFacts> cutOff) {
+    if (trigger == Trigger.MERGE) {
+      return FlightRecord.Cause.MERGE;
+    }
+    if (previous == null || previous.equals(self) || trigger == Trigger.CONFIGURATION) {
+      return trigger == Trigger.CONFIGURATION
+          ? FlightRecord.Cause.CONFIGURATION
+          : FlightRecord.Cause.RETURN;
+    }
+    NodeFacts owner = facts.get(previous);
+    if (owner == null) {
+      boolean drained = leavers.getOrDefault(previous, Description.UNKNOWN).draining();
+      return drained ? FlightRecord.Cause.DRAIN : FlightRecord.Cause.DEATH;
+    }
+    if (owner.draining()) {
+      return FlightRecord.Cause.DRAIN;
+    }
+    return owner.settled() && (owner.usableLinks().isEmpty() || cutOff.test(owner))
+        ? FlightRecord.Cause.LINK_LOST
+        : FlightRecord.Cause.RETURN;
+  }
+}
