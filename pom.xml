@@ -26,6 +26,7 @@
     <module>speaker-core</module>
     <module>settings</module>
     <module>kube</module>
+    <module>migrate</module>
     <module>status</module>
     <module>cli</module>
     <module>chaos-tests/histories</module>
@@ -114,6 +115,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>kube</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>migrate</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

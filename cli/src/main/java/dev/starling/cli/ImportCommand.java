@@ -1,12 +1,12 @@
 package dev.starling.cli;
 
+import dev.starling.migrate.keepalived.ImportException;
+import dev.starling.migrate.keepalived.KeepalivedImport;
+import dev.starling.migrate.keepalived.KeepalivedImport.Input;
+import dev.starling.migrate.keepalived.KeepalivedImport.Result;
+import dev.starling.migrate.keepalived.Sources;
 import dev.starling.settings.config.CommandValues;
 import dev.starling.settings.host.SettingsFiles;
-import dev.starling.settings.keepalived.ImportException;
-import dev.starling.settings.keepalived.KeepalivedImport;
-import dev.starling.settings.keepalived.KeepalivedImport.Input;
-import dev.starling.settings.keepalived.KeepalivedImport.Result;
-import dev.starling.settings.keepalived.Sources;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ImportCommandTest {
-  private static final Path SAMPLES =
-      Path.of("src/test/resources/dev/starling/settings/keepalived");
+  private static final Path SAMPLES = Path.of("src/test/resources/dev/starling/cli/keepalived");
 
   @TempDir Path folder;
   private final StringWriter out = new StringWriter();

@@ -42,6 +42,7 @@ final class ModuleRulesTest {
   private static final String ELECTION = "dev.starling.election..";
   private static final String FRR = "dev.starling.frr..";
   private static final String IPAM = "dev.starling.ipam..";
+  private static final String MIGRATE = "dev.starling.migrate..";
 
   private static final Map<String, String> MODULES =
       Map.of("arpndp", "arp-ndp", "core", "speaker-core", "speaker", "l2-speaker");
@@ -76,8 +77,7 @@ final class ModuleRulesTest {
     "dev.starling.settings.config..",
     "dev.starling.core..",
     "dev.starling.cli.doctor.rules",
-    "dev.starling.settings.keepalived..",
-    "dev.starling.kube.migrate",
+    MIGRATE,
     "dev.starling.settings.plan",
     "dev.starling.status.answer",
     "dev.starling.status.cluster",
@@ -476,6 +476,16 @@ final class ModuleRulesTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage(TOOLS);
+
+  /** The importers are on the daemon's class path, because its jar also starts the tools. */
+  @ArchTest
+  static final ArchRule ONLY_THE_COMMAND_LINE_USES_THE_IMPORTERS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(TOOLS, MIGRATE)
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(MIGRATE);
 
   @ArchTest
   static final ArchRule PLAN_SOURCES_DO_NOT_REACH_THE_LINK_THREAD =

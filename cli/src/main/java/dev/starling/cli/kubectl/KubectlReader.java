@@ -3,8 +3,8 @@ package dev.starling.cli.kubectl;
 import dev.starling.cli.Failure;
 import dev.starling.cli.status.Table;
 import dev.starling.kube.inputs.JsonTree;
-import dev.starling.kube.migrate.ClusterReader;
-import dev.starling.kube.migrate.Trees;
+import dev.starling.migrate.kubernetes.ClusterReader;
+import dev.starling.migrate.kubernetes.Trees;
 import java.io.UncheckedIOException;
 import java.util.List;
 

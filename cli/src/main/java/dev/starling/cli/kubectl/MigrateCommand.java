@@ -4,7 +4,7 @@ import dev.starling.cli.Command;
 import dev.starling.cli.Console;
 import dev.starling.cli.Failure;
 import dev.starling.cli.status.Table;
-import dev.starling.kube.migrate.Migration;
+import dev.starling.migrate.kubernetes.Migration;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;

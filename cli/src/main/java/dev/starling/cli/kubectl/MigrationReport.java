@@ -2,9 +2,9 @@ package dev.starling.cli.kubectl;
 
 import dev.starling.cli.status.Table;
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.migrate.Migration;
-import dev.starling.kube.migrate.ServiceOutcome;
 import dev.starling.membership.ShellWords;
+import dev.starling.migrate.kubernetes.Migration;
+import dev.starling.migrate.kubernetes.ServiceOutcome;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -51,7 +51,8 @@ import tools.jackson.databind.node.ObjectNode;
 class MigrateIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String EXAMPLES = "kube/src/test/resources/dev/starling/kube/migrate/";
+  private static final String EXAMPLES =
+      "migrate/src/test/resources/dev/starling/migrate/kubernetes/";
   private static final Pattern ROW =
       Pattern.compile("(?m)^(\\w+/\\S+) +(?:\\S+ -> )?(\\S+) +(\\w+) +(.*)$");
 

@@ -1,9 +1,0 @@
-package dev.starling.settings.keepalived;
-
-/** A line of a file, counted from 1. */
-record Place(String file, int line) {
-  @Override
-  public String toString() {
-    return file + ":" + line;
-  }
-}
