@@ -1,0 +1,6 @@
+package dev.starling.cli.feature.serviceroute;
+
+import dev.starling.cli.feature.CommandFeature;
+
+/** Adds to the commands a service's {@code routes}, which its owner keeps in the kernel. */
+public final class ServiceRouteInCommands implements CommandFeature {}

@@ -1,0 +1,6 @@
+package dev.starling.speaker.feature.gateway;
+
+import dev.starling.speaker.feature.SpeakerFeature;
+
+/** Adds to the daemon a service's {@code gateway}, through which its replies leave. */
+public final class GatewayInSpeaker implements SpeakerFeature {}

@@ -1,0 +1,6 @@
+package dev.starling.speaker.feature.provider;
+
+import dev.starling.speaker.feature.SpeakerFeature;
+
+/** Adds to the daemon the IPs that a hosting provider routes to their owner. */
+public final class ProviderInSpeaker implements SpeakerFeature {}
