@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.membership.KeyFile;
 import dev.starling.settings.config.ConfigFile;

@@ -4,7 +4,7 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.Owners;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.CheckVerdict;
 import dev.starling.core.health.CommandScheduler;

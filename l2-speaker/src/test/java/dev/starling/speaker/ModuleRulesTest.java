@@ -209,7 +209,7 @@ final class ModuleRulesTest {
           "dev.starling.frr.model",
           "dev.starling.core.step.bgpplan",
           "dev.starling.core.announce.address",
-          "dev.starling.core.connections.buckets",
+          "dev.starling.core.connections.balance.buckets",
           "dev.starling.core.health",
           "dev.starling.core.ownership.placement",
           "dev.starling.core.announce.provider",

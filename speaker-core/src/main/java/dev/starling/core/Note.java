@@ -1,7 +1,7 @@
 package dev.starling.core;
 
 import dev.starling.core.absence.restart.Grace;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import java.util.List;
 import java.util.SortedSet;
 

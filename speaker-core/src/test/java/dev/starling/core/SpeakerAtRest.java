@@ -59,7 +59,7 @@ final class SpeakerAtRest {
     for (int i = 0; i < count; i++) {
       ServiceIp ip = ServiceIp.of("10.0." + (i >> 8) + "." + (i & 255));
       ips.add(ip);
-      connections.put(ip, new ConnectionRule("web", Duration.ofMinutes(5), true, true));
+      connections.put(ip, ConnectionRule.of("web", Duration.ofMinutes(5)).withReset(true));
     }
     return new Event.PlanChanged(
         Cast.plan(setOf(expected), ServicePlan.alike("web", ips, setOf(ETH0), null, false)),

@@ -4,10 +4,10 @@ import static dev.starling.sim.BalancedCluster.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
-import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.connections.buckets.BalanceStatus.Alone;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
-import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.Alone;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.step.problems.Problem;
@@ -252,7 +252,7 @@ class BalanceSimTest {
           run.placed.failback = Duration.ZERO;
           run.tcp.unable.add(1);
           run.startAll();
-          var routed = new Event.KernelReported(new KernelReport.ReturnRoutes(true, true));
+          var routed = new Event.KernelReported(new BucketReport.ReturnRoutes(true, true));
           run.cluster.nodes.stream()
               .filter(it -> it.index != 2)
               .forEach(it -> run.cluster.step(it, routed));

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
@@ -67,7 +67,7 @@ final class BalancedCluster {
 
   /** Sets the balance of the next plans; null for a drain alone. */
   void configure(@Nullable Balance balance) {
-    var rule = new ConnectionRule("web", Balance.DRAIN, false, true, balance);
+    var rule = ConnectionRule.of("web", Balance.DRAIN).withActiveActive(balance);
     cluster.configuration.connections = ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule));
   }
 

@@ -2,7 +2,7 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.step.problems.Problem;
 import java.time.Duration;
 import java.util.List;

@@ -300,7 +300,7 @@ class ConnectionsSimTest {
           Cluster cluster = routed.cluster;
           var open = new Connection(RoutedCluster.WEB, 2);
           cluster.configuration.connections =
-              Map.of(open.ip(), new ConnectionRule("web-bgp", DRAIN, true, true));
+              Map.of(open.ip(), ConnectionRule.of("web-bgp", DRAIN).withReset(true));
           routed.startAll();
           cluster.nodes.forEach(cluster.connections::start);
           cluster.drain(1, true);
@@ -379,7 +379,7 @@ class ConnectionsSimTest {
           Cluster cluster = routed.cluster;
           ServiceIp ip = RoutedCluster.WEB;
           cluster.configuration.connections =
-              Map.of(ip, new ConnectionRule("web-bgp", DRAIN, true, true));
+              Map.of(ip, ConnectionRule.of("web-bgp", DRAIN).withReset(true));
           routed.startAll();
           cluster.nodes.forEach(cluster.connections::start);
           cluster.runMillis(100);
@@ -422,7 +422,7 @@ class ConnectionsSimTest {
           Cluster cluster = routed.cluster;
           var open = new Connection(RoutedCluster.WEB, 2);
           cluster.configuration.connections =
-              Map.of(open.ip(), new ConnectionRule("web-bgp", DRAIN, true, true));
+              Map.of(open.ip(), ConnectionRule.of("web-bgp", DRAIN).withReset(true));
           routed.startAll();
           cluster.nodes.forEach(cluster.connections::start);
           cluster.runMillis(100);
@@ -466,7 +466,7 @@ class ConnectionsSimTest {
       cluster.configuration.connections =
           ips.stream()
               .collect(
-                  Collectors.toMap(ip -> ip, _ -> new ConnectionRule("web", drain, true, true)));
+                  Collectors.toMap(ip -> ip, _ -> ConnectionRule.of("web", drain).withReset(true)));
       for (int i = 0; i < placed.size; i++) {
         start(i);
       }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class PathSimTest {
   private static final int SEEDS = 12;
   private static final ConnectionRule DRAIN =
-      new ConnectionRule("web", Duration.ofMinutes(5), true, true);
+      ConnectionRule.of("web", Duration.ofMinutes(5)).withReset(true);
 
   @Test
   void aPeerWithoutTheSettingIsNamedOnlyIfThatLastsAndUntilItGetsIt() {

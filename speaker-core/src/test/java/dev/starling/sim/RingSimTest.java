@@ -257,7 +257,7 @@ class RingSimTest {
         routed -> {
           Cluster cluster = routed.cluster;
           cluster.configuration.connections =
-              Map.of(RoutedCluster.WEB, new ConnectionRule("web-bgp", DRAIN, true, true));
+              Map.of(RoutedCluster.WEB, ConnectionRule.of("web-bgp", DRAIN).withReset(true));
           routed.startAll();
           cluster.nodes.forEach(cluster.connections::start);
           cluster.runMillis(500);

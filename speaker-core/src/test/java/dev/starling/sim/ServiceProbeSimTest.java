@@ -3,8 +3,8 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Event;
-import dev.starling.core.connections.buckets.BalanceStatus.Alone;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.Alone;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.health.serviceprobe.Observation;
 import dev.starling.core.health.serviceprobe.RoundResult.Forwarding;
 import dev.starling.core.health.serviceprobe.ServicePort;

@@ -1,12 +1,12 @@
 package dev.starling.sim;
 
 import dev.starling.core.Event;
-import dev.starling.core.connections.buckets.BucketHashing;
-import dev.starling.core.connections.buckets.BucketTable;
-import dev.starling.core.connections.buckets.BucketTable.Server;
-import dev.starling.core.connections.buckets.BucketTable.Target;
-import dev.starling.core.connections.requests.KernelReport;
-import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.connections.balance.buckets.BucketHashing;
+import dev.starling.core.connections.balance.buckets.BucketReport;
+import dev.starling.core.connections.balance.buckets.BucketRequest;
+import dev.starling.core.connections.balance.buckets.BucketTable;
+import dev.starling.core.connections.balance.buckets.BucketTable.Server;
+import dev.starling.core.connections.balance.buckets.BucketTable.Target;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,13 +29,13 @@ final class SimBuckets {
   private final SimConnections tcp;
   private final SplittableRandom random = new SplittableRandom(41);
   private final BucketHashing hashing = new BucketHashing();
-  private final Map<Integer, KernelRequest.Divide> pending = new HashMap<>();
+  private final Map<Integer, BucketRequest.Divide> pending = new HashMap<>();
   private final Map<Integer, Tables> tables = new HashMap<>();
 
   /** The last request of each host whose kernel refuses tables. */
-  private final Map<Integer, KernelRequest.Divide> refused = new HashMap<>();
+  private final Map<Integer, BucketRequest.Divide> refused = new HashMap<>();
 
-  private final Map<Integer, KernelRequest.Divide> applied = new HashMap<>();
+  private final Map<Integer, BucketRequest.Divide> applied = new HashMap<>();
   private final Set<Integer> refusing = new HashSet<>();
 
   /** The IPs whose closed conntrack entries each host has deleted. */
@@ -46,7 +46,7 @@ final class SimBuckets {
     this.tcp = tcp;
   }
 
-  void divide(SimNode node, KernelRequest.Divide request) {
+  void divide(SimNode node, BucketRequest.Divide request) {
     if (!request.tables().isEmpty() || tables.containsKey(node.index) || !pending.isEmpty()) {
       pending.put(node.index, request);
       cluster.timeline.in(1 + random.nextLong(tcp.applyNanos), () -> apply(node));
@@ -65,16 +65,16 @@ final class SimBuckets {
   /** Ends a refusal. The thread then writes its last request. */
   void accept(SimNode node) {
     refusing.remove(node.index);
-    KernelRequest.Divide last = refused.remove(node.index);
+    BucketRequest.Divide last = refused.remove(node.index);
     if (last != null) {
       pending.putIfAbsent(node.index, last);
       apply(node);
-      cluster.step(node, new Event.KernelReported(new KernelReport.Divided(true)));
+      cluster.step(node, new Event.KernelReported(new BucketReport.Divided(true)));
     }
   }
 
   private void apply(SimNode node) {
-    KernelRequest.Divide request = pending.remove(node.index);
+    BucketRequest.Divide request = pending.remove(node.index);
     if (request == null) {
       return;
     }
@@ -82,7 +82,7 @@ final class SimBuckets {
       tables.remove(node.index);
       tcp.revision++;
       if (refused.put(node.index, request) == null) {
-        cluster.step(node, new Event.KernelReported(new KernelReport.Divided(false)));
+        cluster.step(node, new Event.KernelReported(new BucketReport.Divided(false)));
       }
       return;
     }
@@ -90,7 +90,7 @@ final class SimBuckets {
     cluster.timeline.in(
         1,
         () ->
-            cluster.step(node, new Event.KernelReported(new KernelReport.TablesWritten(request))));
+            cluster.step(node, new Event.KernelReported(new BucketReport.TablesWritten(request))));
     Map<Target, List<Server>> servers = new HashMap<>();
     request
         .tables()

@@ -1,6 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.core.Event;
+import dev.starling.core.connections.balance.buckets.BucketRequest;
 import dev.starling.core.connections.requests.Hop;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
@@ -176,8 +177,9 @@ final class SimConnections {
         cluster.timeline.in(
             1 + random.nextLong(applyNanos) + cluster.loops.waitNanos(node), () -> apply(node));
       }
-      case KernelRequest.Divide divide -> buckets.divide(node, divide);
-      case KernelRequest.DeleteClosed(var ips) -> buckets.deleteClosed(node.index, ips);
+      case BucketRequest.Divide divide -> buckets.divide(node, divide);
+      case BucketRequest.DeleteClosed(var ips) -> buckets.deleteClosed(node.index, ips);
+      case KernelRequest.OfFeature other -> throw new AssertionError("not simulated: " + other);
       case KernelRequest.Bypassed(boolean found) ->
           cluster.timeline.in(1, () -> support(node, !found));
       case KernelRequest.Watch watch -> watches.put(node, watch);

@@ -1,8 +1,8 @@
 package dev.starling.sim;
 
 import dev.starling.core.Event;
-import dev.starling.core.connections.buckets.Handshake;
-import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.balance.buckets.BucketReport;
+import dev.starling.core.connections.balance.buckets.Handshake;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class SimHandshakes {
     }
     // Further samples without a failure change nothing.
     if (failed > before || hadFailure) {
-      var report = new KernelReport.Handshakes(sample);
+      var report = new BucketReport.Handshakes(sample);
       cluster.step(cluster.nodes.get(owner), new Event.KernelReported(report));
     }
     hadFailure = failed > before;

@@ -162,7 +162,8 @@ class WakingSimTest {
       placed.failback = Duration.ZERO;
       cluster.configuration.addresses =
           placed.random.nextBoolean() ? Map.of("web", AddressMode.OWNER) : Map.of();
-      cluster.configuration.connections = Map.of(ip, new ConnectionRule("web", drain, true, true));
+      cluster.configuration.connections =
+          Map.of(ip, ConnectionRule.of("web", drain).withReset(true));
       for (int i = 0; i < placed.size; i++) {
         start(i);
       }

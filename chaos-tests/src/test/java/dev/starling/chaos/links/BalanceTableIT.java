@@ -11,13 +11,13 @@ import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
-import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.connections.buckets.BucketTable;
-import dev.starling.core.connections.buckets.BucketTable.Server;
-import dev.starling.core.connections.buckets.BucketTable.Target;
-import dev.starling.core.connections.buckets.Handshake;
-import dev.starling.core.connections.requests.KernelReport;
-import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BucketReport;
+import dev.starling.core.connections.balance.buckets.BucketRequest;
+import dev.starling.core.connections.balance.buckets.BucketTable;
+import dev.starling.core.connections.balance.buckets.BucketTable.Server;
+import dev.starling.core.connections.balance.buckets.BucketTable.Target;
+import dev.starling.core.connections.balance.buckets.Handshake;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.SetDeletion;
 import java.io.IOException;
@@ -100,7 +100,7 @@ class BalanceTableIT extends KernelCase {
 
   private static void write(KernelHost host, Map<BucketTable, Set<Target>> tables) {
     List<String> before = hookSets(host);
-    host.worker.ask(new KernelRequest.Divide(tables, TTL_MAX, 600));
+    host.worker.ask(new BucketRequest.Divide(tables, TTL_MAX, 600));
     long families =
         tables.values().stream()
             .flatMap(Set::stream)
@@ -143,7 +143,7 @@ class BalanceTableIT extends KernelCase {
         soon()
             .until(
                 () ->
-                    owner.all(KernelReport.Handshakes.class).stream()
+                    owner.all(BucketReport.Handshakes.class).stream()
                         .flatMap(it -> it.sample().stream())
                         .toList(),
                 it -> it.size() > served.size() / 2);
@@ -445,7 +445,7 @@ class BalanceTableIT extends KernelCase {
               new Target(ip, new Balance.Port(true, 53))));
     }
     long began = System.nanoTime();
-    owner.worker.ask(new KernelRequest.Divide(tables, TTL_MAX, 600));
+    owner.worker.ask(new BucketRequest.Divide(tables, TTL_MAX, 600));
     owner.forward(owner.hops(3, hosts.get(1), null));
     double ring = Millis.between(began, System.nanoTime());
     List<String> ip = List.of(IPV4.text());

@@ -66,7 +66,7 @@ final class KernelHost {
   }
 
   void plan(Set<ServiceIp> ips, AddressMode address) {
-    var rule = new ConnectionRule("web", LIMIT, true, true);
+    var rule = ConnectionRule.of("web", LIMIT).withReset(true);
     var plan =
         new Event.PlanChanged(
             new dev.starling.core.Plan(new TreeSet<>(Set.of(node)), List.of()),

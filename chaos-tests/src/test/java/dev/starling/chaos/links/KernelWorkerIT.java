@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.core.connections.balance.buckets.BucketRequest;
 import dev.starling.core.connections.requests.Hop;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
@@ -92,7 +93,7 @@ class KernelWorkerIT extends KernelCase {
             .filter(it -> it.getName().equals("balance") && !before.contains(it))
             .findFirst()
             .orElseThrow();
-    host.worker.ask(new KernelRequest.Divide(Map.of(), 0, 600));
+    host.worker.ask(new BucketRequest.Divide(Map.of(), 0, 600));
     for (int i = 0; i < 20; i++) {
       host.forward(Map.of());
     }

@@ -1,7 +1,7 @@
 package dev.starling.cli.check;
 
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.settings.config.BalanceSettings;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;

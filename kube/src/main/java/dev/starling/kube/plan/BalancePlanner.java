@@ -1,6 +1,6 @@
 package dev.starling.kube.plan;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.BalanceFacts;
 import dev.starling.kube.model.KubeEndpoints;

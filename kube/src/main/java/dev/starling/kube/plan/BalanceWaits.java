@@ -1,6 +1,6 @@
 package dev.starling.kube.plan;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
 import java.util.HashMap;
@@ -51,7 +51,7 @@ public final class BalanceWaits {
     Map<ServiceIp, ConnectionRule> result = new HashMap<>(rules);
     result.replaceAll(
         (ip, rule) -> {
-          Balance balance = rule.balance();
+          Balance balance = Balance.of(rule);
           if (balance == null) {
             return rule;
           }

@@ -1,6 +1,6 @@
 package dev.starling.kube.plan;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.syntax.FaultReason;

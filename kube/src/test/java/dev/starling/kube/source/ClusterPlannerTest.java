@@ -11,6 +11,7 @@ import dev.starling.core.Event;
 import dev.starling.core.Owners;
 import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.health.serviceprobe.ServicePort;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
@@ -321,7 +322,7 @@ class ClusterPlannerTest {
 
     planner.accept(annotated("starling.dev/connections-reset", "True"));
     assertThat(changes.getLast().connections().values())
-        .containsExactly(new ConnectionRule("default/web", Duration.ZERO, true, true));
+        .containsExactly(ConnectionRule.of("default/web", Duration.ZERO).withReset(true));
 
     planner.configure(config(POOLS + "connections: {drain: 5m}"));
     planner.accept(annotated("starling.dev/connections-drain", "off"));
@@ -341,7 +342,7 @@ class ClusterPlannerTest {
 
     assertThat(change.plan().services()).hasSize(1);
     assertThat(change.connections().values())
-        .containsExactly(new ConnectionRule("default/web", Duration.ofMinutes(5), false, true));
+        .containsExactly(ConnectionRule.of("default/web", Duration.ofMinutes(5)));
     assertThat(planner.unplanned()).singleElement().asString().contains("web: CONNECTIONS");
     assertThat(ignored).singleElement().asString().contains("connections-drain is ignored: ");
   }
@@ -356,7 +357,7 @@ class ClusterPlannerTest {
     planner.accept(localWithPods(4));
     assertThat(changes.subList(1, changes.size()))
         .flatMap(it -> it.connections().values())
-        .flatMap(it -> Objects.requireNonNull(it.balance()).groups())
+        .flatMap(it -> Objects.requireNonNull(Balance.of(it)).groups())
         .map(it -> it.weightOf("n1"))
         .containsExactly(3, 4);
   }

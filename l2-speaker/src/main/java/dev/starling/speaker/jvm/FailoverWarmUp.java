@@ -155,7 +155,8 @@ final class FailoverWarmUp {
             false);
     Map<ServiceIp, ConnectionRule> kept = new HashMap<>();
     if (connections) {
-      ips.forEach(ip -> kept.put(ip, new ConnectionRule("web", Duration.ofMinutes(1), true, true)));
+      ips.forEach(
+          ip -> kept.put(ip, ConnectionRule.of("web", Duration.ofMinutes(1)).withReset(true)));
     }
     queue.post(
         new Event.PlanChanged(

@@ -5,7 +5,7 @@ import dev.starling.cli.doctor.rules.Topic;
 import dev.starling.core.FlightRecord;
 import dev.starling.core.Silence;
 import dev.starling.core.SpeakerState;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.election.Exclusion;
 import dev.starling.ipam.syntax.FaultReason;
 import dev.starling.kube.KindStatus;

@@ -1,6 +1,6 @@
 package dev.starling.migrate.keepalived;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.election.ServiceIp;
 import java.math.BigInteger;
 import java.util.List;

@@ -5,7 +5,7 @@ import static dev.starling.migrate.keepalived.ConversionTest.options;
 import static dev.starling.migrate.keepalived.ConversionTest.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.migrate.keepalived.KeepalivedImport.Result;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.settings.config.Setting.Kind;
 import dev.starling.settings.config.yaml.YamlNode;
 import java.util.Collections;

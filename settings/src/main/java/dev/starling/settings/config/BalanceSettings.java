@@ -1,6 +1,6 @@
 package dev.starling.settings.config;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 
 /**
  * The setting {@code balance} of a service that has it on.

@@ -1,6 +1,6 @@
 package dev.starling.settings.config;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.settings.config.yaml.YamlNode;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.starling.settings.config;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;

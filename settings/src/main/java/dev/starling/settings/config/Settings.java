@@ -1,6 +1,6 @@
 package dev.starling.settings.config;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.step.time.Durations;
 import dev.starling.settings.config.Setting.Kind;

@@ -1,6 +1,6 @@
 package dev.starling.settings.plan;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.health.serviceprobe.ServicePort;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.placement.ServiceHealth;

@@ -3,7 +3,7 @@ package dev.starling.settings.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.settings.Configs;
 import dev.starling.settings.plan.FilePlan;
@@ -31,7 +31,8 @@ class BalanceConfigTest {
         List.of(
             new Balance.Port(true, 53), new Balance.Port(false, 443), new Balance.Port(true, 443));
     var group = new Balance.Group("web", ports, true, 1, Map.of("n1", 3, "n2", 0));
-    var rule = new ConnectionRule("web", Balance.DRAIN, false, true, new Balance(List.of(group)));
+    var rule =
+        ConnectionRule.of("web", Balance.DRAIN).withActiveActive(new Balance(List.of(group)));
 
     assertThat(FilePlan.of(Configs.extended(file(FULL))).connections().values())
         .containsExactly(rule, rule);
@@ -49,7 +50,7 @@ class BalanceConfigTest {
       })
   void theDefaultIsEqualSharesOfAllPorts(String own) {
     assertThat(FilePlan.of(Configs.extended(file(own))).connections().values())
-        .map(ConnectionRule::balance)
+        .map(Balance::of)
         .containsOnly(Balance.even("web"));
   }
 

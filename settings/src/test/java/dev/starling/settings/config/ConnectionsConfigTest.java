@@ -38,7 +38,7 @@ class ConnectionsConfigTest {
           """)
   void aServiceInheritsKeyByKey(String own, int seconds, boolean reset) {
     assertThat(FilePlan.of(Configs.extended(file(own) + FULL)).connections().values())
-        .containsExactly(new ConnectionRule("web", Duration.ofSeconds(seconds), reset, true));
+        .containsExactly(ConnectionRule.of("web", Duration.ofSeconds(seconds)).withReset(reset));
   }
 
   @Test

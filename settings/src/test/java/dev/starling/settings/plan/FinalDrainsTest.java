@@ -37,7 +37,7 @@ class FinalDrainsTest {
   @Test
   void theImpliedDrainOutlastsBalanceByItsOwnTime() {
     assertThat(ruleAt(0, "ips: [10.0.0.80], balance: true")).extracting("balance").isNotNull();
-    var drain = new ConnectionRule("web", Duration.ofMinutes(5), false, true);
+    var drain = ConnectionRule.of("web", Duration.ofMinutes(5));
     assertThat(ruleAt(10, "ips: [10.0.0.80]")).isEqualTo(drain);
     assertThat(ruleAt(14, "ips: [10.0.0.80]")).isEqualTo(drain);
     assertThat(drains.deadlineNanos()).isEqualTo(Duration.ofMinutes(15).toNanos());

@@ -7,7 +7,7 @@ import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.connections.balance.Admission;
 import dev.starling.core.connections.balance.Balancing;
 import dev.starling.core.connections.balance.Graces;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.pathtest.PathTests;
 import dev.starling.core.connections.requests.HolderReport;
 import dev.starling.core.connections.requests.KeptIp;
@@ -415,7 +415,7 @@ public final class Connections implements RoutinePart, FieldSource {
 
   /* A server that stops gracefully fails its checks, so they end no drain that has connections. */
   private boolean isSick(KeptIp ip) {
-    boolean waits = ip.isBalanced() || drains.all().containsKey(ip.ip());
+    boolean waits = ip.isActiveActive() || drains.all().containsKey(ip.ip());
     return ready
         && (!ip.rule().hasBackend() || (isFailing(ip.ip()) && (!waits || drains.isIdle(ip.ip()))));
   }
@@ -424,7 +424,7 @@ public final class Connections implements RoutinePart, FieldSource {
     KeptIp ip = ips.get(address);
     return ip != null
         && health.isDown(ip.rule().service())
-        && (!ip.isBalanced() || balancing.isOfferedByPeer(ip));
+        && (!ip.isActiveActive() || balancing.isOfferedByPeer(ip));
   }
 
   private LocalDrains.@Nullable End obstacle(KeptIp ip, long nowNanos) {

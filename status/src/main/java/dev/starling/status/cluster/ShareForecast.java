@@ -1,6 +1,6 @@
 package dev.starling.status.cluster;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.status.node.BalancedIp;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.starling.kube.plan.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.inputs.CacheContent;
@@ -117,7 +117,7 @@ class BalanceRulesTest {
 
     var ports = List.of(new Balance.Port(true, 2), new Balance.Port(false, 3));
     var balance = new Balance(List.of(new Balance.Group("app/a", ports, false, 1, Map.of())));
-    assertThat(rule(V4)).isEqualTo(new ConnectionRule("app/a", drain, false, true, balance));
+    assertThat(rule(V4)).isEqualTo(ConnectionRule.of("app/a", drain).withActiveActive(balance));
   }
 
   @ParameterizedTest
@@ -307,7 +307,7 @@ class BalanceRulesTest {
   }
 
   private Balance balance(ServiceIp ip) {
-    return Objects.requireNonNull(rule(ip).balance());
+    return Objects.requireNonNull(Balance.of(rule(ip)));
   }
 
   private ConnectionRule rule(ServiceIp ip) {

@@ -30,8 +30,7 @@ class ConnectionRulesTest {
     add("b", DRAIN + "'PT1M'", "");
     add("c", DRAIN + "'PT2M','starling.dev/connections-reset':'false'", "");
 
-    assertThat(rule())
-        .isEqualTo(new ConnectionRule("app/a app/b app/c", Duration.ofMinutes(1), false, true));
+    assertThat(rule()).isEqualTo(ConnectionRule.of("app/a app/b app/c", Duration.ofMinutes(1)));
     assertThat(plan().faults())
         .singleElement()
         .asString()
@@ -42,7 +41,7 @@ class ConnectionRulesTest {
   @Test
   void aUniqueIpIsResetButNeverDrained() {
     add("b", SHARED + ",'starling.dev/policy':'unique'", "");
-    assertThat(rule()).isEqualTo(new ConnectionRule("app/b", Duration.ZERO, true, true));
+    assertThat(rule()).isEqualTo(ConnectionRule.of("app/b", Duration.ZERO).withReset(true));
     assertThat(plan().faults()).isEmpty();
 
     add("a", DRAIN + "'PT1M'", "");

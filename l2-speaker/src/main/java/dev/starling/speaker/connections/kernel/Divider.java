@@ -1,12 +1,13 @@
 package dev.starling.speaker.connections.kernel;
 
-import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.connections.buckets.BucketHashing;
-import dev.starling.core.connections.buckets.BucketTable;
-import dev.starling.core.connections.buckets.BucketTable.Target;
-import dev.starling.core.connections.buckets.Handshake;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BucketHashing;
+import dev.starling.core.connections.balance.buckets.BucketReport;
+import dev.starling.core.connections.balance.buckets.BucketRequest;
+import dev.starling.core.connections.balance.buckets.BucketTable;
+import dev.starling.core.connections.balance.buckets.BucketTable.Target;
+import dev.starling.core.connections.balance.buckets.Handshake;
 import dev.starling.core.connections.requests.KernelReport;
-import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
@@ -40,7 +41,7 @@ final class Divider implements Upkeep.Keeper {
   /** Copying the sessions takes a fiftieth of a core at most. */
   private static final int COST_FACTOR = 50;
 
-  private record Wish(KernelRequest.Divide request, long madeNanos) {
+  private record Wish(BucketRequest.Divide request, long madeNanos) {
     /** Whether sessions are still being found away from their buckets. */
     boolean searches() {
       return request.tables().keySet().stream()
@@ -97,7 +98,7 @@ final class Divider implements Upkeep.Keeper {
     this.reports = reports;
   }
 
-  void divide(KernelRequest.Divide request) {
+  void divide(BucketRequest.Divide request) {
     wish = new Wish(request, System.nanoTime());
     upkeep.wake();
   }
@@ -138,7 +139,7 @@ final class Divider implements Upkeep.Keeper {
       written = null;
       write(next);
       written = next;
-      reports.accept(new KernelReport.TablesWritten(next.request));
+      reports.accept(new BucketReport.TablesWritten(next.request));
     }
     copySessionsIfDue(next);
     sampleIfDue(next);
@@ -156,7 +157,7 @@ final class Divider implements Upkeep.Keeper {
   private void setRefused(boolean next) {
     if (refused != next) {
       refused = next;
-      reports.accept(new KernelReport.Divided(!next));
+      reports.accept(new BucketReport.Divided(!next));
     }
   }
 
@@ -209,7 +210,7 @@ final class Divider implements Upkeep.Keeper {
                 flow.client(), flow.clientPort(), flow.ip(), flow.port(), node, flow.continued()));
       }
     }
-    reports.accept(new KernelReport.Handshakes(handshakes));
+    reports.accept(new BucketReport.Handshakes(handshakes));
   }
 
   private void write(Wish next) throws IOException {

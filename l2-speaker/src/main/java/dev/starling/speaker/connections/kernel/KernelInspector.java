@@ -3,6 +3,7 @@ package dev.starling.speaker.connections.kernel;
 import dev.starling.arpndp.link.HostChanges;
 import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.core.Event;
+import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.step.links.LinkAddress;
@@ -76,7 +77,7 @@ final class KernelInspector {
   private Event.@Nullable PlanChanged plan;
   private @Nullable HostChanges changes;
   private KernelReport.@Nullable Support support;
-  private KernelReport.ReturnRoutes routes = new KernelReport.ReturnRoutes(false, false);
+  private BucketReport.ReturnRoutes routes = new BucketReport.ReturnRoutes(false, false);
   private Optional<Obstacle> ofKernel = Optional.empty();
   private Optional<Obstacle> obstacle = Optional.empty();
   private Set<Family> checked = Set.of();
@@ -250,7 +251,7 @@ final class KernelInspector {
       support = next;
       reports.accept(next);
     }
-    KernelReport.ReturnRoutes returns = returnRoutes.read(current, cards.values());
+    BucketReport.ReturnRoutes returns = returnRoutes.read(current, cards.values());
     if (!returns.equals(routes)) {
       routes = returns;
       reports.accept(returns);
@@ -259,7 +260,7 @@ final class KernelInspector {
 
   private void reportInherited(Event.PlanChanged current) {
     Map<ServiceIp, ConnectionRule> balanced = new HashMap<>(current.connections());
-    balanced.values().removeIf(rule -> rule.balance() == null);
+    balanced.values().removeIf(rule -> !rule.isActiveActive());
     if (balanced.isEmpty()) {
       return;
     }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.core.Event;
+import dev.starling.core.connections.balance.buckets.BucketRequest;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.step.problems.Problem;
@@ -180,9 +181,9 @@ public final class KernelWorker {
     if (running != null) {
       if (request instanceof KernelRequest.Forward forward) {
         running.forwarder.forward(forward);
-      } else if (request instanceof KernelRequest.Divide divide) {
+      } else if (request instanceof BucketRequest.Divide divide) {
         running.divider.divide(divide);
-      } else if (request instanceof KernelRequest.DeleteClosed delete) {
+      } else if (request instanceof BucketRequest.DeleteClosed delete) {
         running.inspector.regain(delete.ips());
       } else if (request instanceof KernelRequest.Watch watch) {
         running.inspector.count(watch.counted(), watch.failing());

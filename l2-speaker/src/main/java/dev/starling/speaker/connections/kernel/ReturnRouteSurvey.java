@@ -2,7 +2,8 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.arpndp.link.HostRouting;
 import dev.starling.core.Event;
-import dev.starling.core.connections.requests.KernelReport;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,13 +24,13 @@ record ReturnRouteSurvey(HostRouting routing) {
 
   private static final ServiceIp REMOTE_IPV6 = ServiceIp.of("3fff::");
 
-  KernelReport.ReturnRoutes read(Event.PlanChanged plan, Collection<ClientLink> cards)
+  BucketReport.ReturnRoutes read(Event.PlanChanged plan, Collection<ClientLink> cards)
       throws IOException {
     SortedSet<ServiceIp> ips = new TreeSet<>();
     plan.connections()
-        .forEach((ip, rule) -> Optional.ofNullable(rule.balance()).ifPresent(_ -> ips.add(ip)));
+        .forEach((ip, rule) -> Optional.ofNullable(Balance.of(rule)).ifPresent(_ -> ips.add(ip)));
     Map<ServiceIp, ServiceIp> gateways = plan.linkPolicy().gateways();
-    return new KernelReport.ReturnRoutes(
+    return new BucketReport.ReturnRoutes(
         returns(ips, false, cards, gateways), returns(ips, true, cards, gateways));
   }
 

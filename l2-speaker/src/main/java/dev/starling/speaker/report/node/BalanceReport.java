@@ -1,7 +1,7 @@
 package dev.starling.speaker.report.node;
 
-import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.pipeline.explain.MappedList;
 import dev.starling.election.ServiceIp;
 import dev.starling.status.node.BalancedIp;

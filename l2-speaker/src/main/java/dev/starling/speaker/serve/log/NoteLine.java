@@ -4,7 +4,7 @@ import dev.starling.core.FlightRecord;
 import dev.starling.core.Note;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.absence.restart.Grace;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.serve.metrics;
 
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.status.node.BalancedIp;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.node.RoutingStatus;

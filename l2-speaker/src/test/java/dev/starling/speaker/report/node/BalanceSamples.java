@@ -1,10 +1,10 @@
 package dev.starling.speaker.report.node;
 
 import dev.starling.core.absence.stall.StallStatus;
-import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.connections.buckets.BalanceStatus;
-import dev.starling.core.connections.buckets.BalanceStatus.Alone;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.Alone;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.serviceprobe.ServiceProbeStatus;

@@ -3,7 +3,7 @@ package dev.starling.speaker.report.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.connections.buckets.BalanceStatus.Alone;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.Alone;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.speaker.announce.bgp.BgpReport;

@@ -3,7 +3,7 @@ package dev.starling.speaker.report.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Silence;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.ownership.ledger.Reservation;
 import dev.starling.election.Exclusion;
 import dev.starling.ipam.model.AssignmentFinding;

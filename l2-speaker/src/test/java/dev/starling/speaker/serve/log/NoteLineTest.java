@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Note;
 import dev.starling.core.SpeakerState;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.report.node.BalanceSamples;
 import java.util.Arrays;

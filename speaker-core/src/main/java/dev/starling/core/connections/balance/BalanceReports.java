@@ -1,9 +1,9 @@
 package dev.starling.core.connections.balance;
 
 import dev.starling.core.Note;
-import dev.starling.core.connections.buckets.BalanceStatus;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
-import dev.starling.core.connections.buckets.Handshake;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.Handshake;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;

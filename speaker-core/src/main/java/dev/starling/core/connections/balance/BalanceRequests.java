@@ -1,10 +1,10 @@
 package dev.starling.core.connections.balance;
 
 import dev.starling.core.Effect;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
-import dev.starling.core.connections.buckets.BucketTable;
-import dev.starling.core.connections.buckets.BucketTable.Target;
-import dev.starling.core.connections.requests.KernelRequest;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BucketRequest;
+import dev.starling.core.connections.balance.buckets.BucketTable;
+import dev.starling.core.connections.balance.buckets.BucketTable.Target;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -32,7 +32,7 @@ final class BalanceRequests {
   private long renewNanos = Instants.NEVER;
   private long inheritNanos = Instants.NEVER;
   private boolean begun;
-  private KernelRequest.@Nullable Divide unwritten;
+  private BucketRequest.@Nullable Divide unwritten;
 
   /**
    * Replaces the tables. The first ones wait until they are complete, or else a restart would move
@@ -69,7 +69,7 @@ final class BalanceRequests {
     return begun;
   }
 
-  void written(KernelRequest.Divide request) {
+  void written(BucketRequest.Divide request) {
     unwritten = request.equals(unwritten) ? null : unwritten;
   }
 
@@ -88,18 +88,18 @@ final class BalanceRequests {
     if (Instants.hasCome(renewNanos, nowNanos)) {
       Set<ServiceIp> changed = changes.follow(tables, nowNanos);
       if (!changed.isEmpty()) {
-        out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(changed)));
+        out.send(new Effect.AskKernel(new BucketRequest.DeleteClosed(changed)));
         unswept.addAll(changed);
         sweepNanos = nowNanos + SECOND_NANOS;
       }
       int seconds = (int) Math.ceilDiv(lifetimeNanos + RENEW_NANOS, SECOND_NANOS);
-      unwritten = new KernelRequest.Divide(changes.withSearches(nowNanos), ttlMax, seconds);
+      unwritten = new BucketRequest.Divide(changes.withSearches(nowNanos), ttlMax, seconds);
       out.send(new Effect.AskKernel(unwritten));
       renewNanos = tables.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
     }
     // Connections go on closing until the owner has the new shares too.
     if (Instants.hasCome(sweepNanos, nowNanos)) {
-      out.send(new Effect.AskKernel(new KernelRequest.DeleteClosed(Set.copyOf(unswept))));
+      out.send(new Effect.AskKernel(new BucketRequest.DeleteClosed(Set.copyOf(unswept))));
       unswept.clear();
       sweepNanos = Instants.NEVER;
     }

@@ -2,10 +2,12 @@ package dev.starling.core.connections.balance;
 
 import dev.starling.core.Event;
 import dev.starling.core.cluster.MemberTable;
-import dev.starling.core.connections.buckets.BalanceStatus;
-import dev.starling.core.connections.buckets.BalanceStatus.Alone;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
-import dev.starling.core.connections.buckets.BucketTable;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.Alone;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BucketReport;
+import dev.starling.core.connections.balance.buckets.BucketTable;
 import dev.starling.core.connections.pathtest.PathPlan;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.pathtest.PathTests;
@@ -66,7 +68,7 @@ public final class Balancing {
   private Set<ServiceIp> arriving = Set.of();
   private Event.@Nullable PlanChanged plan;
   private KernelReport.Support support = KernelReport.Support.NONE;
-  private KernelReport.ReturnRoutes routes = new KernelReport.ReturnRoutes(false, false);
+  private BucketReport.ReturnRoutes routes = new BucketReport.ReturnRoutes(false, false);
   private @Nullable Map<ServiceIp, List<String>> links;
   private @Nullable ShareFitness fitness;
   private List<PathStatus.Path> tested = List.of();
@@ -111,14 +113,14 @@ public final class Balancing {
         surveyed = true;
         links = null;
       }
-      case KernelReport.ReturnRoutes next -> routes = next;
-      case KernelReport.Divided(boolean accepted) -> refused = !accepted;
+      case BucketReport.ReturnRoutes next -> routes = next;
+      case BucketReport.Divided(boolean accepted) -> refused = !accepted;
       case KernelReport.Inherited(var found) -> inherits = !found.isEmpty();
-      case KernelReport.TablesWritten(var request) -> {
+      case BucketReport.TablesWritten(var request) -> {
         requests.written(request);
         return false;
       }
-      case KernelReport.Handshakes(var sample) -> {
+      case BucketReport.Handshakes(var sample) -> {
         if (failing.record(sample, nowNanos)) {
           divideSoon(nowNanos);
         }
@@ -134,7 +136,7 @@ public final class Balancing {
   public void plan(Event.PlanChanged next, Collection<KeptIp> all) {
     plan = next;
     links = null;
-    ips = all.stream().filter(KeptIp::isBalanced).toList();
+    ips = all.stream().filter(KeptIp::isActiveActive).toList();
     byIp = ips.stream().collect(Collectors.toMap(KeptIp::ip, it -> it));
   }
 
@@ -279,7 +281,7 @@ public final class Balancing {
   private void divide(ShareFitness known, long nowNanos, StepEffects out) {
     paths.refresh(support.cards(), admission.probes().awaitsDataPlane());
     failing.review(this::passesFlows, nowNanos);
-    int groups = ips.stream().mapToInt(it -> it.balance().groups().size()).sum();
+    int groups = ips.stream().mapToInt(it -> Balance.of(it).groups().size()).sum();
     Alone alone = !support.forwards() ? Alone.CANNOT_FORWARD : null;
 
     alone =

@@ -1,16 +1,16 @@
 package dev.starling.core.connections.balance;
 
-import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.connections.buckets.BalanceStatus;
-import dev.starling.core.connections.buckets.BalanceStatus.Alone;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
-import dev.starling.core.connections.buckets.BalanceStatus.Shares;
-import dev.starling.core.connections.buckets.BucketTable;
-import dev.starling.core.connections.buckets.BucketTable.Server;
-import dev.starling.core.connections.buckets.BucketTable.Target;
-import dev.starling.core.connections.buckets.Handshake;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.Alone;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.Shares;
+import dev.starling.core.connections.balance.buckets.BucketReport;
+import dev.starling.core.connections.balance.buckets.BucketTable;
+import dev.starling.core.connections.balance.buckets.BucketTable.Server;
+import dev.starling.core.connections.balance.buckets.BucketTable.Target;
+import dev.starling.core.connections.balance.buckets.Handshake;
 import dev.starling.core.connections.requests.KeptIp;
-import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,7 +40,7 @@ final class BucketDivision {
    */
   record Own(
       Set<ServiceIp> offered,
-      KernelReport.ReturnRoutes routes,
+      BucketReport.ReturnRoutes routes,
       @Nullable Alone alone,
       int buckets) {}
 
@@ -94,7 +94,7 @@ final class BucketDivision {
     for (String link : links) {
       Servers servers = serversOn(link, ip, offering);
       if (own.alone == null) {
-        ip.balance().groups().forEach(group -> addTable(ip, group, link, servers));
+        Balance.of(ip).groups().forEach(group -> addTable(ip, group, link, servers));
       }
       best = best == null || servers.addresses.size() > best.addresses.size() ? servers : best;
     }
@@ -106,9 +106,9 @@ final class BucketDivision {
   /** Returns the nodes that offer to take flows, and adds the others to {@code leftOut}. */
   private List<String> offering(KeptIp ip, Map<String, LeftOut> leftOut) {
     List<String> offering = new ArrayList<>();
-    Set<String> subset = fitness.subset(ip, ip.balance());
+    Set<String> subset = fitness.subset(ip, Balance.of(ip));
     for (String name : nodes) {
-      if (!ip.balance().includes(name) || !fitness.isPlanned(name, ip)) {
+      if (!Balance.of(ip).includes(name) || !fitness.isPlanned(name, ip)) {
         continue;
       }
       LeftOut obstacle = fitness.obstacle(name, ip);
@@ -149,7 +149,7 @@ final class BucketDivision {
   }
 
   private boolean hasReturnRoute(String name, boolean ipv6) {
-    KernelReport.ReturnRoutes routes = name.equals(node) ? own.routes : offers.routesOf(name);
+    BucketReport.ReturnRoutes routes = name.equals(node) ? own.routes : offers.routesOf(name);
     return ipv6 ? routes.ipv6() : routes.ipv4();
   }
 
@@ -208,7 +208,7 @@ final class BucketDivision {
       alone = Alone.NO_OTHER_NODE;
     }
     List<Shares> groups = new ArrayList<>();
-    for (Balance.Group group : ip.balance().groups()) {
+    for (Balance.Group group : Balance.of(ip).groups()) {
       SortedMap<String, Integer> weights = new TreeMap<>();
       for (String name : alone == null ? servers : Set.<String>of()) {
         weights.compute(name, (_, _) -> group.weightOf(name) > 0 ? group.weightOf(name) : null);

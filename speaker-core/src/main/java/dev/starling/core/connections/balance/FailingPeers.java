@@ -1,6 +1,6 @@
 package dev.starling.core.connections.balance;
 
-import dev.starling.core.connections.buckets.Handshake;
+import dev.starling.core.connections.balance.buckets.Handshake;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import java.util.HashMap;

@@ -43,7 +43,7 @@ public final class FinalDrains {
     for (ServicePlan service : plan.plan().services()) {
       for (ServiceIp ip : service.ips()) {
         if (reports.stream().filter(it -> it.holds(HolderReport.key(ip))).count() > 1) {
-          var rule = new ConnectionRule(service.name(), RECALLED_DRAIN, false, true);
+          var rule = ConnectionRule.of(service.name(), RECALLED_DRAIN);
           draining.put(ip, new Final(rule, nowNanos + RECALLED_DRAIN.toNanos()));
         }
       }
@@ -55,7 +55,7 @@ public final class FinalDrains {
     Map<ServiceIp, ConnectionRule> given = plan.connections();
     last.forEach(
         (ip, rule) -> {
-          if (rule.balance() != null) {
+          if (rule.isActiveActive()) {
             draining.put(ip, new Final(rule, nowNanos + rule.drain().toNanos()));
           }
         });
@@ -80,7 +80,9 @@ public final class FinalDrains {
           boolean reset = given.containsKey(ip) && given.get(ip).reset();
           rules.put(
               ip,
-              new ConnectionRule(service.name(), kept.rule.drain(), reset, kept.rule.hasBackend()));
+              ConnectionRule.of(service.name(), kept.rule.drain())
+                  .withReset(reset)
+                  .withBackend(kept.rule.hasBackend()));
         }
       }
     }

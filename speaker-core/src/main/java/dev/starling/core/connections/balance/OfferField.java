@@ -1,7 +1,7 @@
 package dev.starling.core.connections.balance;
 
+import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.core.connections.requests.HolderReport;
-import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.step.wire.FieldCodec;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param routes the families in which the member can answer clients behind a router
  */
-record OfferField(KernelReport.ReturnRoutes routes, List<Byte> bits) {
+record OfferField(BucketReport.ReturnRoutes routes, List<Byte> bits) {
   private static final int IPV4 = 1;
   private static final int IPV6 = 2;
 
   static OfferField of(
-      KernelReport.ReturnRoutes routes, Set<Integer> offered, HolderReport report) {
+      BucketReport.ReturnRoutes routes, Set<Integer> offered, HolderReport report) {
     int[] keys = sortedKeys(report);
     BitSet bits = new BitSet();
     for (int i = 0; i < keys.length; i++) {
@@ -66,7 +66,7 @@ record OfferField(KernelReport.ReturnRoutes routes, List<Byte> bits) {
         in -> {
           int flags = in.get();
           return new OfferField(
-              new KernelReport.ReturnRoutes((flags & IPV4) != 0, (flags & IPV6) != 0),
+              new BucketReport.ReturnRoutes((flags & IPV4) != 0, (flags & IPV6) != 0),
               Stream.generate(in::get).limit(Short.toUnsignedInt(in.getShort())).toList());
         });
   }

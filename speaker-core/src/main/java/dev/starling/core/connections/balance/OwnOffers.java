@@ -1,6 +1,6 @@
 package dev.starling.core.connections.balance;
 
-import dev.starling.core.connections.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.Hop;
 import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.ring.PeerHolders;
@@ -82,7 +82,7 @@ final class OwnOffers {
   }
 
   private boolean isChosen(KeptIp ip, ShareFitness fitness, boolean holds) {
-    Balance balance = ip.balance();
+    Balance balance = Balance.of(ip);
     if (!balance.includes(node) || fitness.obstacle(node, ip) != null) {
       return false;
     }

@@ -2,9 +2,9 @@ package dev.starling.core.connections.balance;
 
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
+import dev.starling.core.connections.balance.buckets.BucketReport;
 import dev.starling.core.connections.requests.HolderReport;
 import dev.starling.core.connections.requests.KeptIp;
-import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.ring.PeerHolders;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.election.NodeFacts;
@@ -99,7 +99,7 @@ final class PeerOffers {
   }
 
   /** The peer must be one of {@link #nodes}. */
-  KernelReport.ReturnRoutes routesOf(String peer) {
+  BucketReport.ReturnRoutes routesOf(String peer) {
     return Objects.requireNonNull(byPeer.get(peer)).field.routes();
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.core.connections.balance;
 
 import dev.starling.core.cluster.MemberTable;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.connections.pathtest.PathTests;
 import dev.starling.core.connections.requests.PathProbe.Reach;
 import dev.starling.core.step.links.LinkAddress;

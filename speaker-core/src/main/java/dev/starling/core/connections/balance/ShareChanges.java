@@ -1,7 +1,7 @@
 package dev.starling.core.connections.balance;
 
-import dev.starling.core.connections.buckets.BucketTable;
-import dev.starling.core.connections.buckets.BucketTable.Target;
+import dev.starling.core.connections.balance.buckets.BucketTable;
+import dev.starling.core.connections.balance.buckets.BucketTable.Target;
 import dev.starling.election.ServiceIp;
 import java.util.HashMap;
 import java.util.HashSet;

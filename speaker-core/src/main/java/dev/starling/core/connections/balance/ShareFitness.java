@@ -1,7 +1,7 @@
 package dev.starling.core.connections.balance;
 
-import dev.starling.core.connections.buckets.Balance;
-import dev.starling.core.connections.buckets.BalanceStatus.LeftOut;
+import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.connections.balance.buckets.BalanceStatus.LeftOut;
 import dev.starling.core.connections.requests.HolderReport;
 import dev.starling.core.connections.requests.KeptIp;
 import dev.starling.core.connections.ring.PeerHolders;
@@ -30,7 +30,7 @@ record ShareFitness(
       return false;
     }
     IpRanking ranking = table.rankings().get(ip.ip());
-    return ranking == null || ip.balance().shared() || isEligible(name, ranking);
+    return ranking == null || Balance.of(ip).shared() || isEligible(name, ranking);
   }
 
   private static boolean isEligible(String name, IpRanking ranking) {
@@ -67,7 +67,7 @@ record ShareFitness(
 
   /** A node with the Pods of only one Service of a shared IP serves, but is not in the election. */
   private boolean isCandidate(NodeFacts member, KeptIp ip, IpRanking ranking) {
-    if (!ip.balance().shared() || isEligible(member.node(), ranking)) {
+    if (!Balance.of(ip).shared() || isEligible(member.node(), ranking)) {
       return Election.isCandidate(ranking.demand(), member);
     }
     return member.settled()
@@ -91,11 +91,11 @@ record ShareFitness(
           case UNHEALTHY, CORDONED, NETWORK_UNAVAILABLE -> LeftOut.UNHEALTHY;
           // On a shared IP these may be for a Service that the node has no Pod of.
           case PODS_TERMINATING, PROXY_NOT_READY ->
-              ip.balance().shared() ? null : LeftOut.UNHEALTHY;
+              Balance.of(ip).shared() ? null : LeftOut.UNHEALTHY;
         };
     boolean damped = admission.isDamped(name, service) && !name.equals(table.owners().get(ip.ip()));
     // The owner of a shared IP may be unable to serve in its place.
-    return unfit == null && damped && !ip.balance().shared() ? LeftOut.DAMPED : unfit;
+    return unfit == null && damped && !Balance.of(ip).shared() ? LeftOut.DAMPED : unfit;
   }
 
   /**

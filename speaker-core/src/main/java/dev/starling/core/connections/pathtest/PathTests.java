@@ -4,6 +4,7 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.PeerField;
+import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.HolderReport;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.connections.requests.KernelRequest;
@@ -127,7 +128,7 @@ public final class PathTests {
     Set<ServiceIp> drained = new HashSet<>(next.connections().keySet());
     drained.removeIf(ip -> !Objects.requireNonNull(next.connections().get(ip)).drains());
     plan = next;
-    balances = next.connections().values().stream().anyMatch(it -> it.balance() != null);
+    balances = next.connections().values().stream().anyMatch(ConnectionRule::isActiveActive);
     ways = null;
     if (drained.isEmpty()) {
       own = null;

@@ -1,11 +1,9 @@
 package dev.starling.core.connections.requests;
 
-import dev.starling.core.connections.buckets.Balance;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -32,13 +30,9 @@ public record KeptIp(ServiceIp ip, int key, ConnectionRule rule, boolean managed
     return ips;
   }
 
-  public boolean isBalanced() {
-    return rule.balance() != null && rule.drains();
-  }
-
-  /** The IP must be balanced. */
-  public Balance balance() {
-    return Objects.requireNonNull(rule.balance());
+  /** Whether several nodes take new flows at the same time, which only a ring makes possible. */
+  public boolean isActiveActive() {
+    return rule.isActiveActive() && rule.drains();
   }
 
   public long drainNanos() {

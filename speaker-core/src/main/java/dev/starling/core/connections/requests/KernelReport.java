@@ -1,6 +1,5 @@
 package dev.starling.core.connections.requests;
 
-import dev.starling.core.connections.buckets.Handshake;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.election.ServiceIp;
 import java.time.Duration;
@@ -27,21 +26,6 @@ public sealed interface KernelReport {
   /** The kernel has taken or refused the {@link KernelRequest.Forward} with this number. */
   public record Applied(long number) implements KernelReport {}
 
-  /** Whether the kernel accepts the bucket tables; reported when that changes. */
-  public record Divided(boolean accepted) implements KernelReport {}
-
-  /** The tables of this request are in force. */
-  public record TablesWritten(KernelRequest.Divide request) implements KernelReport {}
-
-  /** A sample of one second's handshakes, in no order; reported while this node divides flows. */
-  public record Handshakes(List<Handshake> sample) implements KernelReport {}
-
-  /**
-   * For each family, whether replies to clients behind a router leave by a link of a balanced IP;
-   * reported on each change.
-   */
-  public record ReturnRoutes(boolean ipv4, boolean ipv6) implements KernelReport {}
-
   /** The open connections of each counted IP, also where there is none. */
   public record Counted(Map<ServiceIp, Integer> connections) implements KernelReport {}
 
@@ -65,8 +49,8 @@ public sealed interface KernelReport {
   public record Probed(Map<Neighbour, Boolean> answered) implements KernelReport {}
 
   /**
-   * The balanced IPs for which the kernel still has an earlier speaker's ring, for at least {@link
-   * #LIFETIME}; reported before the first {@link Support}.
+   * The {@link ActiveActive} IPs for which the kernel still has an earlier speaker's ring, for at
+   * least {@link #LIFETIME}; reported before the first {@link Support}.
    */
   public record Inherited(Set<ServiceIp> ips) implements KernelReport {
     public static final Duration LIFETIME = Duration.ofSeconds(20);
@@ -74,4 +58,7 @@ public sealed interface KernelReport {
 
   /** What the host's previous speaker stored; reported before the first plan. */
   public record Recalled(RingMemory memory) implements KernelReport {}
+
+  /** A report that an optional feature defines in its own package. */
+  public non-sealed interface OfFeature extends KernelReport {}
 }

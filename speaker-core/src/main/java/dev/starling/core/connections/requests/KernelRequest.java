@@ -1,6 +1,5 @@
 package dev.starling.core.connections.requests;
 
-import dev.starling.core.connections.buckets.BucketTable;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import java.util.Map;
@@ -15,23 +14,6 @@ public sealed interface KernelRequest {
    */
   public record Forward(long number, Map<Hop, Set<ServiceIp>> rules, int lifetimeSeconds)
       implements KernelRequest {}
-
-  /**
-   * Replace all bucket tables. The core repeats the request while there are tables. Those of an
-   * earlier speaker stay until the first request.
-   *
-   * @param ttlMax the highest TTL in a ring. A divided packet arrives with the next one, and only a
-   *     packet with a still higher TTL is divided
-   */
-  public record Divide(
-      Map<BucketTable, Set<BucketTable.Target>> tables, int ttlMax, int lifetimeSeconds)
-      implements KernelRequest {}
-
-  /**
-   * The shares of these IPs have changed: delete their closed conntrack entries. One from an
-   * earlier time would capture another host's connection with the same ports.
-   */
-  public record DeleteClosed(Set<ServiceIp> ips) implements KernelRequest {}
 
   /**
    * Keep counting these IPs' connections and probing these hosts. Replaces the last request.
@@ -93,4 +75,7 @@ public sealed interface KernelRequest {
 
   /** Store this for the host's next speaker. Replaces the last request. */
   public record Remember(RingMemory memory) implements KernelRequest {}
+
+  /** A request that an optional feature defines in its own package. */
+  public non-sealed interface OfFeature extends KernelRequest {}
 }

@@ -68,7 +68,7 @@ public final class Forwarding {
 
   /** Sets the IPs whose connections a host without a speaker may keep. */
   public void outlast(Collection<KeptIp> ips) {
-    balances = ips.stream().anyMatch(KeptIp::isBalanced);
+    balances = ips.stream().anyMatch(KeptIp::isActiveActive);
     drainNanos = ips.stream().mapToLong(KeptIp::afterStopNanos).max().orElse(0);
   }
 

@@ -138,7 +138,7 @@ public final class Rings {
     }
     // The oldest holder leads back to the front, where a host may have lost its rule.
     chain.addAll(tails);
-    boolean wide = ip.isBalanced() && nodes > Hop.SIZE_MAX;
+    boolean wide = ip.isActiveActive() && nodes > Hop.SIZE_MAX;
     var holders =
         new Holders(ip.ip().isIpv6(), ranks.declared().contains(key), wide, members, tails, chain);
     for (Set<ServiceIp> ips : known.computeIfAbsent(holders, this::rulesOf)) {

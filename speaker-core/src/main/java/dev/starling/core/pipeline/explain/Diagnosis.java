@@ -3,7 +3,7 @@ package dev.starling.core.pipeline.explain;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.absence.stall.StallStatus;
-import dev.starling.core.connections.buckets.BalanceStatus;
+import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.linkcheck.LinkEvidence;

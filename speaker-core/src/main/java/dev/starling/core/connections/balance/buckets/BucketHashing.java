@@ -1,6 +1,6 @@
-package dev.starling.core.connections.buckets;
+package dev.starling.core.connections.balance.buckets;
 
-import dev.starling.core.connections.buckets.BucketTable.Server;
+import dev.starling.core.connections.balance.buckets.BucketTable.Server;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package dev.starling.core.connections.buckets;
+package dev.starling.core.connections.balance.buckets;
 
 import dev.starling.election.ServiceIp;
 import java.time.Duration;

@@ -1,12 +1,17 @@
-package dev.starling.core.connections.buckets;
+package dev.starling.core.connections.balance.buckets;
 
+import dev.starling.core.connections.requests.ActiveActive;
+import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.core.connections.requests.KeptIp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The setting {@code balance} of one IP.
@@ -15,7 +20,7 @@ import java.util.Set;
  * @param shared whether Kubernetes Services share the IP. Its election then favours the nodes that
  *     can serve all of them, so the weights alone say which nodes serve each one
  */
-public record Balance(List<Group> groups, boolean shared) {
+public record Balance(List<Group> groups, boolean shared) implements ActiveActive {
   /** The most nodes that get new flows of one IP. */
   public static final int NODES_MAX = 16;
 
@@ -27,6 +32,16 @@ public record Balance(List<Group> groups, boolean shared) {
   /** The setting of an IP that only candidates of its election serve. */
   public Balance(List<Group> groups) {
     this(groups, false);
+  }
+
+  /** Returns the rule's setting, or null if its IP is not balanced. */
+  public static @Nullable Balance of(ConnectionRule rule) {
+    return rule.activeActive() instanceof Balance balance ? balance : null;
+  }
+
+  /** Returns the setting of an IP, which must be balanced. */
+  public static Balance of(KeptIp ip) {
+    return Objects.requireNonNull(of(ip.rule()));
   }
 
   /** All ports, with equal weights. */

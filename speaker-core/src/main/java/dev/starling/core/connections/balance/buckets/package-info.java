@@ -3,6 +3,6 @@
  * and passes it to the bucket's node. The package {@code connections} decides which nodes serve.
  */
 @NullMarked
-package dev.starling.core.connections.buckets;
+package dev.starling.core.connections.balance.buckets;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,8 @@
-package dev.starling.core.connections.buckets;
+package dev.starling.core.connections.balance.buckets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.connections.buckets.BucketTable.Server;
+import dev.starling.core.connections.balance.buckets.BucketTable.Server;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package dev.starling.core.connections.buckets;
+package dev.starling.core.connections.balance.buckets;
 
 import java.util.List;
 import java.util.SortedMap;
