@@ -41,20 +41,8 @@ public sealed interface Event {
   }
 
   /**
-   * The plan, at the start and after each change.
-   *
-   * @param asked whether an operator changed a file, so that the plan is logged in any case
-   */
-  record Configured(Plan plan, boolean asked) implements Event {
-    /** A plan that is logged in any case. */
-    public Configured(Plan plan) {
-      this(plan, true);
-    }
-  }
-
-  /**
-   * A plan from a plan source. Unlike with {@link Configured}, the speaker has the links configured
-   * itself, by {@link Effect.ConfigureLinks}.
+   * The plan from the plan source, at the start and after each change. The speaker answers it with
+   * {@link Effect.ConfigureLinks}.
    *
    * @param asked whether an operator changed a file, so that the plan is logged in any case
    * @param fromFile whether the services come from this node's own file, which may differ from

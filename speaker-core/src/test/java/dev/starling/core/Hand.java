@@ -42,7 +42,7 @@ public final class Hand {
   /** Settled in a view of {@code nodes}, all of them known, on one link with a witness. */
   public static Hand settled(Plan plan, String... nodes) {
     var hand = new Hand(0);
-    hand.step(new Event.Configured(plan));
+    hand.changePlan(plan);
     hand.step(new Event.LinkSeen(link(ETH0, true, true)));
     View view = Cast.view(1, nodes);
     hand.step(new Event.ViewInstalled(view));
@@ -65,6 +65,18 @@ public final class Hand {
         told = said;
       }
     }
+    return last;
+  }
+
+  /**
+   * Gives the speaker a plan as the daemon does, and confirms at once that the links are configured
+   * for it. These are two steps, and {@link #last} has the effects of both.
+   */
+  List<Effect> changePlan(Plan plan) {
+    List<Effect> effects =
+        new ArrayList<>(step(new Event.PlanChanged(plan, Cast.linkPolicy("a"), /* asked= */ true)));
+    effects.addAll(step(new Event.LinksConfigured()));
+    last = effects;
     return last;
   }
 

@@ -15,6 +15,9 @@ import org.openjdk.jmh.infra.Blackhole;
 /**
  * A step that changes nothing, for a speaker that has settled among five. It includes the search
  * for the next deadline, which the loop needs after each step.
+ *
+ * <p>{@code bin/jmh --baseline rest} runs this class against the jars of the last release. So it,
+ * {@link Hand} and {@link Cast} may use only what both builds have.
  */
 @State(Scope.Thread)
 public class RestBenchmark {

@@ -48,7 +48,7 @@ class SpeakerCostTest {
   private static void tell(Past past, int ips, Hand hand) {
     switch (past) {
       case SETTLED -> {}
-      case CONFIGURED_AGAIN -> hand.step(new Event.Configured(planOf(ips)));
+      case CONFIGURED_AGAIN -> hand.changePlan(planOf(ips));
       case JOINED_BY_ANOTHER -> viewed(hand, view(2, "a", "b", "c", "d"));
       case LEFT_BY_ANOTHER -> viewed(hand, view(2, "a", "b"));
       case WITHOUT_A_LEASE -> hand.step(new Event.LeaseChanged(false));

@@ -108,13 +108,13 @@ class SpeakerDrainTest {
   @Test
   void whoeverIsToTakeOverFollowsFromTheServicesOfTheMoment() {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
-    hand.step(new Event.Configured(DRAIN));
-    hand.step(new Event.Configured(PLAN));
+    hand.changePlan(DRAIN);
+    hand.changePlan(PLAN);
     hand.confirmAll();
     SortedSet<String> others = setOf("a", "c");
     ServicePlan web =
         ServicePlan.alike("web", new TreeSet<>(List.of(OURS)), setOf(ETH0), others, false);
-    hand.step(new Event.Configured(plan(setOf("a", "b", "c"), web)));
+    hand.changePlan(plan(setOf("a", "b", "c"), web));
     hand.step(new Event.DrainRequested());
     hand.receive(member("b"), new PeerMessage.Applied(hand.told()));
     assertThat(hand.answered()).as("b is no heir any more").containsExactly(OURS);
@@ -153,13 +153,13 @@ class SpeakerDrainTest {
   @Test
   void configuredDrainHandsOverAndStaysAndComesBack() {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
-    hand.step(new Event.Configured(DRAIN));
+    hand.changePlan(DRAIN);
     assertThat(hand.status().why()).isEqualTo("CORDONED; handing over");
     hand.confirmAll();
     assertThat(hand.answered()).isEmpty();
     hand.runMillis(5000);
     assertThat(hand.effects(Effect.Leave.class)).isEmpty();
-    hand.step(new Event.Configured(PLAN));
+    hand.changePlan(PLAN);
     assertThat(hand.answered()).isEmpty();
     hand.confirmAll();
     assertThat(hand.answered()).containsExactly(OURS);
@@ -168,8 +168,8 @@ class SpeakerDrainTest {
   @Test
   void drainThatIsCalledOffDoesNotFinish() {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
-    hand.step(new Event.Configured(DRAIN));
-    hand.step(new Event.Configured(PLAN));
+    hand.changePlan(DRAIN);
+    hand.changePlan(PLAN);
     assertThat(hand.answered()).as("b may have taken over").isEmpty();
     assertThat(hand.notes(Note.DrainFinished.class)).isEmpty();
     hand.confirmAll();
@@ -189,7 +189,7 @@ class SpeakerDrainTest {
   @Test
   void requestBeforeAnyViewLeavesAtOnceAndOnlyOnce() {
     var hand = new Hand(0);
-    hand.step(new Event.Configured(PLAN));
+    hand.changePlan(PLAN);
     hand.step(new Event.LinkSeen(link(ETH0, true, true)));
     assertThat(hand.step(new Event.DrainRequested())).containsExactly(new Effect.Leave());
     assertThat(hand.step(new Event.DrainRequested())).isEmpty();

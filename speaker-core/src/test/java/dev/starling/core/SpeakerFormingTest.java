@@ -61,7 +61,7 @@ class SpeakerFormingTest {
   /** Speaker a has just settled; c has, and says whether the group exists; b is as described. */
   private static Hand settledWith(Description ofB, boolean established) {
     var hand = new Hand(0);
-    hand.step(new Event.Configured(PLAN));
+    hand.changePlan(PLAN);
     hand.step(new Event.LinkSeen(link(ETH0, true, true)));
     hand.step(new Event.ViewInstalled(VIEW));
     hand.receive(member("b"), Cast.withFields(Cast.said(1, VIEW, ofB, false)));

@@ -112,16 +112,6 @@ class SpeakerLinkPlanTest {
   }
 
   @Test
-  void aCallerThatConfiguresTheLinksItselfIsNeverAskedTo() {
-    Hand embedded = Hand.settled(ONE, "a", "b");
-
-    embedded.step(new Event.Configured(BOTH));
-
-    assertThat(embedded.effects(Effect.ConfigureLinks.class)).isEmpty();
-    assertThat(embedded.answered()).containsExactly(OLD, NEW);
-  }
-
-  @Test
   void aReservedIpIsNotClaimedAndHasNoOwner() {
     hand.step(reserve(NEW, Silence.IP_OF_GATEWAY));
 
@@ -152,8 +142,6 @@ class SpeakerLinkPlanTest {
 
   private static Hand configured(Plan plan) {
     Hand hand = Hand.settled(plan, "a", "b");
-    hand.step(change(plan));
-    hand.step(new Event.LinksConfigured());
     hand.runMillis(5_000);
     return hand;
   }

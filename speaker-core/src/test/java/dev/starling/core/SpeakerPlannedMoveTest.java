@@ -30,7 +30,7 @@ class SpeakerPlannedMoveTest {
   @Test
   void whatAnotherIsToHaveIsAnsweredForUntilThatOneClaimsIt() {
     Hand hand = Hand.settled(BEFORE, "a", "b", "c");
-    hand.step(new Event.Configured(AFTER));
+    hand.changePlan(AFTER);
     assertThat(hand.answered()).containsExactly(OURS);
     assertThat(hand.notes(Note.Released.class)).hasSize(1);
     hand.runMillis(PLAN_SKEW_MILLIS / 2);
@@ -50,7 +50,7 @@ class SpeakerPlannedMoveTest {
     SortedSet<ServiceIp> many = ipsOf(40, "a", "b", "c");
     Hand hand = Hand.settled(plan(setOf("a", "b", "c"), web(many, null)), "a", "b", "c");
     assertThat(hand.answered()).hasSize(40);
-    hand.step(new Event.Configured(plan(setOf("a", "b", "c"), web(many, setOf("b", "c")))));
+    hand.changePlan(plan(setOf("a", "b", "c"), web(many, setOf("b", "c"))));
     for (ServiceIp ip : many) {
       hand.step(new Event.ForeignClaim(ip, ETH0, MEMBERS_MAC, true));
       assertThat(hand.effects(Effect.Publish.class)).isEmpty();
@@ -61,18 +61,25 @@ class SpeakerPlannedMoveTest {
 
   @Test
   void theNextOwnerIsHeardInADrainToo() {
-    Hand hand = Hand.settled(BEFORE, "a", "b", "c");
-    hand.step(new Event.Configured(new Plan(AFTER.expected(), AFTER.services(), "CORDONED")));
-    assertThat(hand.answered()).containsExactly(OURS);
+    // A drain with nothing to hand over ends at once. The second IP keeps this one going.
+    ServiceIp second = ipsOf(2, "a", "b", "c").last();
+    var other =
+        ServicePlan.alike("other", new TreeSet<>(List.of(second)), setOf(ETH0), null, false);
+    Hand hand =
+        Hand.settled(plan(setOf("a", "b", "c"), other, service(false, OURS)), "a", "b", "c");
+    hand.changePlan(
+        new Plan(AFTER.expected(), List.of(other, AFTER.services().getFirst()), "CORDONED"));
+    hand.runMillis(BATCH_MILLIS);
+    assertThat(hand.answered()).containsExactly(OURS, second);
     hand.step(claimBy(MEMBERS_MAC));
     hand.runMillis(BATCH_MILLIS);
-    assertThat(hand.answered()).isEmpty();
+    assertThat(hand.answered()).containsExactly(second);
   }
 
   @Test
   void whatNobodyClaimsIsLetGoInTheEnd() {
     Hand hand = Hand.settled(BEFORE, "a", "b", "c");
-    hand.step(new Event.Configured(AFTER));
+    hand.changePlan(AFTER);
     hand.runMillis(PLAN_SKEW_MILLIS - 1);
     assertThat(hand.answered()).containsExactly(OURS);
     hand.runMillis(1);
@@ -82,8 +89,8 @@ class SpeakerPlannedMoveTest {
   @Test
   void whatComesBackInTimeIsNeverLetGoNorClaimedAnew() {
     Hand hand = Hand.settled(BEFORE, "a", "b", "c");
-    hand.step(new Event.Configured(AFTER));
-    hand.step(new Event.Configured(BEFORE));
+    hand.changePlan(AFTER);
+    hand.changePlan(BEFORE);
     hand.runMillis(PLAN_SKEW_MILLIS);
     assertThat(hand.answered()).containsExactly(OURS);
   }
@@ -91,13 +98,13 @@ class SpeakerPlannedMoveTest {
   @Test
   void aServiceThatIsGoneOrUniqueIsLetGoAtOnce() {
     Hand hand = Hand.settled(BEFORE, "a", "b", "c");
-    hand.step(new Event.Configured(plan(setOf("a", "b", "c"))));
+    hand.changePlan(plan(setOf("a", "b", "c")));
     assertThat(hand.answered()).as("gone").isEmpty();
 
     hand = Hand.settled(plan(setOf("a", "b", "c"), service(true, OURS)), "a", "b", "c");
     hand.runMillis(1000);
     assertThat(hand.answered()).containsExactly(OURS);
-    hand.step(new Event.Configured(withoutUs(true)));
+    hand.changePlan(withoutUs(true));
     assertThat(hand.answered()).as("unique").isEmpty();
   }
 
@@ -110,7 +117,7 @@ class SpeakerPlannedMoveTest {
     hand.step(claimBy(MEMBERS_MAC));
     assertThat(hand.effects(Effect.Announce.class)).isEmpty();
     assertThat(hand.notes(Note.ConflictHeard.class)).isEmpty();
-    hand.step(new Event.Configured(AFTER));
+    hand.changePlan(AFTER);
     assertThat(hand.answered()).as("b has it already").isEmpty();
   }
 

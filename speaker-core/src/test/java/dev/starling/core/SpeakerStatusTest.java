@@ -107,7 +107,7 @@ class SpeakerStatusTest {
   @Test
   void settlingAndMissingCandidatesAreToldApart() {
     var hand = new Hand(0);
-    hand.step(new Event.Configured(PLAN));
+    hand.changePlan(PLAN);
     hand.step(new Event.ViewInstalled(view(1, "a", "b", "c")));
     for (String node : List.of("b", "c")) {
       hand.describe(member(node), view(1, "a", "b", "c"), new Description(true, false, setOf()));

@@ -124,7 +124,7 @@ class SpeakerSuccessionTest {
   @Test
   void whoeverComesLaterWaitsAsWell() {
     Hand late = new Hand(0);
-    late.step(new Event.Configured(PLAN));
+    late.changePlan(PLAN);
     late.step(new Event.LinkSeen(link(ETH0, true, true)));
     late.step(new Event.ViewInstalled(view(4, "c")));
     late.step(new Event.ViewInstalled(view(5, "a", "c")));

@@ -43,7 +43,7 @@ class SpeakerTest {
   @Test
   void startClaimsNothingBeforeItHasSettled() {
     var hand = new Hand(-5);
-    hand.step(new Event.Configured(PLAN));
+    hand.changePlan(PLAN);
     hand.step(new Event.LinkSeen(link(ETH0, true, true)));
     hand.step(new Event.ViewInstalled(view(1, "a", "b")));
     hand.describeAll(view(1, "a", "b"));
@@ -92,7 +92,7 @@ class SpeakerTest {
   @Test
   void aLinkThatTheConfigurationDropsIsForgottenWithoutAWord() {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
-    hand.step(new Event.Configured(ON_ETH1));
+    hand.changePlan(ON_ETH1);
     hand.step(new Event.LinkSeen(GONE));
     assertThat(hand.notes(Note.LinkChanged.class)).isEmpty();
     assertThat(hand.status().links()).isEmpty();
@@ -104,7 +104,7 @@ class SpeakerTest {
     hand.step(new Event.LinkSeen(GONE));
     assertThat(hand.notes(Note.LinkChanged.class)).hasSize(1);
     assertThat(hand.status().links()).hasSize(1);
-    hand.step(new Event.Configured(ON_ETH1));
+    hand.changePlan(ON_ETH1);
     hand.step(new Event.LinkSeen(GONE));
     assertThat(hand.notes(Note.LinkChanged.class)).isEmpty();
     assertThat(hand.status().links()).isEmpty();
@@ -188,7 +188,7 @@ class SpeakerTest {
   @Test
   void sameConfigurationAgainDoesNotHideTheCauseOfALaterFailover() {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
-    hand.step(new Event.Configured(PLAN));
+    hand.changePlan(PLAN);
     hand.step(new Event.ViewInstalled(view(2, "a", "c")));
     assertThat(hand.notes(Note.Claimed.class))
         .containsExactly(new Note.Claimed(THEIRS.text(), "web", Cause.DEATH, "b"));

@@ -134,7 +134,7 @@ class SpeakerTimeTest {
 
   private static Hand begin(long start, Plan plan, boolean witness) {
     var hand = new Hand(start);
-    hand.step(new Event.Configured(plan));
+    hand.changePlan(plan);
     hand.step(new Event.LinkSeen(link(ETH0, true, witness)));
     return hand;
   }

@@ -177,7 +177,6 @@ public final class EventQueue {
   private static String kind(Event event) {
     return switch (event) {
       case Event.OfFeature it -> it.kind();
-      case Event.Configured _ -> "Configured";
       case Event.PlanChanged _ -> "PlanChanged";
       case Event.HealthChanged _ -> "HealthChanged";
       case Event.ChecksRan _ -> "ChecksRan";

@@ -57,7 +57,6 @@ public final class QuorumTracker implements Part {
 
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(Event.Configured.class, (_, _, _) -> reviewDismissed());
     on.change(Event.PlanChanged.class, (_, _, _) -> reviewDismissed());
     on.change(Event.ViewInstalled.class, (it, _, _) -> viewInstalled(it.view()));
     on.change(Event.OutsiderHeard.class, (it, now, _) -> outsiderHeard(it.outsider(), now));

@@ -85,7 +85,6 @@ public final class UniqueGuard implements Part {
 
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(Event.Configured.class, (it, _, _) -> plan(it.plan()));
     on.change(Event.PlanChanged.class, (it, _, _) -> plan(it.plan()));
     on.change(Event.ViewInstalled.class, (it, now, _) -> install(it.view(), now));
     on.report(

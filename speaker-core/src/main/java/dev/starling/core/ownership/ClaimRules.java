@@ -250,7 +250,6 @@ public final class ClaimRules implements ElectionPart {
 
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(Event.Configured.class, (it, _, _) -> namedLinks = it.plan().links());
     on.change(Event.PlanChanged.class, (it, _, _) -> namedLinks = it.plan().links());
     on.change(Event.ViewInstalled.class, (it, now, _) -> viewInstalled(it.view(), now));
     on.change(

@@ -107,7 +107,6 @@ public final class OwnershipReconciler implements ElectionPart {
 
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(Event.Configured.class, (it, _, _) -> plan(it.plan()));
     on.change(
         Event.PlanChanged.class,
         (it, _, _) -> {

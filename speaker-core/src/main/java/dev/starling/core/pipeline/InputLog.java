@@ -33,8 +33,6 @@ final class InputLog implements Part {
 
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(
-        Event.Configured.class, (it, _, out) -> plan(it.plan(), BgpPlan.NONE, it.asked(), out));
     on.change(Event.PlanChanged.class, (it, _, out) -> plan(it.plan(), it.bgp(), it.asked(), out));
     on.change(Event.ViewInstalled.class, (it, _, out) -> view(it.view(), out));
     on.change(Event.Suspected.class, this::suspected);

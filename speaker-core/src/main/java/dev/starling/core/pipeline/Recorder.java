@@ -29,7 +29,6 @@ record Recorder(
   @Override
   public void subscribe(Subscriptions on) {
     step.subscribe(on);
-    on.change(Event.Configured.class, (it, _, _) -> expect(it.plan()));
     on.change(Event.PlanChanged.class, (it, _, _) -> expect(it.plan()));
     on.change(Event.ViewInstalled.class, (it, now, _) -> step.viewChanged(install(it.view(), now)));
   }

@@ -67,7 +67,6 @@ public final class StepContext {
             crashHints.refute(it.member());
           }
         });
-    on.change(Event.Configured.class, (it, _, _) -> replacePlan(it.plan()));
     on.change(Event.PlanChanged.class, (it, _, _) -> replacePlan(it.plan()));
     on.change(Event.LeaseChanged.class, (it, _, _) -> leaseChanged(it.held()));
     on.change(Event.RestartConfigured.class, (it, _, _) -> restartGraceNanos = it.graceNanos());

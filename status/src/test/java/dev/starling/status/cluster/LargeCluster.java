@@ -10,6 +10,7 @@ import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.bgpplan.RoutedService;
+import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
@@ -22,6 +23,7 @@ import dev.starling.status.node.ConnectionsStatus;
 import dev.starling.status.node.GroupStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -70,7 +72,17 @@ public final class LargeCluster {
                         Collections.emptySortedMap()))
             .toList();
     ViewId view = new ViewId(members.getFirst(), 1);
-    core.step(new Event.Configured(new Plan(new TreeSet<>(nodes), services), false), now);
+    var policy =
+        new LinkPolicy(
+            "n1",
+            InetAddress.ofLiteral("192.0.2.1"),
+            new LinkPolicy.BindLink(),
+            List.of(),
+            Set.of(),
+            /* reservesHostAddresses= */ true);
+    var plan = new Plan(new TreeSet<>(nodes), services);
+    core.step(new Event.PlanChanged(plan, policy, /* asked= */ false), now);
+    core.step(new Event.LinksConfigured(), now);
     if (up > 0) {
       core.step(new Event.ViewInstalled(new View(view, members.subList(0, up), List.of())), now);
     }

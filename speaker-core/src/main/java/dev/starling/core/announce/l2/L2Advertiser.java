@@ -148,7 +148,6 @@ public final class L2Advertiser implements Advertiser, RoutinePart {
 
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(Event.Configured.class, (it, _, _) -> replacePlan(it.plan()));
     on.change(Event.PlanChanged.class, (it, _, out) -> plan(it, out));
     on.change(Event.LinksConfigured.class, (_, _, out) -> linksConfigured(out));
     on.change(
