@@ -4,6 +4,7 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.Note;
 import dev.starling.core.Owners;
+import dev.starling.core.announce.serviceroute.RouteWish;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.health.CheckResult;
 import dev.starling.core.health.CheckVerdict;
@@ -460,10 +461,10 @@ final class MixedHost {
   }
 
   private void applyRoute(Effect.SetAddresses request) {
-    if (!request.routes().wanted().isEmpty()) {
+    if (!RouteWish.of(request).wanted().isEmpty()) {
       keepsRoute = true;
       routeUntilNanos = cluster.nowNanos() + request.lifetimeSeconds() * 1_000L * MS;
-    } else if (keepsRoute && request.routes().fading().isEmpty()) {
+    } else if (keepsRoute && RouteWish.of(request).fading().isEmpty()) {
       cluster.say(name + " removes the route");
       keepsRoute = false;
       routeUntilNanos = cluster.nowNanos();

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.Owners;
+import dev.starling.core.announce.provider.PendingRoutes;
+import dev.starling.core.announce.provider.RouteCommandEnded;
+import dev.starling.core.announce.provider.RouteIp;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,7 +58,7 @@ final class MixedProvider {
   void afterStep(SimNode node, List<Effect> effects) {
     for (Effect effect : effects) {
       switch (effect) {
-        case Effect.RouteIp request -> call(node, request.reason());
+        case RouteIp request -> call(node, request.reason());
         case Effect.PingHost(String peer) -> ping(node, peer);
         case Effect.Publish it ->
             it.answers().values().forEach(ips -> requireNoArp(ips.contains(IP)));
@@ -83,7 +86,7 @@ final class MixedProvider {
     if (reply.landsMillis >= 0) {
       cluster.timeline.in(reply.landsMillis * MS, () -> target = node.name);
     }
-    post(node, reply.endsMillis, new Event.RouteCommandEnded(IP, reply.error));
+    post(node, reply.endsMillis, new RouteCommandEnded(IP, reply.error));
   }
 
   private void ping(SimNode from, String peer) {
@@ -115,7 +118,8 @@ final class MixedProvider {
   }
 
   boolean isAtRest() {
-    return hosts.stream().allMatch(it -> it.report().election().pendingRoutes().isEmpty());
+    return hosts.stream()
+        .allMatch(it -> PendingRoutes.in(it.report().election().features()).isEmpty());
   }
 
   /** Checks that the route leads to an owner, once no speaker reports it as pending. */

@@ -4,12 +4,11 @@ import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.absence.primary.edge.PrimaryRequest;
 import dev.starling.core.announce.address.CardAddress;
-import dev.starling.core.announce.address.RouteWish;
 import dev.starling.core.announce.bgp.BgpStatus;
-import dev.starling.core.announce.provider.RouteCommand;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.health.serviceprobe.PeerPort;
 import dev.starling.core.health.serviceprobe.ServiceProbeRound;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Routing;
@@ -28,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A command from the core to the edges. A step's effects must be executed in their order. */
 public sealed interface Effect {
+  /** An effect that an optional feature declares in its own package, and only its edge executes. */
+  non-sealed interface OfFeature extends Effect {}
+
   /** Replace the IPs that each link answers for. Answers also need a valid lease. */
   record Publish(SortedMap<String, SortedSet<ServiceIp>> answers) implements Effect {}
 
@@ -44,6 +46,7 @@ public sealed interface Effect {
    * @param services the service of each IP that this host may have to add
    * @param fading the addresses that stay if they are there, but are neither added nor renewed
    * @param cards the IPs that belong on a card instead
+   * @param companions what each {@code AddressCompanion} wants on the host beside the addresses
    */
   record SetAddresses(
       long number,
@@ -52,7 +55,7 @@ public sealed interface Effect {
       SortedSet<ServiceIp> fading,
       int lifetimeSeconds,
       Map<ServiceIp, CardAddress> cards,
-      RouteWish routes)
+      FeatureValues companions)
       implements Effect {}
 
   /**
@@ -129,9 +132,6 @@ public sealed interface Effect {
 
   /** Probe the node of an absent speaker, and post {@link Event.PeerProbed}. */
   record ProbePeer(MemberId peer, List<PeerPort> ports) implements Effect {}
-
-  /** Run the command for an IP, and post {@link Event.RouteCommandEnded}. */
-  record RouteIp(ServiceIp ip, RouteCommand command, String reason) implements Effect {}
 
   /** Send an ICMP echo request to a peer, and post replies as {@link Event.HostAnswered}. */
   record PingHost(String node) implements Effect {}

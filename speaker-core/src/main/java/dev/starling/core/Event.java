@@ -3,8 +3,6 @@ package dev.starling.core;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.announce.address.ServiceRoute;
-import dev.starling.core.announce.provider.RouteCommand;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.health.Mandate;
@@ -15,6 +13,7 @@ import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
@@ -48,6 +47,7 @@ public sealed interface Event {
    * @param fromFile whether the services come from this node's own file, which may differ from
    *     those of its peers
    * @param addresses the setting {@code address} by service; those with {@code none} are missing
+   * @param features what each optional feature adds to the plan
    */
   record PlanChanged(
       Plan plan,
@@ -59,8 +59,8 @@ public sealed interface Event {
       BgpPlan bgp,
       Map<ServiceIp, ConnectionRule> connections,
       HashOrders orders,
-      List<ServiceRoute> serviceRoutes,
-      ServiceProbePlan probes)
+      ServiceProbePlan probes,
+      FeatureValues features)
       implements Event {
 
     /** A plan from a source that all nodes share. */
@@ -69,14 +69,78 @@ public sealed interface Event {
           plan,
           linkPolicy,
           asked,
-          false,
+          /* fromFile= */ false,
           PlacementRules.NONE,
           Map.of(),
           BgpPlan.NONE,
           Map.of(),
           HashOrders.NONE,
-          List.of(),
-          ServiceProbePlan.NONE);
+          ServiceProbePlan.NONE,
+          FeatureValues.NONE);
+    }
+
+    /** Returns a copy with other nodes and services, or another drain. */
+    public PlanChanged withPlan(Plan plan) {
+      return new PlanChanged(
+          plan,
+          linkPolicy,
+          asked,
+          fromFile,
+          placement,
+          addresses,
+          bgp,
+          connections,
+          orders,
+          probes,
+          features);
+    }
+
+    /** Returns a copy that is logged in any case, or only if it differs. */
+    public PlanChanged withAsked(boolean asked) {
+      return new PlanChanged(
+          plan,
+          linkPolicy,
+          asked,
+          fromFile,
+          placement,
+          addresses,
+          bgp,
+          connections,
+          orders,
+          probes,
+          features);
+    }
+
+    /** Returns a copy with other rules for open connections. */
+    public PlanChanged withConnections(Map<ServiceIp, ConnectionRule> connections) {
+      return new PlanChanged(
+          plan,
+          linkPolicy,
+          asked,
+          fromFile,
+          placement,
+          addresses,
+          bgp,
+          connections,
+          orders,
+          probes,
+          features);
+    }
+
+    /** Returns a copy with other values of the optional features. */
+    public PlanChanged withFeatures(FeatureValues features) {
+      return new PlanChanged(
+          plan,
+          linkPolicy,
+          asked,
+          fromFile,
+          placement,
+          addresses,
+          bgp,
+          connections,
+          orders,
+          probes,
+          features);
     }
 
     /** Whether the IP has a connection drain. */
@@ -199,12 +263,6 @@ public sealed interface Event {
 
   /** A tool prepares the drain of a node, and waits for new service probes on the others. */
   record ProbesWanted() implements Event {}
-
-  /** The command of each IP that a provider routes. It precedes {@link Restored} and the plan. */
-  record ProviderConfigured(Map<ServiceIp, RouteCommand> commands) implements Event {}
-
-  /** The end of an {@link Effect.RouteIp}; {@code error} is empty after a success. */
-  record RouteCommandEnded(ServiceIp ip, String error) implements Event {}
 
   /** The commands for these orders of {@link Speaker#mandate} have ended. */
   record CommandsEnded(List<Mandate.Result> results) implements Event {}

@@ -7,6 +7,9 @@ import java.util.SortedSet;
 
 /** A change to log or to count in a metric. An unchanged state causes no note. */
 public sealed interface Note {
+  /** A note that an optional feature declares in its own package, and puts into words itself. */
+  non-sealed interface OfFeature extends Note {}
+
   /** The speaker's state has changed; the previous one lasted for {@code lastedMillis}. */
   record StateChanged(SpeakerState from, SpeakerState to, String why, long lastedMillis)
       implements Note {}

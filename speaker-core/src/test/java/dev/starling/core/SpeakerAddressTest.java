@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.problems.Problem;
@@ -38,15 +39,15 @@ class SpeakerAddressTest {
         new Event.PlanChanged(
             PLAN,
             Cast.linkPolicy("a"),
-            true,
-            true,
+            /* asked= */ true,
+            /* fromFile= */ true,
             PlacementRules.NONE,
             Map.of(),
             BgpPlan.NONE,
             Map.of(),
             HashOrders.NONE,
-            List.of(),
-            ServiceProbePlan.NONE));
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE));
     address("eth1", "203.0.113.11/24", "2001:db8::11/64");
     address("eth2", "198.51.100.11/24");
     step(new Event.LinkSeen(Cast.link("eth1", true, false)));
@@ -105,15 +106,15 @@ class SpeakerAddressTest {
         new Event.PlanChanged(
             PLAN,
             Cast.linkPolicy("a"),
-            true,
-            true,
+            /* asked= */ true,
+            /* fromFile= */ true,
             PlacementRules.NONE,
             Map.of(),
             BgpPlan.NONE,
             Map.of(),
             HashOrders.NONE,
-            List.of(),
-            ServiceProbePlan.NONE));
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE));
     alone.step(
         new Event.LinkAddressed(
             "eth2", List.of(new LinkAddress(ServiceIp.of("192.0.2.1"), 24)), List.of()));

@@ -12,6 +12,7 @@ import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.election.ServiceIp;
@@ -71,8 +72,8 @@ final class SpeakerAtRest {
         BgpPlan.NONE,
         connections,
         HashOrders.NONE,
-        List.of(),
-        ServiceProbePlan.NONE);
+        ServiceProbePlan.NONE,
+        FeatureValues.NONE);
   }
 
   void step(Event event) {

@@ -11,6 +11,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
@@ -78,8 +79,8 @@ class SpeakerCardsTest {
         new Event.PlanChanged(
             Cast.plan(setOf("a", "b"), service),
             policy,
-            true,
-            true,
+            /* asked= */ true,
+            /* fromFile= */ true,
             new PlacementRules(
                 Preference.NONE,
                 new TreeMap<>(
@@ -88,8 +89,8 @@ class SpeakerCardsTest {
             BgpPlan.NONE,
             Map.of(),
             HashOrders.NONE,
-            List.of(),
-            ServiceProbePlan.NONE));
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE));
     step(new Event.LinksConfigured());
     CARDS.forEach(card -> step(new Event.LinkSeen(Cast.link(card, true, false))));
     step(new Event.ViewInstalled(PAIR));

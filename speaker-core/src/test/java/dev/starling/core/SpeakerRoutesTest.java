@@ -10,6 +10,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.Peering;
@@ -74,15 +75,15 @@ class SpeakerRoutesTest {
         new Event.PlanChanged(
             plan,
             Cast.linkPolicy("a"),
-            true,
-            true,
+            /* asked= */ true,
+            /* fromFile= */ true,
             new PlacementRules(Preference.NONE, checked),
             Map.of(),
             bgp,
             Map.of(),
             HashOrders.NONE,
-            List.of(),
-            ServiceProbePlan.NONE));
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE));
   }
 
   private void start(RoutedService... services) {

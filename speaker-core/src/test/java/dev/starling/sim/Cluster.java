@@ -313,7 +313,10 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.SetAddresses request -> addresses.submit(node, request);
-        case Effect.RunChecks _, Effect.RouteIp _, Effect.PingHost _, Effect.ServePrimaries _ -> {}
+        case Effect.RunChecks _,
+            Effect.OfFeature _,
+            Effect.PingHost _,
+            Effect.ServePrimaries _ -> {}
         case Effect.ProbeServices(var round) -> probes.run(node, round);
         case Effect.ProbePeer request -> probes.probeAbsent(node, request);
         case Effect.AskKernel(var request) -> connections.ask(node, request);

@@ -8,6 +8,7 @@ import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
@@ -104,15 +105,15 @@ final class Configuration {
     return new Event.PlanChanged(
         plan(node, drain),
         policy,
-        false,
+        /* asked= */ false,
         cluster.fromFiles,
         placement.apply(node),
         addresses,
         bgp.apply(node),
         connections,
         HashOrders.NONE,
-        List.of(),
-        probes);
+        probes,
+        FeatureValues.NONE);
   }
 
   private Plan plan(SimNode node, boolean drain) {

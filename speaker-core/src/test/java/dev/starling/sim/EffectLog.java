@@ -113,6 +113,7 @@ final class EffectLog {
       case Long number -> number;
       case Integer number -> number;
       case PeerMessage message -> Arrays.hashCode(PeerMessage.encode(message));
+      case FeatureValues values -> values.all().stream().mapToLong(EffectLog::hash).sum();
       case Set<?> set -> set.stream().mapToLong(it -> combine(1, hash(it))).sum();
       case Map<?, ?> map -> hash(map.entrySet());
       case Map.Entry<?, ?> entry -> combine(hash(entry.getKey()), hash(entry.getValue()));

@@ -14,6 +14,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.election.ServiceIp;
 import java.time.Duration;
@@ -160,15 +161,15 @@ class PlacementStatusSimTest {
     return new Event.PlanChanged(
         Cast.plan(Cast.setOf("a"), service),
         Cast.linkPolicy("a"),
-        true,
-        true,
+        /* asked= */ true,
+        /* fromFile= */ true,
         rules,
         Map.of(),
         BgpPlan.NONE,
         Map.of(),
         HashOrders.NONE,
-        List.of(),
-        ServiceProbePlan.NONE);
+        ServiceProbePlan.NONE,
+        FeatureValues.NONE);
   }
 
   @Test

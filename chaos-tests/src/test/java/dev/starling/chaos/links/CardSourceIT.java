@@ -10,7 +10,7 @@ import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.core.Effect.SetAddresses;
 import dev.starling.core.announce.address.CardAddress;
-import dev.starling.core.announce.address.RouteWish;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.SpeakerSettings;
@@ -113,7 +113,7 @@ class CardSourceIT {
       cards.put(ServiceIp.of(ip), card);
     }
     var wanted = new TreeSet<>(services.keySet());
-    return new SetAddresses(1, services, wanted, new TreeSet<>(), 200, cards, RouteWish.NONE);
+    return new SetAddresses(1, services, wanted, new TreeSet<>(), 200, cards, FeatureValues.NONE);
   }
 
   /** Repeats the request meanwhile, as the core does. */

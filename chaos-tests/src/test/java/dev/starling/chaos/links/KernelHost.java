@@ -15,6 +15,7 @@ import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
@@ -77,15 +78,15 @@ final class KernelHost {
                 List.of(),
                 Set.of(),
                 false),
-            true,
-            true,
+            /* asked= */ true,
+            /* fromFile= */ true,
             PlacementRules.NONE,
             Map.of("web", address),
             BgpPlan.NONE,
             ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule)),
             HashOrders.NONE,
-            List.of(),
-            ServiceProbePlan.NONE);
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE);
     namespace.call(Executors.callable(() -> worker.plan(plan), true));
   }
 

@@ -11,7 +11,9 @@ import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.core.Effect.SetAddresses;
 import dev.starling.core.Event;
-import dev.starling.core.announce.address.RouteWish;
+import dev.starling.core.announce.serviceroute.RouteWish;
+import dev.starling.core.announce.serviceroute.ServiceRoutePlan;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ConfigFile;
@@ -233,13 +235,19 @@ class ServiceRoutesIT {
     for (ServiceSettings service : config.services()) {
       service.ips().forEach(ip -> services.put(ip, service.name()));
     }
-    var routes = FilePlan.of(config).serviceRoutes();
+    var routes = ServiceRoutePlan.routesOf(FilePlan.of(config));
     var wanted = routes.stream().filter(route -> route.service().matches(owned)).toList();
     var wish = new RouteWish(routes, wanted, List.of());
     long number = ++requests;
     worker.apply(
         new SetAddresses(
-            number, services, new TreeSet<>(addresses), new TreeSet<>(), seconds, Map.of(), wish));
+            number,
+            services,
+            new TreeSet<>(addresses),
+            new TreeSet<>(),
+            seconds,
+            Map.of(),
+            FeatureValues.NONE.with(wish)));
     soon().until(() -> confirmed.get() == number);
   }
 

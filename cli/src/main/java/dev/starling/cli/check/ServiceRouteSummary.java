@@ -1,6 +1,6 @@
 package dev.starling.cli.check;
 
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;

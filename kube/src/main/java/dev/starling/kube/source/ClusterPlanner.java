@@ -7,6 +7,7 @@ import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.ClusterDemotion;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.BgpSettings;
 import dev.starling.core.step.links.LinkPolicy;
@@ -492,8 +493,8 @@ public final class ClusterPlanner {
             bgp,
             kept,
             orders,
-            List.of(),
-            probes);
+            probes,
+            FeatureValues.NONE);
     if (!change.equals(posted)) {
       posted = change;
       targets.plans().accept(change);

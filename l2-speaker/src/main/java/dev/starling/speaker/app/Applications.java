@@ -5,6 +5,7 @@ import dev.starling.core.Event;
 import dev.starling.core.Owners;
 import dev.starling.core.absence.primary.edge.PrimaryRequest;
 import dev.starling.core.announce.provider.ProviderRoutes;
+import dev.starling.core.announce.provider.RouteIp;
 import dev.starling.core.health.Mandate;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.SpeakerSettings;
@@ -99,7 +100,7 @@ final class Applications {
   }
 
   /** Starts a {@code routeCommand}. Does not block. */
-  void route(Effect.RouteIp request, Consumer<Event> core) {
+  void route(RouteIp request, Consumer<Event> core) {
     routes.start(request, core);
   }
 

@@ -6,6 +6,7 @@ import dev.starling.core.Owners;
 import dev.starling.core.RestartState;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.Speaker;
+import dev.starling.core.announce.provider.RouteIp;
 import dev.starling.core.cluster.KeyConvergence;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.frr.daemon.Daemons;
@@ -484,9 +485,8 @@ final class RunningSpeaker {
     executor.probeServicesBy(probes::run, probes::probeAbsent);
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
-    executor.routeIpsBy(
-        it -> applications.route(it, queue::post),
-        new PeerPinger(echo, () -> inForce, queue::post));
+    executor.executeBy(RouteIp.class, it -> applications.route(it, queue::post));
+    executor.pingHostsBy(new PeerPinger(echo, () -> inForce, queue::post));
     executor.servePrimariesBy(applications::serve);
     executor.restartBy(this::onRestart);
     executor.askKernelBy(resets::ask);

@@ -30,6 +30,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
@@ -162,15 +163,15 @@ final class FailoverWarmUp {
         new Event.PlanChanged(
             new Plan(new TreeSet<>(NODES), List.of(service)),
             policy,
-            true,
-            true,
+            /* asked= */ true,
+            /* fromFile= */ true,
             placement,
             Map.of(),
             BgpPlan.NONE,
             kept,
             HashOrders.NONE,
-            List.of(),
-            ServiceProbePlan.NONE));
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE));
     queue.post(new Event.LinksConfigured());
     setAddress(ADDRESS);
   }

@@ -10,7 +10,9 @@ import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.health.serviceprobe.ServiceProbeRound;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,8 @@ public final class EffectExecutor {
   private Consumer<KernelRequest> askKernel = _ -> {};
   private Consumer<ServiceProbeRound> probeServices = _ -> {};
   private Consumer<Effect.ProbePeer> probePeer = _ -> {};
-  private Consumer<Effect.RouteIp> routeIp = _ -> {};
+  private final Map<Class<?>, Consumer<Effect.OfFeature>> featureEdges = new HashMap<>();
+
   private Consumer<Effect.PingHost> pingHost = _ -> {};
   private Consumer<PrimaryRequest> servePrimaries = _ -> {};
   private Runnable probeSource = () -> {};
@@ -111,10 +114,16 @@ public final class EffectExecutor {
     probePeer = ofPeer;
   }
 
-  /** Sets the edges of the IPs that a provider routes. Call it before the loop starts. */
-  public void routeIpsBy(Consumer<Effect.RouteIp> handOver, Consumer<Effect.PingHost> ping) {
-    routeIp = handOver;
+  /** Sets the edge that pings a peer's host. Call it before the loop starts. */
+  public void pingHostsBy(Consumer<Effect.PingHost> ping) {
     pingHost = ping;
+  }
+
+  /**
+   * Sets the edge that executes one effect of an optional feature. Call it before the loop starts.
+   */
+  public <E extends Effect.OfFeature> void executeBy(Class<E> kind, Consumer<E> handOver) {
+    featureEdges.put(kind, effect -> handOver.accept(kind.cast(effect)));
   }
 
   /** Performs the effects of the step at {@code nowNanos}. */
@@ -129,7 +138,9 @@ public final class EffectExecutor {
         case Effect.AskKernel(KernelRequest request) -> askKernel.accept(request);
         case Effect.ProbeServices(ServiceProbeRound round) -> probeServices.accept(round);
         case Effect.ProbePeer request -> probePeer.accept(request);
-        case Effect.RouteIp request -> routeIp.accept(request);
+        case Effect.OfFeature request ->
+            featureEdges.getOrDefault(request.getClass(), _ -> {}).accept(request);
+
         case Effect.PingHost request -> pingHost.accept(request);
         case Effect.ServePrimaries(PrimaryRequest request) -> servePrimaries.accept(request);
         case Effect.Announce announce -> announce(announce);

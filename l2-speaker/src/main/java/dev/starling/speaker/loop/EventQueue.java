@@ -107,18 +107,7 @@ public final class EventQueue {
       Event.@Nullable PlanChanged waiting, Event.@Nullable PlanChanged next) {
     Event.PlanChanged later = Objects.requireNonNull(next);
     boolean asked = later.asked() || (waiting != null && waiting.asked());
-    return new Event.PlanChanged(
-        later.plan(),
-        later.linkPolicy(),
-        asked,
-        later.fromFile(),
-        later.placement(),
-        later.addresses(),
-        later.bgp(),
-        later.connections(),
-        later.orders(),
-        later.serviceRoutes(),
-        later.probes());
+    return later.withAsked(asked);
   }
 
   /** Adds an event that may be lost; says whether it was taken. */
@@ -183,8 +172,7 @@ public final class EventQueue {
       case Event.ServicesProbed _ -> "ServicesProbed";
       case Event.PeerProbed _ -> "PeerProbed";
       case Event.ProbesWanted _ -> "ProbesWanted";
-      case Event.ProviderConfigured _ -> "ProviderConfigured";
-      case Event.RouteCommandEnded _ -> "RouteCommandEnded";
+
       case Event.CommandsEnded _ -> "CommandsEnded";
       case Event.MissingNodesDismissed _ -> "MissingNodesDismissed";
       case Event.PrimaryReported _ -> "PrimaryReported";

@@ -12,6 +12,7 @@ import dev.starling.core.health.linkcheck.Reach;
 import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.plan.Unplanned;
@@ -162,8 +163,8 @@ final class TroubledCluster implements AutoCloseable {
         real.expected(),
         List.of(new ElectionSnapshot.Reporter(N1, "n1"), new ElectionSnapshot.Reporter(N2, "n2")),
         List.of(new Grace("n5", true, 0, new TreeMap<>(), Set.of())),
-        List.of(),
-        Map.of());
+        Map.of(),
+        FeatureValues.NONE);
   }
 
   private static StatusAssembler status(SpeakerStatus core, boolean kubernetes) {
@@ -195,7 +196,8 @@ final class TroubledCluster implements AutoCloseable {
                 PathStatus.NONE,
                 Map.of(),
                 ServiceProbeStatus.NONE,
-                List.of()))
+                List.of(),
+                FeatureValues.NONE))
         .warnings(List.of(new Problem("address", "", "It is odd.", "Look.")))
         .applications(kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing())
         .kubernetes(kubernetes ? KUBERNETES : null)

@@ -8,6 +8,7 @@ import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.HashOrders;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -162,15 +163,15 @@ class EventQueueTest {
         new Event.PlanChanged(
             plan("n1"),
             Configs.clusterPolicy(),
-            true,
-            true,
+            /* asked= */ true,
+            /* fromFile= */ true,
             rules,
             Map.of(),
             BgpPlan.NONE,
             Map.of(),
             HashOrders.NONE,
-            List.of(),
-            ServiceProbePlan.NONE);
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE);
 
     queue.post(change);
 

@@ -1,6 +1,6 @@
 package dev.starling.migrate.keepalived;
 
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;
 import dev.starling.migrate.keepalived.KeepalivedService.Member;
 import java.util.ArrayDeque;

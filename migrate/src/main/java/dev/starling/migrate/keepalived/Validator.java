@@ -1,6 +1,6 @@
 package dev.starling.migrate.keepalived;
 
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Fault;
 import dev.starling.settings.config.Surroundings;

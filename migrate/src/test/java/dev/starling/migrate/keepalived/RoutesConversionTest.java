@@ -5,7 +5,7 @@ import static dev.starling.migrate.keepalived.ConversionTest.options;
 import static dev.starling.migrate.keepalived.ConversionTest.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.migrate.keepalived.KeepalivedImport.Result;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

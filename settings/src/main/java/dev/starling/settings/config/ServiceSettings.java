@@ -1,7 +1,7 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.Takeover;

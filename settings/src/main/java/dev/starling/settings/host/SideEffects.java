@@ -2,7 +2,7 @@ package dev.starling.settings.host;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.HostRouting;
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.config.ServiceSettings;

@@ -5,8 +5,10 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.primary.edge.PrimaryReport;
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.provider.ProviderConfigured;
 import dev.starling.core.announce.provider.RouteCommand;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoutePlan;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.core.ownership.HashOrders;
@@ -14,6 +16,7 @@ import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.ServiceRule;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.Advertisement;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.BgpSettings;
@@ -104,8 +107,8 @@ public final class FilePlan {
         bgp(config, before),
         connections(config),
         HashOrders.NONE,
-        routes(config),
-        FileServiceProbes.of(config));
+        FileServiceProbes.of(config),
+        FeatureValues.NONE.with(new ServiceRoutePlan(routes(config))));
   }
 
   private static List<ServiceRoute> routes(SpeakerSettings config) {
@@ -120,7 +123,7 @@ public final class FilePlan {
   }
 
   /** Returns the command of each IP that a provider routes. */
-  public static Event.ProviderConfigured routeCommands(SpeakerSettings config) {
+  public static ProviderConfigured routeCommands(SpeakerSettings config) {
     Map<ServiceIp, RouteCommand> commands = new HashMap<>();
     for (ServiceSettings service : config.services()) {
       Program program = service.hooks().route();
@@ -131,7 +134,7 @@ public final class FilePlan {
         service.ips().forEach(ip -> commands.put(ip, command));
       }
     }
-    return new Event.ProviderConfigured(commands);
+    return new ProviderConfigured(commands);
   }
 
   /** Returns what the services with a primary need to know beside the plan. */

@@ -2,7 +2,8 @@ package dev.starling.settings.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoutePlan;
 import dev.starling.settings.Configs;
 import dev.starling.settings.ServiceFiles;
 import dev.starling.settings.plan.FilePlan;
@@ -27,7 +28,7 @@ class RoutesConfigTest {
   }
 
   private static List<ServiceRoute> routes(String routes) {
-    return FilePlan.of(Configs.extended(file(routes))).serviceRoutes();
+    return ServiceRoutePlan.routesOf(FilePlan.of(Configs.extended(file(routes))));
   }
 
   private static List<String> faults(String text) {

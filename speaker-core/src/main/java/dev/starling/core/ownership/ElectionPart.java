@@ -1,5 +1,6 @@
 package dev.starling.core.ownership;
 
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.Part;
 import dev.starling.core.step.StepEffects;
 
@@ -10,4 +11,9 @@ public interface ElectionPart extends Part {
 
   /** Acts on the latest result. Runs in every step, also if the result is unchanged. */
   default void emit(Assignment assignment, long nowNanos, StepEffects out) {}
+
+  /** Adds the immutable record that an optional feature shows of the whole group's election. */
+  default FeatureValues addToSnapshot(FeatureValues snapshot) {
+    return snapshot;
+  }
 }

@@ -131,13 +131,6 @@ public final class OwnershipReconciler implements ElectionPart {
           announced(now, out);
           return false;
         });
-    on.change(
-        Event.RouteCommandEnded.class,
-        (it, now, out) -> {
-          if (it.error().isEmpty()) {
-            announced(now, out);
-          }
-        });
   }
 
   @Override
@@ -184,7 +177,8 @@ public final class OwnershipReconciler implements ElectionPart {
     return !own.effective().settled() && placement.inherited().contains(ip);
   }
 
-  private void announced(long nowNanos, StepEffects out) {
+  /** Records that the network has been told of the latest claims, which ends their failover. */
+  public void announced(long nowNanos, StepEffects out) {
     failovers.announced(nowNanos).forEach(flight -> out.note(new Note.Failover(flight)));
   }
 

@@ -4,21 +4,23 @@ import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.absence.primary.Primaries;
 import dev.starling.core.absence.restart.RestartGrace;
-import dev.starling.core.announce.provider.ProviderRoutes;
 import dev.starling.core.cluster.DrainState;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.ownership.TrafficKeeper;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
+import java.util.List;
+import java.util.function.Supplier;
 
 /** Decides when a drain is finished, and when the speaker may end or restart. */
 record Handover(
     LocalNode local,
     RestartGrace restarts,
     OwnerTable table,
-    ProviderRoutes provider,
+    Supplier<List<TrafficKeeper>> keepers,
     Primaries primaries)
     implements ElectionPart {
   @Override
@@ -32,7 +34,7 @@ record Handover(
     if (drain.isDraining()
         && local.own().effective().draining()
         && !primaries.delaysDrain()
-        && !provider.delaysDrain(nowNanos)) {
+        && keepers.get().stream().noneMatch(it -> it.delaysDrain(nowNanos))) {
       drain.handedOver(local.own().missedAcks(), table.unowned(), nowNanos).forEach(out::note);
     }
     if (drain.leaveIfDue(local.members().others().isEmpty(), nowNanos)) {

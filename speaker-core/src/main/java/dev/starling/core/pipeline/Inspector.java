@@ -7,10 +7,13 @@ import dev.starling.core.absence.delay.TakeoverDelays;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.health.Mandate;
+import dev.starling.core.ownership.ElectionPart;
 import dev.starling.core.ownership.ledger.Reservation;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.pipeline.explain.StatusWriter;
+import dev.starling.core.step.FeatureValues;
+import dev.starling.core.step.Part;
 import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.wire.Protocol;
@@ -104,11 +107,19 @@ public final class Inspector {
         parts.step.plan() == null ? List.of(parts.step.node()) : List.copyOf(parts.step.expected());
     var reporters = reporters();
     List<Grace> graces = parts.restarts.graces();
-    var pending = parts.provider.pending();
+    FeatureValues features = featuresOfSnapshot();
     var unfit = parts.primaries.unfit();
     return () ->
         new ElectionSnapshot(
-            status.get(), outcome, facts, expected, reporters, graces, pending, unfit);
+            status.get(), outcome, facts, expected, reporters, graces, unfit, features);
+  }
+
+  private FeatureValues featuresOfSnapshot() {
+    FeatureValues features = FeatureValues.NONE;
+    for (ElectionPart part : parts.electionParts) {
+      features = part.addToSnapshot(features);
+    }
+    return features;
   }
 
   /** Returns this speaker and the members that can send it their status reports. */
@@ -121,7 +132,11 @@ public final class Inspector {
 
   public Diagnosis diagnosis() {
     List<Problem> problems = new ArrayList<>();
-    parts.all.forEach(part -> problems.addAll(part.problems()));
+    FeatureValues features = FeatureValues.NONE;
+    for (Part part : parts.all) {
+      problems.addAll(part.problems());
+      features = part.addStatus(features);
+    }
     return new Diagnosis(
         parts.linkChecks.shownEvidence(parts.local.isolation().weakEvidence().links()),
         problems,
@@ -134,7 +149,8 @@ public final class Inspector {
         parts.connections.paths().status(),
         parts.connections.balance(),
         parts.probes.status(),
-        parts.primaries.status());
+        parts.primaries.status(),
+        features);
   }
 
   public List<String> outdatedNodes() {

@@ -4,8 +4,10 @@ import dev.starling.core.Effect;
 import dev.starling.core.connections.Connections;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.TrafficKeeper;
 import dev.starling.core.step.StepEffects;
 import dev.starling.election.ServiceIp;
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -21,10 +23,23 @@ record KernelGate(Parts parts) {
     boolean stopping = parts.local.drain().isLeaving();
     Set<ServiceIp> awaitingRules =
         connections.elected(assignment, inputs.facts(), stopping, nowNanos, out);
-    parts.addresses.keep(connections.kept(), parts.provider.elected(assignment, inputs, nowNanos));
+    parts.addresses.keep(stillServed(assignment, inputs, nowNanos));
     Set<ServiceIp> awaitingAddresses = parts.addresses.elected(assignment, awaitingRules);
     parts.l2.withhold(awaitingAddresses, awaitingRules);
     parts.bgp.withhold(connections.unjoined(), parts.probes.unproven());
+  }
+
+  /** Returns the IPs whose traffic this node gets beside their owner. */
+  private Set<ServiceIp> stillServed(Assignment assignment, ElectionInputs inputs, long nowNanos) {
+    Set<ServiceIp> ips = parts.connections.kept();
+    for (TrafficKeeper keeper : parts.keepers) {
+      Set<ServiceIp> more = keeper.elected(assignment, inputs, nowNanos);
+      if (!more.isEmpty()) {
+        ips = new HashSet<>(ips);
+        ips.addAll(more);
+      }
+    }
+    return ips;
   }
 
   /**

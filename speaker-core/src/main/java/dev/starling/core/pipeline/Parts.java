@@ -12,6 +12,7 @@ import dev.starling.core.announce.l2.HiddenOwners;
 import dev.starling.core.announce.l2.L2Advertiser;
 import dev.starling.core.announce.l2.LinkTable;
 import dev.starling.core.announce.provider.ProviderRoutes;
+import dev.starling.core.announce.serviceroute.OwnerRoutes;
 import dev.starling.core.cluster.LocalNode;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.cluster.QuorumTracker;
@@ -29,6 +30,7 @@ import dev.starling.core.ownership.FailoverTracker;
 import dev.starling.core.ownership.MergeCarryOver;
 import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.ownership.OwnershipReconciler;
+import dev.starling.core.ownership.TrafficKeeper;
 import dev.starling.core.ownership.damping.FailbackDamping;
 import dev.starling.core.ownership.damping.Shares;
 import dev.starling.core.ownership.placement.Placement;
@@ -57,7 +59,7 @@ final class Parts {
   final Placement placement;
   final L2Advertiser l2;
   final BgpAdvertiser bgp;
-  final ProviderRoutes provider;
+
   final RestartGrace restarts;
   final StallGrace stalls;
   final Primaries primaries;
@@ -79,6 +81,7 @@ final class Parts {
   final List<ElectionPart> electionParts;
   final List<FieldSource> fieldSources;
   final List<Advertiser> advertisers;
+  final List<TrafficKeeper> keepers;
 
   Parts(
       MemberId self,
@@ -133,17 +136,19 @@ final class Parts {
     connections =
         new Connections(
             step, members, table, new Admission(placement.rank(), probes, damping::delays), graces);
-    addresses = new HostAddresses(step, placement.health(), links::hasLostCard);
+    addresses =
+        new HostAddresses(step, placement.health(), links::hasLostCard, List.of(new OwnerRoutes()));
 
     describer = new Describer(step, local, links, placement, spread, ownership, this::fields);
     candidacy = newCandidacy();
-    provider = new ProviderRoutes(step, local, table.tenures, restarts::isInGrace);
-    handover = new Handover(local, restarts, table, provider, primaries);
+
+    handover = new Handover(local, restarts, table, this::keepers, primaries);
     state = new StateTracker(step, local, quorums, this::isIdle, l2::answeredElsewhere, nowNanos);
     all = inOrder(rules, proxies, hidden);
     electionParts = ofType(ElectionPart.class);
     fieldSources = ofType(FieldSource.class);
     advertisers = ofType(Advertiser.class);
+    keepers = ofType(TrafficKeeper.class);
   }
 
   /**
@@ -182,7 +187,7 @@ final class Parts {
         l2,
         proxies,
         bgp,
-        provider,
+        new ProviderRoutes(step, local, ownership, restarts::isInGrace),
         connections,
         addresses,
         // What follows from the result: changed fields, the end of a drain, and the state.
@@ -235,6 +240,10 @@ final class Parts {
         // Each description renews the tables, so withdrawing a candidacy for them would never end.
         || (connections.delaysCandidacy() && !local.isCandidate())
         || probes.delaysCandidacy();
+  }
+
+  private List<TrafficKeeper> keepers() {
+    return keepers;
   }
 
   private List<FieldSource> fields() {

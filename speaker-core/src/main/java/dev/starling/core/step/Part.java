@@ -43,4 +43,12 @@ public interface Part {
   default List<Problem> problems() {
     return List.of();
   }
+
+  /**
+   * Adds the immutable record that the part of an optional feature shows in the status. Called as
+   * often as {@link #problems}.
+   */
+  default FeatureValues addStatus(FeatureValues status) {
+    return status;
+  }
 }

@@ -13,6 +13,7 @@ import dev.starling.core.ownership.placement.Allotment;
 import dev.starling.core.ownership.placement.PeerStandings;
 import dev.starling.core.ownership.placement.PlacementRules;
 import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.wire.FieldCodec;
 import dev.starling.core.step.wire.Protocol;
@@ -155,15 +156,15 @@ public final class StepTimes {
         new Event.PlanChanged(
             plan,
             Cast.linkPolicy("n0"),
-            false,
-            false,
+            /* asked= */ false,
+            /* fromFile= */ false,
             rules,
             Map.of(),
             BgpPlan.NONE,
             Map.of(),
             orders,
-            List.of(),
-            ServiceProbePlan.NONE));
+            ServiceProbePlan.NONE,
+            FeatureValues.NONE));
     step(new Event.LinksConfigured());
   }
 

@@ -2,6 +2,7 @@ package dev.starling.status.cluster;
 
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.announce.provider.PendingRoute;
+import dev.starling.core.announce.provider.PendingRoutes;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.status.node.BalancedIp;
 import dev.starling.status.node.ConnectionsStatus;
@@ -74,7 +75,7 @@ public final class ClusterAssembler {
         byNode,
         byNode.keySet().containsAll(election.facts().keySet()),
         refusals,
-        election.pendingRoutes().stream()
+        PendingRoutes.in(election.features()).stream()
             .filter(PendingRoute::unserved)
             .map(PendingRoute::ip)
             .collect(Collectors.toSet()));

@@ -2,6 +2,7 @@ package dev.starling.status.cluster;
 
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.announce.provider.PendingRoute;
+import dev.starling.core.announce.provider.PendingRoutes;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.membership.ShellWords;
@@ -128,7 +129,7 @@ final class ClusterVerdict {
   private void judgeProviderRoutes() {
     List<String> reporting =
         named(node -> node.reported().problems().stream().anyMatch(Problem::concernsProvider));
-    for (PendingRoute route : state.election().pendingRoutes()) {
+    for (PendingRoute route : PendingRoutes.in(state.election().features())) {
       if (!reporting.contains(route.owner())) {
         Problem problem = route.problem("");
         findings.add(problem.cause(), List.of(route.owner()), problem.message(), problem.remedy());

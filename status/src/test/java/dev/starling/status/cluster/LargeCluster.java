@@ -9,6 +9,7 @@ import dev.starling.core.Speaker;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.wire.Protocol;
@@ -149,8 +150,8 @@ public final class LargeCluster {
             real.expected(),
             real.reporters(),
             graces,
-            List.of(),
-            Map.of()),
+            Map.of(),
+            FeatureValues.NONE),
         membership,
         drains,
         balance,

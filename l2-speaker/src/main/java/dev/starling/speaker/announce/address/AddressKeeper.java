@@ -7,7 +7,7 @@ import dev.starling.arpndp.link.HostNetwork.Device;
 import dev.starling.arpndp.link.HostNetwork.ManagedAddress;
 import dev.starling.core.Effect.SetAddresses;
 import dev.starling.core.Event;
-import dev.starling.core.announce.address.RouteWish;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.host.AddressAudit;
@@ -174,7 +174,8 @@ final class AddressKeeper {
     if (isActive()) {
       var none = new TreeSet<ServiceIp>();
       apply(
-          new SetAddresses(appliedNumber, new TreeMap<>(), none, none, 0, Map.of(), RouteWish.NONE),
+          new SetAddresses(
+              appliedNumber, new TreeMap<>(), none, none, 0, Map.of(), FeatureValues.NONE),
           requestNanos);
     }
     changes.finish(clock.getAsLong());

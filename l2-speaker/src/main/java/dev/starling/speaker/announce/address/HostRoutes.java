@@ -3,8 +3,8 @@ package dev.starling.speaker.announce.address;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.NetlinkRoutes;
 import dev.starling.core.Effect.SetAddresses;
-import dev.starling.core.announce.address.RouteWish;
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.RouteWish;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
@@ -58,7 +58,7 @@ final class HostRoutes {
    * {@code onClaim}.
    */
   void expect(SetAddresses request) {
-    if (!request.routes().wanted().isEmpty()) {
+    if (!RouteWish.of(request).wanted().isEmpty()) {
       requested = request.number();
     }
   }
@@ -67,7 +67,7 @@ final class HostRoutes {
   void take(SetAddresses request, long madeNanos) {
     // A route waits for its IP's address, which may wait for its forwarding rule. onClaim waits
     // until all routes are ready.
-    RouteWish routes = request.routes();
+    RouteWish routes = RouteWish.of(request);
     List<ServiceRoute> ready = new ArrayList<>();
     List<ServiceRoute> staying = new ArrayList<>(routes.fading());
     routes

@@ -1,7 +1,7 @@
 package dev.starling.speaker.announce.address;
 
 import dev.starling.arpndp.link.RouteTable;
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;

@@ -1,8 +1,9 @@
 package dev.starling.speaker.apps.hooks;
 
-import dev.starling.core.Effect;
 import dev.starling.core.Event;
 import dev.starling.core.announce.provider.RouteCommand;
+import dev.starling.core.announce.provider.RouteCommandEnded;
+import dev.starling.core.announce.provider.RouteIp;
 import dev.starling.core.health.HostState;
 import dev.starling.core.health.Transitions;
 import dev.starling.election.ServiceIp;
@@ -46,16 +47,14 @@ public final class RouteRunner {
   }
 
   /** Starts a command, and posts its end to {@code core}. Does not block. */
-  public synchronized void start(Effect.RouteIp request, Consumer<Event> core) {
+  public synchronized void start(RouteIp request, Consumer<Event> core) {
     if (!threads.isShutdown()) {
       threads.execute(
-          () ->
-              core.accept(
-                  new Event.RouteCommandEnded(request.ip(), run(request).error().toString())));
+          () -> core.accept(new RouteCommandEnded(request.ip(), run(request).error().toString())));
     }
   }
 
-  private Exit run(Effect.RouteIp request) {
+  private Exit run(RouteIp request) {
     RouteCommand command = request.command();
     String service = command.service();
     List<ServiceIp> ips = List.of(request.ip());

@@ -39,17 +39,6 @@ final class DrainSwitch {
         plan.drain().isEmpty()
             ? ControlRequest.REASON
             : plan.drain() + ", " + ControlRequest.REASON;
-    return new Event.PlanChanged(
-        new Plan(plan.expected(), plan.services(), reason, plan.voteOnly()),
-        change.linkPolicy(),
-        change.asked(),
-        change.fromFile(),
-        change.placement(),
-        change.addresses(),
-        change.bgp(),
-        change.connections(),
-        change.orders(),
-        change.serviceRoutes(),
-        change.probes());
+    return change.withPlan(new Plan(plan.expected(), plan.services(), reason, plan.voteOnly()));
   }
 }

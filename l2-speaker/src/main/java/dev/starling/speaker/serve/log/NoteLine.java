@@ -33,6 +33,8 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
   /** The line for a note. */
   public static NoteLine of(Note note) {
     return switch (note) {
+      case Note.OfFeature other ->
+          throw new IllegalArgumentException("no feature has words for " + other);
       case Note.StateChanged changed -> stateChanged(changed);
       case Note.ViewInstalled view -> viewInstalled(view);
       case Note.Suspected(String node, long silentMillis) ->

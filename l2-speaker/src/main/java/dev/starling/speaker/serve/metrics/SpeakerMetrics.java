@@ -57,6 +57,7 @@ public final class SpeakerMetrics {
   /** Counts a note. */
   public void note(Note note) {
     switch (note) {
+      case Note.OfFeature _ -> {}
       case Note.StateChanged changed -> counters.add(Metrics.STATE_CHANGES, 1, word(changed.to()));
       case Note.ViewInstalled view ->
           counters.add(Metrics.VIEWS, 1, view.merge() ? "merge" : "change");

@@ -7,7 +7,7 @@ import dev.starling.arpndp.link.HostNetwork.Arp;
 import dev.starling.core.Effect.SetAddresses;
 import dev.starling.core.Event;
 import dev.starling.core.announce.address.CardAddress;
-import dev.starling.core.announce.address.RouteWish;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.host.FakeHost;
@@ -60,7 +60,7 @@ class AddressKeeperTest {
             new TreeSet<>(wish == Wish.FADING ? Set.of(ip) : Set.of()),
             5,
             cards,
-            RouteWish.NONE),
+            FeatureValues.NONE),
         nanos);
     return host.changes;
   }

@@ -9,6 +9,7 @@ import dev.starling.core.connections.pathtest.PathStatus;
 import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.pipeline.explain.Diagnosis;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.serve.metrics.SpeakerMetrics;
@@ -85,6 +86,7 @@ public final class BalanceSamples {
         PathStatus.NONE,
         balance,
         ServiceProbeStatus.NONE,
-        List.of());
+        List.of(),
+        FeatureValues.NONE);
   }
 }

@@ -9,6 +9,7 @@ import dev.starling.core.health.linkcheck.Reach;
 import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.ownership.damping.FailbackDelay;
 import dev.starling.core.pipeline.explain.Diagnosis;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
@@ -100,7 +101,8 @@ public final class NodeSamples {
               null),
           Map.of(),
           ServiceProbeStatus.NONE,
-          List.of());
+          List.of(),
+          FeatureValues.NONE);
   private static final List<Problem> PROBLEMS =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
   private static final AddressReport ADDRESSES =

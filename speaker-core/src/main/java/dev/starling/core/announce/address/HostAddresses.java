@@ -7,6 +7,7 @@ import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.placement.LocalHealth;
 import dev.starling.core.ownership.placement.ServiceHealth;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.KernelWait;
 import dev.starling.core.step.RoutinePart;
 import dev.starling.core.step.StepContext;
@@ -56,7 +57,7 @@ public final class HostAddresses implements RoutinePart {
   private final AddressOverlap overlap = new AddressOverlap();
   private final KernelWait gate = new KernelWait();
   private final ReleaseGrace grace = new ReleaseGrace();
-  private final OwnerRoutes ownerRoutes = new OwnerRoutes();
+  private final List<AddressCompanion> companions;
   private final SortedMap<ServiceIp, Managed> managed = new TreeMap<>();
 
   private final Set<ServiceIp> retired = new HashSet<>();
@@ -71,7 +72,12 @@ public final class HostAddresses implements RoutinePart {
   private Map<ServiceIp, CardAddress> cards = Map.of();
   private long renewNanos = Instants.NEVER;
 
-  public HostAddresses(StepContext step, LocalHealth health, Predicate<ServiceIp> hasLostCard) {
+  public HostAddresses(
+      StepContext step,
+      LocalHealth health,
+      Predicate<ServiceIp> hasLostCard,
+      List<AddressCompanion> companions) {
+    this.companions = companions;
     this.hasLostCard = hasLostCard;
     this.step = step;
     node = step.node();
@@ -99,7 +105,7 @@ public final class HostAddresses implements RoutinePart {
         (it, now, _) -> {
           if (it.states()) {
             grace.claimed(it.ip(), now);
-            ownerRoutes.claimed(it.ip(), now);
+            companions.forEach(each -> each.claimed(it.ip(), now));
           }
           return false;
         });
@@ -131,7 +137,7 @@ public final class HostAddresses implements RoutinePart {
     retired.addAll(dropped.keySet());
     cards = cardsOf(changed);
     grace.onCards(cards.keySet());
-    ownerRoutes.plan(changed, cards.keySet());
+    companions.forEach(each -> each.plan(changed, cards.keySet()));
     stale = true;
     for (ServicePlan service : changed.plan().services()) {
       AddressMode mode = changed.addresses().getOrDefault(service.name(), AddressMode.NONE);
@@ -187,12 +193,7 @@ public final class HostAddresses implements RoutinePart {
   }
 
   /** Keeps the addresses of the IPs that this node serves beside their owner. */
-  public void keep(Set<ServiceIp> forConnections, Set<ServiceIp> forProvider) {
-    Set<ServiceIp> ips =
-        forProvider.isEmpty()
-            ? forConnections
-            : Stream.concat(forConnections.stream(), forProvider.stream())
-                .collect(Collectors.toSet());
+  public void keep(Set<ServiceIp> ips) {
     stale |= !ips.equals(draining);
     draining = ips;
   }
@@ -251,9 +252,7 @@ public final class HostAddresses implements RoutinePart {
     updatedInLapse = !step.hasLease();
     SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
     served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
-    RouteWish wish =
-        ownerRoutes.update(
-            served, draining, assignment.owners().keySet(), step.hasLease(), nowNanos);
+    FeatureValues beside = updateCompanions(served, nowNanos);
     Set<ServiceIp> routed = routed();
     served.addAll(routed);
     served.addAll(draining);
@@ -287,17 +286,28 @@ public final class HostAddresses implements RoutinePart {
                 && before.wanted().equals(wanted)
                 && before.fading().equals(fading)
                 && before.cards().equals(cards)
-                && before.routes().equals(wish);
+                && before.companions().equals(beside);
     Effect.SetAddresses request = null;
     if (!unchanged || Instants.hasCome(renewNanos, nowNanos)) {
       request =
           new Effect.SetAddresses(
-              gate.request(wanted), services, wanted, fading, lifetime(), cards, wish);
+              gate.request(wanted), services, wanted, fading, lifetime(), cards, beside);
       last = services.isEmpty() ? null : request;
       renewNanos = wanted.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
     }
     gate.startWaiting(nowNanos);
     return request;
+  }
+
+  private FeatureValues updateCompanions(Set<ServiceIp> served, long nowNanos) {
+    var serving =
+        new AddressCompanion.Serving(
+            served, draining, assignment.owners().keySet(), step.hasLease());
+    FeatureValues values = FeatureValues.NONE;
+    for (AddressCompanion each : companions) {
+      values = values.with(each.update(serving, nowNanos));
+    }
+    return values;
   }
 
   private boolean isOnHost(ServiceIp ip) {
@@ -340,8 +350,11 @@ public final class HostAddresses implements RoutinePart {
   }
 
   private long updateNanos() {
-    return Instants.earlier(
-        renewNanos, Instants.earlier(grace.deadlineNanos(), ownerRoutes.deadlineNanos()));
+    long next = Instants.earlier(renewNanos, grace.deadlineNanos());
+    for (AddressCompanion each : companions) {
+      next = Instants.earlier(next, each.deadlineNanos());
+    }
+    return next;
   }
 
   @Override

@@ -10,7 +10,7 @@ import java.util.Set;
  * Keeps the address of a released IP until the clients have followed the next owner's announcement.
  * The time is short, because this host reaches itself instead of the owner until then.
  */
-final class ReleaseGrace {
+public final class ReleaseGrace {
   /** Covers the next owner's second announcement, 100 ms after the first, and queued packets. */
   private static final long AFTER_CLAIM_NANOS = 250_000_000L;
 
@@ -30,7 +30,7 @@ final class ReleaseGrace {
   private Set<ServiceIp> onCards = Set.of();
 
   /** These addresses end sooner, because the kernel answers for them. */
-  void onCards(Set<ServiceIp> ips) {
+  public void onCards(Set<ServiceIp> ips) {
     onCards = ips;
   }
 
@@ -39,7 +39,7 @@ final class ReleaseGrace {
   }
 
   /** Another host has announced the IP. */
-  void claimed(ServiceIp ip, long nowNanos) {
+  public void claimed(ServiceIp ip, long nowNanos) {
     Entry entry = entries.get(ip);
     if (entry != null) {
       entry.claimedNanos = nowNanos;
@@ -51,7 +51,7 @@ final class ReleaseGrace {
   }
 
   /** Starts the grace of each IP that is not served any more, and ends those that are over. */
-  void update(Set<ServiceIp> served, Set<ServiceIp> managed, long nowNanos) {
+  public void update(Set<ServiceIp> served, Set<ServiceIp> managed, long nowNanos) {
     entries.keySet().retainAll(managed);
     for (ServiceIp ip : served) {
       Entry entry = entries.get(ip);
@@ -75,11 +75,11 @@ final class ReleaseGrace {
   }
 
   /** Whether the IP is served, or its grace runs. */
-  boolean covers(ServiceIp ip) {
+  public boolean covers(ServiceIp ip) {
     return entries.containsKey(ip);
   }
 
-  long deadlineNanos() {
+  public long deadlineNanos() {
     return deadlineNanos;
   }
 }

@@ -187,7 +187,7 @@ final class ProvidedIp {
   Effect call(long nowNanos) {
     calling = true;
     mayReceive = true;
-    return new Effect.RouteIp(ip, command, schedule.start(nowNanos));
+    return new RouteIp(ip, command, schedule.start(nowNanos));
   }
 
   void ended(String failure, long nowNanos) {

@@ -7,8 +7,11 @@ import dev.starling.core.cluster.PeerField;
 import dev.starling.core.ownership.Advertiser;
 import dev.starling.core.ownership.Assignment;
 import dev.starling.core.ownership.ElectionInputs;
+import dev.starling.core.ownership.OwnershipReconciler;
+import dev.starling.core.ownership.TrafficKeeper;
 import dev.starling.core.ownership.ledger.Evidence;
 import dev.starling.core.ownership.ledger.Tenures;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.StepContext;
 import dev.starling.core.step.StepEffects;
 import dev.starling.core.step.Subscriptions;
@@ -40,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * members declare their calls, and the owner calls again after every other node's. A node that
  * loses an IP lets a running call end, because killing the command would not recall its request.
  */
-public final class ProviderRoutes implements Advertiser, FieldSource {
+public final class ProviderRoutes implements Advertiser, FieldSource, TrafficKeeper {
   /** No probe can find the quorum's owner, so a minority first waits for the partition to heal. */
   private static final long MINORITY_NANOS = 3_000_000_000L;
 
@@ -48,6 +51,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
 
   private final StepContext step;
   private final LocalNode local;
+  private final OwnershipReconciler ownership;
   private final Tenures tenures;
   private final Predicate<String> isInGrace;
   private final PeerField<SortedMap<ServiceIp, CallReport>> peers =
@@ -71,22 +75,29 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
 
   /** {@code isInGrace} tests whether a node's speaker restarts. */
   public ProviderRoutes(
-      StepContext step, LocalNode local, Tenures tenures, Predicate<String> isInGrace) {
+      StepContext step,
+      LocalNode local,
+      OwnershipReconciler ownership,
+      Predicate<String> isInGrace) {
+    this.ownership = ownership;
     this.step = step;
     this.local = local;
-    this.tenures = tenures;
+    tenures = ownership.table().tenures;
     this.isInGrace = isInGrace;
   }
 
   @Override
   public void subscribe(Subscriptions on) {
-    on.change(Event.ProviderConfigured.class, (it, now, _) -> configure(it.commands(), now));
+    on.change(ProviderConfigured.class, (it, now, _) -> configure(it.commands(), now));
     on.change(
         Event.Restored.class,
         (it, now, _) -> ownedBefore = it.state().isExpired(now) ? ownedBefore : it.state().owned());
     on.change(
-        Event.RouteCommandEnded.class,
-        (it, now, _) -> {
+        RouteCommandEnded.class,
+        (it, now, out) -> {
+          if (it.error().isEmpty()) {
+            ownership.announced(now, out);
+          }
           running.remove(it.ip());
           Optional.ofNullable(ips.get(it.ip())).ifPresent(each -> each.ended(it.error(), now));
         });
@@ -136,7 +147,7 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
         .orElse(Duration.ZERO);
   }
 
-  /** Records an election, and returns the lost IPs whose traffic may still arrive here. */
+  @Override
   public Set<ServiceIp> elected(Assignment assignment, ElectionInputs inputs, long nowNanos) {
     boolean settled = local.own().effective().settled();
     hasSettled |= settled;
@@ -248,15 +259,15 @@ public final class ProviderRoutes implements Advertiser, FieldSource {
     }
   }
 
-  /** Whether a drain is unfinished, because the provider may still send traffic here. */
+  @Override
   public boolean delaysDrain(long nowNanos) {
     return !Instants.hasCome(stopNanos, nowNanos)
         && ips.values().stream().anyMatch(ProvidedIp::isKept);
   }
 
-  /** Returns the unconfirmed routes of all members. The list does not change. */
-  public List<PendingRoute> pending() {
-    return pending;
+  @Override
+  public FeatureValues addToSnapshot(FeatureValues snapshot) {
+    return snapshot.with(new PendingRoutes(pending));
   }
 
   @Override

@@ -86,18 +86,7 @@ public final class FinalDrains {
         }
       }
     }
-    return new Event.PlanChanged(
-        plan.plan(),
-        plan.linkPolicy(),
-        plan.asked(),
-        plan.fromFile(),
-        plan.placement(),
-        plan.addresses(),
-        plan.bgp(),
-        rules,
-        plan.orders(),
-        plan.serviceRoutes(),
-        plan.probes());
+    return plan.withConnections(rules);
   }
 
   /** Returns when {@link #apply} must get the last plan again. */

@@ -9,6 +9,7 @@ import dev.starling.core.connections.ring.ConnectionStatus;
 import dev.starling.core.health.linkcheck.LinkEvidence;
 import dev.starling.core.health.serviceprobe.ServiceProbeStatus;
 import dev.starling.core.ownership.damping.FailbackDelay;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param failbackDelays of this node and the other members
  * @param peerSubnets the subnets of the peers' service links
  * @param balance the shares of each balanced IP
+ * @param features what the parts of the optional features show
  */
 public record Diagnosis(
     SortedMap<String, LinkEvidence> links,
@@ -42,7 +44,8 @@ public record Diagnosis(
     PathStatus paths,
     Map<ServiceIp, BalanceStatus> balance,
     ServiceProbeStatus probes,
-    List<PrimaryStatus> primaries) {
+    List<PrimaryStatus> primaries,
+    FeatureValues features) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
       new Diagnosis(
@@ -57,7 +60,8 @@ public record Diagnosis(
           PathStatus.NONE,
           Map.of(),
           ServiceProbeStatus.NONE,
-          List.of());
+          List.of(),
+          FeatureValues.NONE);
 
   /** Returns all problems. The first call may take long. */
   public List<Problem> problems() {

@@ -2,8 +2,8 @@ package dev.starling.core.pipeline.explain;
 
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.absence.restart.Grace;
-import dev.starling.core.announce.provider.PendingRoute;
 import dev.starling.core.ownership.OwnerTable;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -21,6 +21,7 @@ import java.util.SortedMap;
  * @param reporters the members that exchange reports, this one included, oldest first
  * @param graces the nodes that keep their IPs while their speakers restart
  * @param unfit for each IP whose owner is a primary, the members that would not be promoted
+ * @param features what the parts of the optional features add
  */
 public record ElectionSnapshot(
     SpeakerStatus status,
@@ -29,8 +30,8 @@ public record ElectionSnapshot(
     List<String> expected,
     List<Reporter> reporters,
     List<Grace> graces,
-    List<PendingRoute> pendingRoutes,
-    Map<ServiceIp, Set<String>> unfit) {
+    Map<ServiceIp, Set<String>> unfit,
+    FeatureValues features) {
   /** Whether all members have {@code spread: even}. */
   public boolean spreadsEvenly() {
     return !facts.isEmpty() && facts.keySet().stream().allMatch(outcome.standings()::spreads);

@@ -1,7 +1,9 @@
-package dev.starling.core.announce.address;
+package dev.starling.core.announce.serviceroute;
 
 import dev.starling.core.Event;
 import dev.starling.core.ServicePlan;
+import dev.starling.core.announce.address.AddressCompanion;
+import dev.starling.core.announce.address.ReleaseGrace;
 import dev.starling.core.step.time.Instants;
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Decides when this node has the routes of a service. They follow the owner's address. A draining
  * node keeps them for its connections, but without the source, whose replies go to the owner.
  */
-final class OwnerRoutes {
+public final class OwnerRoutes implements AddressCompanion {
   private final ReleaseGrace grace = new ReleaseGrace();
 
   /**
@@ -37,8 +39,9 @@ final class OwnerRoutes {
 
   private final Set<ServiceIp> ips = new HashSet<>();
 
-  void plan(Event.PlanChanged changed, Set<ServiceIp> onCards) {
-    routes = changed.serviceRoutes();
+  @Override
+  public void plan(Event.PlanChanged changed, Set<ServiceIp> onCards) {
+    routes = ServiceRoutePlan.routesOf(changed);
     Set<String> names = routes.stream().map(ServiceRoute::service).collect(Collectors.toSet());
     ipsByService.clear();
     ips.clear();
@@ -54,25 +57,17 @@ final class OwnerRoutes {
     grace.onCards(brief);
   }
 
-  /** Another host has announced the IP. */
-  void claimed(ServiceIp ip, long nowNanos) {
+  @Override
+  public void claimed(ServiceIp ip, long nowNanos) {
     grace.claimed(ip, nowNanos);
   }
 
-  /**
-   * Returns the routes of a node that owns or answers for the IPs {@code served}.
-   *
-   * @param draining the IPs whose connections it drains
-   * @param withOwner the IPs that have an owner
-   */
-  RouteWish update(
-      Set<ServiceIp> served,
-      Set<ServiceIp> draining,
-      Set<ServiceIp> withOwner,
-      boolean hasLease,
-      long nowNanos) {
+  @Override
+  public RouteWish update(Serving serving, long nowNanos) {
+    Set<ServiceIp> draining = serving.draining();
+    Set<ServiceIp> withOwner = serving.withOwner();
     Set<ServiceIp> owned = new HashSet<>(ips);
-    owned.retainAll(served);
+    owned.retainAll(serving.served());
     grace.update(owned, ips, nowNanos);
     everOwned.retainAll(ips);
     everOwned.addAll(owned);
@@ -90,7 +85,9 @@ final class OwnerRoutes {
       ServiceIp drained = owned.contains(route.ip()) ? null : drainedIp(route, draining);
       route = drained == null ? route : route.withoutSource().following(drained);
       all.add(route);
-      if (drained == null ? hasLease && owned.contains(route.ip()) : draining.contains(drained)) {
+      if (drained == null
+          ? serving.hasLease() && owned.contains(route.ip())
+          : draining.contains(drained)) {
         wanted.add(route);
       } else if (drained != null || grace.covers(route.ip())) {
         fading.add(route);
@@ -124,7 +121,8 @@ final class OwnerRoutes {
         .orElse(route);
   }
 
-  long deadlineNanos() {
+  @Override
+  public long deadlineNanos() {
     return Instants.earlier(grace.deadlineNanos(), drainGrace.deadlineNanos());
   }
 }

@@ -1,5 +1,6 @@
-package dev.starling.core.announce.address;
+package dev.starling.core.announce.serviceroute;
 
+import dev.starling.core.Effect;
 import java.util.List;
 
 /**
@@ -11,4 +12,9 @@ import java.util.List;
 public record RouteWish(
     List<ServiceRoute> all, List<ServiceRoute> wanted, List<ServiceRoute> fading) {
   public static final RouteWish NONE = new RouteWish(List.of(), List.of(), List.of());
+
+  /** Returns the routes that go with the addresses of a request. */
+  public static RouteWish of(Effect.SetAddresses request) {
+    return request.companions().getOrDefault(RouteWish.class, NONE);
+  }
 }

@@ -1,4 +1,4 @@
-package dev.starling.core.announce.address;
+package dev.starling.core.announce.serviceroute;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
