@@ -1,12 +1,12 @@
 package dev.starling.cli;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.manifest.ApiServerRouters;
-import dev.starling.kube.manifest.ApiServerRouters.Session;
-import dev.starling.kube.manifest.ApiServerSettings;
-import dev.starling.kube.manifest.ApiServerSettings.ClientCertificate;
-import dev.starling.kube.manifest.ApiServerSettings.Ingress;
-import dev.starling.kube.manifest.ApiServerSettings.Peer;
+import dev.starling.kube.pod.manifest.ApiServerRouters;
+import dev.starling.kube.pod.manifest.ApiServerRouters.Session;
+import dev.starling.kube.pod.manifest.ApiServerSettings;
+import dev.starling.kube.pod.manifest.ApiServerSettings.ClientCertificate;
+import dev.starling.kube.pod.manifest.ApiServerSettings.Ingress;
+import dev.starling.kube.pod.manifest.ApiServerSettings.Peer;
 import dev.starling.settings.config.CommandValues;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Fault;

@@ -1,6 +1,6 @@
 package dev.starling.cli;
 
-import dev.starling.kube.manifest.StaticPod;
+import dev.starling.kube.pod.manifest.StaticPod;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.ParameterException;

@@ -1,8 +1,8 @@
 package dev.starling.cli;
 
-import dev.starling.kube.manifest.NodeFolder;
-import dev.starling.kube.manifest.PodSettings;
-import dev.starling.kube.manifest.StaticPod;
+import dev.starling.kube.pod.manifest.NodeFolder;
+import dev.starling.kube.pod.manifest.PodSettings;
+import dev.starling.kube.pod.manifest.StaticPod;
 import dev.starling.settings.config.Encodings;
 import dev.starling.settings.config.Settings;
 import dev.starling.settings.host.SettingsFiles;

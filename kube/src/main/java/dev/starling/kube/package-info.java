@@ -1,7 +1,8 @@
 /**
- * The client of the Kubernetes API server, which turns lists and watches into a {@link
- * dev.starling.kube.model.Snapshot}. Only this package and {@code client} use fabric8. {@code
- * kube.model} interprets the snapshots.
+ * Connects a speaker to Kubernetes. The packages follow the way of the data: {@code client}, {@code
+ * watch}, {@code model}, {@code accept}, {@code plan} and {@code write}. {@code pipeline} joins
+ * these stages, and {@code assign}, {@code deadnode} and {@code pod} stand beside them. The README
+ * of the module has the map.
  */
 @NullMarked
 package dev.starling.kube;

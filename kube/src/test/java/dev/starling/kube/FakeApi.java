@@ -2,6 +2,7 @@ package dev.starling.kube;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.starling.kube.client.KubeTimes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -25,18 +26,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** An API server on loopback that does what a real one will not do on demand. */
-final class FakeApi implements AutoCloseable {
+public final class FakeApi implements AutoCloseable {
   /** The request for a list of one object, which is for its version. */
-  static final String PROBE = "limit=1";
+  public static final String PROBE = "limit=1";
 
   /** The request for the first page of a list. */
-  static final String LIST = "limit=500";
+  public static final String LIST = "limit=500";
 
   /**
    * Short retries with the speaker's own timeouts. A busy machine exceeds shorter timeouts, so only
    * the test of a timeout may shorten it.
    */
-  static final KubeTimes TIMES =
+  public static final KubeTimes TIMES =
       new KubeTimes(5_000, 30_000, 120_000, 75_000, 300_000, 10, 100, 60_000, 100, 800, 20);
 
   private static final String END = "";
@@ -58,23 +59,23 @@ final class FakeApi implements AutoCloseable {
 
   /** Answers in its own way; returns false to have the usual answer after all. */
   @FunctionalInterface
-  interface Answer {
+  public interface Answer {
     boolean answer(HttpExchange exchange) throws IOException;
   }
 
-  FakeApi() throws IOException {
+  public FakeApi() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(threads);
     server.createContext("/", this::handle);
     server.start();
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
   /** What a list of the path says from now on; single quotes are double ones. */
-  void list(String path, long version, String... objects) {
+  public void list(String path, long version, String... objects) {
     versions.put(path, version);
     body(
         path,
@@ -83,17 +84,17 @@ final class FakeApi implements AutoCloseable {
   }
 
   /** What a GET of the path says from now on. */
-  void body(String path, String text) {
+  public void body(String path, String text) {
     bodies.put(path, text.replace('\'', '"'));
   }
 
   /** The path is not known from now on. */
-  void forget(String path) {
+  public void forget(String path) {
     bodies.remove(path);
   }
 
   /** Answers all requests for a path, watches and all. */
-  void answer(String path, @Nullable Answer answer) {
+  public void answer(String path, @Nullable Answer answer) {
     if (answer == null) {
       answers.remove(path);
     } else {
@@ -102,7 +103,7 @@ final class FakeApi implements AutoCloseable {
   }
 
   /** Refuses, with {@code Retry-After} if {@code seconds} is not 0. */
-  static Answer refusal(int code, int seconds) {
+  public static Answer refusal(int code, int seconds) {
     return exchange -> {
       if (seconds != 0) {
         exchange.getResponseHeaders().add("Retry-After", Integer.toString(seconds));
@@ -113,7 +114,7 @@ final class FakeApi implements AutoCloseable {
   }
 
   /** Takes the request and never says a word. */
-  Answer silence() {
+  public Answer silence() {
     return _ -> {
       try {
         closing.await();
@@ -125,7 +126,7 @@ final class FakeApi implements AutoCloseable {
   }
 
   /** Waits, and then gives the usual answer. */
-  Answer delay(Duration time) {
+  public Answer delay(Duration time) {
     return _ -> {
       try {
         return closing.await(time.toMillis(), TimeUnit.MILLISECONDS);
@@ -137,13 +138,13 @@ final class FakeApi implements AutoCloseable {
   }
 
   /** Sends a part of a body; single quotes are double ones. */
-  static void write(HttpExchange exchange, String text) throws IOException {
+  public static void write(HttpExchange exchange, String text) throws IOException {
     exchange.getResponseBody().write(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     exchange.getResponseBody().flush();
   }
 
   /** Writes blanks one by one, until nobody reads them. */
-  void drip(OutputStream body, Duration pause) throws IOException {
+  public void drip(OutputStream body, Duration pause) throws IOException {
     try {
       while (!closing.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
         body.write(' ');
@@ -155,7 +156,7 @@ final class FakeApi implements AutoCloseable {
   }
 
   /** Sends an event to all who watch the path; an error is the last one. */
-  void event(String path, String type, String object) {
+  public void event(String path, String type, String object) {
     Matcher matcher = VERSION.matcher(object);
     if (matcher.find()) {
       versions.merge(path, Long.parseLong(matcher.group(1)), Long::max);
@@ -167,22 +168,22 @@ final class FakeApi implements AutoCloseable {
   }
 
   /** Sends anything to all who watch the path. */
-  void text(String path, String text) {
+  public void text(String path, String text) {
     watchers(path).forEach(queue -> queue.add(text.replace('\'', '"')));
   }
 
   /** Ends all watches of the path. */
-  void end(String path) {
+  public void end(String path) {
     watchers(path).forEach(queue -> queue.add(END));
   }
 
   /** How many watch the path. */
-  int watching(String path) {
+  public int watching(String path) {
     return watchers(path).size();
   }
 
   /** The requests so far whose path and query contain the text. */
-  List<String> requests(String part) {
+  public List<String> requests(String part) {
     return requests.stream().filter(request -> request.contains(part)).toList();
   }
 
@@ -212,7 +213,7 @@ final class FakeApi implements AutoCloseable {
     }
   }
 
-  static void send(HttpExchange exchange, int code, String text) throws IOException {
+  public static void send(HttpExchange exchange, int code, String text) throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     exchange.sendResponseHeaders(code, bytes.length);
     exchange.getResponseBody().write(bytes);
@@ -238,7 +239,7 @@ final class FakeApi implements AutoCloseable {
   }
 
   /** A snapshot of all paths that are watched. */
-  List<String> watched() {
+  public List<String> watched() {
     List<String> paths = new ArrayList<>();
     watches.forEach(
         (path, all) -> {

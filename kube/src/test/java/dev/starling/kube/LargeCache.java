@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.watch.cache.KubeCache;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Writes a cache file of so many MB and reads it, in a process with a heap of its own. */
-final class LargeCache {
+public final class LargeCache {
   private static final int SERVICES_PER_MB = 100;
   private static final int TEXT_LENGTH = 10_000;
 

@@ -1,10 +1,10 @@
 package dev.starling.kube;
 
-import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.ObjectList;
-import dev.starling.kube.inputs.ObjectReader;
+import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.ObjectList;
+import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.store.ObjectSink;
+import dev.starling.kube.watch.store.ObjectSink;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -13,12 +13,12 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /** The names of objects of a kind, for tests. Doubts a list that is older than the last. */
-final class Names implements ObjectSink<String>, ObjectReader<String> {
+public final class Names implements ObjectSink<String>, ObjectReader<String> {
   /** An object by this name fails its reader. */
-  static final String POISON = "poison";
+  public static final String POISON = "poison";
 
   /** An object by this name fails those who take it in. */
-  static final String BITTER = "bitter";
+  public static final String BITTER = "bitter";
 
   private final ConcurrentSkipListSet<String> held = new ConcurrentSkipListSet<>();
   private volatile boolean wantsList;
@@ -26,12 +26,12 @@ final class Names implements ObjectSink<String>, ObjectReader<String> {
   private volatile long newest = ApiObject.NO_PLACE;
 
   /** An object as {@link FakeApi} sends it. */
-  static String object(String name, long version) {
+  public static String object(String name, long version) {
     return "{'metadata':{'resourceVersion':'%s','name':'%s','x':[{}]},'spec':{'a':[1]}}"
         .formatted(version, name);
   }
 
-  void wishForLists() {
+  public void wishForLists() {
     wantsList = true;
   }
 
@@ -45,11 +45,11 @@ final class Names implements ObjectSink<String>, ObjectReader<String> {
     return urgent;
   }
 
-  void urge() {
+  public void urge() {
     urgent = true;
   }
 
-  List<String> held() {
+  public List<String> held() {
     return List.copyOf(held);
   }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.starling.kube.client.ApiConnection;
+import dev.starling.kube.client.KubeAccess;
+import dev.starling.kube.client.KubeTimes;
 import io.fabric8.kubernetes.client.http.AsyncBody;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
@@ -203,7 +206,7 @@ public final class RealApi {
   }
 
   /** Stops or continues the API server: its sockets stay open. */
-  void signalServer(String signal) throws IOException, InterruptedException {
+  public void signalServer(String signal) throws IOException, InterruptedException {
     String pid = Long.toString(Objects.requireNonNull(server).pid());
     new ProcessBuilder("kill", "-" + signal, pid).start().waitFor();
   }

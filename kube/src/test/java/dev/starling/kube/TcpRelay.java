@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Forwards TCP on loopback, and can discard a connection's data without closing it. */
 public final class TcpRelay implements AutoCloseable {
   /** A loopback address that is not in the API server's certificate. */
-  static final String OTHER_ADDRESS = "127.0.0.2";
+  public static final String OTHER_ADDRESS = "127.0.0.2";
 
   private final ServerSocket listener;
   private final int target;
@@ -42,7 +42,7 @@ public final class TcpRelay implements AutoCloseable {
   }
 
   /** As if the server behind a load balancer had lost power: a new connection works. */
-  void blackHoleExisting() {
+  public void blackHoleExisting() {
     connections.forEach(each -> each.discarding = true);
   }
 
@@ -51,21 +51,21 @@ public final class TcpRelay implements AutoCloseable {
     blackHoleExisting();
   }
 
-  void forwardNew() {
+  public void forwardNew() {
     discardNew = false;
   }
 
   /** How many connections the client has not closed. */
-  long open() {
+  public long open() {
     return connections.stream().filter(each -> !each.closedByClient).count();
   }
 
-  int accepted() {
+  public int accepted() {
     return connections.size();
   }
 
   /** The start of the last connection, which holds its ClientHello. */
-  String lastHello() {
+  public String lastHello() {
     return connections.getLast().firstBytes;
   }
 

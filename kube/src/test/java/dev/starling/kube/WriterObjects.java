@@ -1,9 +1,9 @@
 package dev.starling.kube;
 
 /** The objects that a cluster has for a speaker that writes; single quotes are double ones. */
-final class WriterObjects {
+public final class WriterObjects {
   /** MetalLB's kind, as far as it is written. */
-  static final String STATUS_KIND =
+  public static final String STATUS_KIND =
       """
       {'metadata':{'name':'servicel2statuses.metallb.io'},
        'spec':{'group':'metallb.io','scope':'Namespaced',
@@ -22,14 +22,14 @@ final class WriterObjects {
       """;
 
   /** The same for BGP. */
-  static final String BGP_STATUS_KIND =
+  public static final String BGP_STATUS_KIND =
       STATUS_KIND
           .replace("l2", "bgp")
           .replace("L2", "BGP")
           .replace("'interfaces':", "'peers':{'type':'array','items':{'type':'string'}},'unused':");
 
   /** What a speaker may do in its own namespace. */
-  static final String ROLE =
+  public static final String ROLE =
       """
       {'metadata':{'name':'starling-speaker'},'rules':[
        {'apiGroups':['metallb.io'],'resources':['servicel2statuses','servicebgpstatuses'],
@@ -41,7 +41,7 @@ final class WriterObjects {
       """;
 
   /** What a speaker may do everywhere. */
-  static final String CLUSTER_ROLE =
+  public static final String CLUSTER_ROLE =
       """
       {'metadata':{'name':'starling-speaker'},'rules':[
        {'apiGroups':[''],'resources':['events'],'verbs':['create','patch']}]}
@@ -50,7 +50,7 @@ final class WriterObjects {
   private WriterObjects() {}
 
   /** Gives a role of that kind to the user {@code speaker}. */
-  static String binding(String kind) {
+  public static String binding(String kind) {
     return """
     {'metadata':{'name':'starling-speaker'},
      'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'%s','name':'starling-speaker'},

@@ -61,6 +61,12 @@ final class ModuleRulesTest {
           .map(area -> "dev.starling.core." + area + "..")
           .toList();
 
+  /** From the first. */
+  private static final List<String> KUBE_STAGES =
+      Stream.of("client", "watch", "accept", "plan", "write", "pipeline")
+          .map(stage -> "dev.starling.kube." + stage + "..")
+          .toList();
+
   private static final String TOOLS = "dev.starling.cli..";
   private static final String[] PURE = {
     ELECTION,
@@ -88,11 +94,13 @@ final class ModuleRulesTest {
     "dev.starling.kube.assign.json",
     "dev.starling.kube.deadnode.json",
     "dev.starling.kube.deadnode.rules",
-    "dev.starling.kube.frrk8s.rules",
-    "dev.starling.kube.inputs..",
+    "dev.starling.kube.write.frrk8s.rules",
+    "dev.starling.kube.client.json",
+    "dev.starling.kube.watch.readers",
+    "dev.starling.kube.watch.cache.codec",
     "dev.starling.kube.model..",
     "dev.starling.kube.plan..",
-    "dev.starling.kube.writes.."
+    "dev.starling.kube.write.rules"
   };
 
   /** The root package is no slice: all packages of the core use its events and effects. */
@@ -119,6 +127,29 @@ final class ModuleRulesTest {
         .should()
         .resideInAnyPackage(AREAS.toArray(String[]::new))
         .check(classes);
+  }
+
+  /**
+   * A stage of {@code kube} uses only earlier ones. All may use the model, since the watches fill
+   * its records. The one exception is {@code plan.bgp}: acceptance checks a BGP object with the
+   * parsers that later plan from it, so that the two cannot disagree.
+   */
+  @ArchTest
+  static void aStageOfKubernetesUsesOnlyEarlierOnes(JavaClasses classes) {
+    for (int i = 0; i < KUBE_STAGES.size() - 1; i++) {
+      String stage = KUBE_STAGES.get(i);
+      String[] later = KUBE_STAGES.subList(i + 1, KUBE_STAGES.size()).toArray(String[]::new);
+      DescribedPredicate<JavaClass> forbidden = Predicates.resideInAnyPackage(later);
+      if (stage.equals("dev.starling.kube.accept..")) {
+        forbidden = forbidden.and(Predicates.resideOutsideOfPackage("dev.starling.kube.plan.bgp"));
+      }
+      noClasses()
+          .that()
+          .resideInAPackage(stage)
+          .should()
+          .dependOnClassesThat(forbidden)
+          .check(classes);
+    }
   }
 
   /** Each module has one package with its name. The poms then keep the modules apart. */
@@ -266,7 +297,6 @@ final class ModuleRulesTest {
           "dev.starling.settings.plan",
           "dev.starling.kube.assign.json",
           "dev.starling.kube.model..",
-          "dev.starling.kube.writes..",
           "dev.starling.core..",
           "dev.starling.frr.model",
           "dev.starling.election");
@@ -276,11 +306,16 @@ final class ModuleRulesTest {
       pure("dev.starling.core.json", "dev.starling.core.json", "tools.jackson.core..", "java.io");
 
   @ArchTest
-  static final ArchRule THE_INPUTS_OF_KUBERNETES_USE_ONLY_THE_LANGUAGE_THE_MODEL_AND_JSON =
+  static final ArchRule THE_READERS_OF_KUBERNETES_USE_ONLY_THE_LANGUAGE_THE_MODEL_AND_JSON =
       pure(
-          "dev.starling.kube.inputs..",
+          Predicates.resideInAnyPackage(
+              "dev.starling.kube.client.json",
+              "dev.starling.kube.watch.readers",
+              "dev.starling.kube.watch.cache.codec"),
           "dev.starling.ipam.syntax",
-          "dev.starling.kube.inputs..",
+          "dev.starling.kube.client.json",
+          "dev.starling.kube.watch.readers",
+          "dev.starling.kube.watch.cache.codec",
           "dev.starling.kube.model..",
           "dev.starling.election",
           "dev.starling.core.json",
@@ -293,9 +328,10 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_WRITES_TO_KUBERNETES_USE_ONLY_THE_LANGUAGE_AND_THE_MODEL =
       pure(
-          "dev.starling.kube.writes..",
+          "dev.starling.kube.write.rules",
           "dev.starling.ipam.syntax",
-          "dev.starling.kube.writes..",
+          "dev.starling.kube.write.rules",
+          "dev.starling.kube.plan",
           "dev.starling.kube.model..",
           "dev.starling.core.step.time",
           "dev.starling.arpndp.responder",
@@ -365,7 +401,7 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_KUBE_SEES_FABRIC8 =
       noClasses()
           .that()
-          .resideOutsideOfPackages("dev.starling.kube", "dev.starling.kube.client")
+          .resideOutsideOfPackages("dev.starling.kube.client", "dev.starling.kube.client.transport")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.fabric8..", "tools.jackson.databind..");
@@ -413,7 +449,10 @@ final class ModuleRulesTest {
               "dev.starling.speaker.report..",
               "dev.starling.speaker.serve..",
               "dev.starling.speaker.source..",
-              "dev.starling.kube.source")
+              "dev.starling.kube.accept",
+              "dev.starling.kube.pipeline..",
+              "dev.starling.kube.watch.cache",
+              "dev.starling.kube.write.key")
           .should()
           .accessTargetWhere(
               JavaAccess.Predicates.targetOwner(Predicates.type(Fault.class))

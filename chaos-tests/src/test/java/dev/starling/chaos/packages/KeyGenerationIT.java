@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.starling.cli.Console;
 import dev.starling.cli.Starling;
-import dev.starling.kube.ApiConnection;
-import dev.starling.kube.KubeAccess;
-import dev.starling.kube.KubeTimes;
-import dev.starling.kube.SecretWatch;
+import dev.starling.kube.client.ApiConnection;
+import dev.starling.kube.client.KubeAccess;
+import dev.starling.kube.client.KubeTimes;
+import dev.starling.kube.write.key.SecretWatch;
 import dev.starling.membership.KeyText;
 import dev.starling.settings.config.Surroundings;
 import dev.starling.speaker.source.file.FileSource;

@@ -2,7 +2,7 @@ package dev.starling.cli.kubectl;
 
 import dev.starling.cli.Failure;
 import dev.starling.cli.status.Table;
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import dev.starling.migrate.kubernetes.ClusterReader;
 import dev.starling.migrate.kubernetes.Trees;
 import java.io.UncheckedIOException;

@@ -10,7 +10,7 @@ import dev.starling.kube.accept.AcceptedLease;
 import dev.starling.kube.accept.rules.Accepted;
 import dev.starling.kube.accept.rules.AcceptedCodec;
 import dev.starling.kube.accept.rules.Configuration;
-import dev.starling.kube.inputs.JsonBody;
+import dev.starling.kube.client.json.JsonBody;
 import dev.starling.kube.model.AddressPool;
 import dev.starling.kube.model.AdvertisedPool;
 import dev.starling.kube.model.Snapshot;

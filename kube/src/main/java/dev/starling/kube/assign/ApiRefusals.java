@@ -1,6 +1,6 @@
 package dev.starling.kube.assign;
 
-import dev.starling.kube.inputs.ApiStatus;
+import dev.starling.kube.client.json.ApiStatus;
 
 /** Interprets the API server's refusals. */
 final class ApiRefusals {

@@ -1,7 +1,7 @@
 package dev.starling.kube.assign;
 
-import dev.starling.kube.KubeResource;
-import dev.starling.kube.KubeTimes;
+import dev.starling.kube.client.KubeResource;
+import dev.starling.kube.client.KubeTimes;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package dev.starling.kube.assign;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.KindStatus;
 import dev.starling.kube.assign.json.PoolSpec;
 import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.watch.KindStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -1,16 +1,16 @@
 package dev.starling.kube.assign;
 
-import dev.starling.kube.ApiConnection;
-import dev.starling.kube.ApiHealth;
-import dev.starling.kube.KindStatus;
-import dev.starling.kube.KubeResource;
-import dev.starling.kube.KubeTimes;
-import dev.starling.kube.Reflector;
-import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.ObjectList;
+import dev.starling.kube.client.ApiConnection;
+import dev.starling.kube.client.KubeResource;
+import dev.starling.kube.client.KubeTimes;
+import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.ObjectList;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.store.ObjectSink;
-import dev.starling.kube.store.ObjectStore;
+import dev.starling.kube.watch.ApiHealth;
+import dev.starling.kube.watch.KindStatus;
+import dev.starling.kube.watch.Reflector;
+import dev.starling.kube.watch.store.ObjectSink;
+import dev.starling.kube.watch.store.ObjectStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

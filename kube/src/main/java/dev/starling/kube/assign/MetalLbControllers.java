@@ -1,10 +1,10 @@
 package dev.starling.kube.assign;
 
-import dev.starling.kube.KubeResource;
 import dev.starling.kube.assign.json.ControllerPodReader;
-import dev.starling.kube.inputs.SliceReader;
+import dev.starling.kube.client.KubeResource;
 import dev.starling.kube.model.KubeEndpoints;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.watch.readers.SliceReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.starling.kube.deadnode;
 
 import dev.starling.core.step.problems.Problem;
-import dev.starling.kube.ApiConnection;
-import dev.starling.kube.KubeAccess;
+import dev.starling.kube.client.ApiConnection;
+import dev.starling.kube.client.KubeAccess;
 import dev.starling.kube.deadnode.json.MarksCodec;
 import dev.starling.kube.deadnode.rules.Action;
 import dev.starling.kube.deadnode.rules.Authority;

@@ -1,9 +1,9 @@
 package dev.starling.kube.deadnode;
 
 import dev.starling.core.step.time.Instants;
-import dev.starling.kube.ApiConnection;
-import dev.starling.kube.KubeAccess;
-import dev.starling.kube.KubeTimes;
+import dev.starling.kube.client.ApiConnection;
+import dev.starling.kube.client.KubeAccess;
+import dev.starling.kube.client.KubeTimes;
 import dev.starling.kube.deadnode.rules.Action;
 import dev.starling.kube.deadnode.rules.MarkerInput;
 import java.io.IOException;

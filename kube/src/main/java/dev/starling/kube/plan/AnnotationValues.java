@@ -3,7 +3,6 @@ package dev.starling.kube.plan;
 import dev.starling.kube.model.KubeService;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.plan.ConnectionPlanner.Parser;
-import dev.starling.kube.writes.IgnoredAnnotations;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -12,7 +12,6 @@ import dev.starling.kube.model.ObjectFault;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.ServiceVerdict;
 import dev.starling.kube.model.Snapshot;
-import dev.starling.kube.writes.IgnoredAnnotations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,7 +8,6 @@ import dev.starling.kube.model.ObjectFault;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.Snapshot;
 import dev.starling.kube.plan.ConnectionPlanner.Parser;
-import dev.starling.kube.writes.IgnoredAnnotations;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.starling.kube.assign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.kube.inputs.ApiStatus;
+import dev.starling.kube.client.json.ApiStatus;
 import org.junit.jupiter.api.Test;
 
 class ApiRefusalsTest {

@@ -2,13 +2,13 @@ package dev.starling.kube.assign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.kube.ApiConnection;
-import dev.starling.kube.ApiHealth;
-import dev.starling.kube.KubeAccess;
-import dev.starling.kube.KubeResource;
-import dev.starling.kube.KubeTimes;
-import dev.starling.kube.inputs.ApiObject;
+import dev.starling.kube.client.ApiConnection;
+import dev.starling.kube.client.KubeAccess;
+import dev.starling.kube.client.KubeResource;
+import dev.starling.kube.client.KubeTimes;
+import dev.starling.kube.client.json.ApiObject;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.watch.ApiHealth;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;

@@ -3,7 +3,7 @@ package dev.starling.speaker.app;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.daemon.GuardOptions;
 import dev.starling.frr.daemon.GuardedDaemons;
-import dev.starling.kube.frrk8s.rules.FrrConfigurationName;
+import dev.starling.kube.write.frrk8s.rules.FrrConfigurationName;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.bgp.FrrSettings;
 import dev.starling.speaker.announce.bgp.BgpBackend;

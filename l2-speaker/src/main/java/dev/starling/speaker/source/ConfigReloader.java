@@ -2,7 +2,7 @@ package dev.starling.speaker.source;
 
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.step.problems.Problem;
-import dev.starling.kube.writes.KeyRotation;
+import dev.starling.kube.write.rules.KeyRotation;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.KeyText;

@@ -1,10 +1,10 @@
 package dev.starling.speaker.source;
 
 import dev.starling.core.pipeline.explain.MappedList;
-import dev.starling.kube.KindStatus;
-import dev.starling.kube.KubeStatus;
 import dev.starling.kube.plan.Unplanned;
-import dev.starling.kube.writes.WriterStatus;
+import dev.starling.kube.watch.KindStatus;
+import dev.starling.kube.watch.KubeStatus;
+import dev.starling.kube.write.rules.WriterStatus;
 import dev.starling.status.node.KubernetesStatus;
 import java.time.Instant;
 import java.util.List;

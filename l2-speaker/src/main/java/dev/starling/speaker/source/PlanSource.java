@@ -7,7 +7,7 @@ import dev.starling.core.announce.l2.ReservedAddresses;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.kube.deadnode.DeadNodes;
-import dev.starling.kube.source.ClusterService;
+import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.membership.View;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.files.BackgroundWriter;

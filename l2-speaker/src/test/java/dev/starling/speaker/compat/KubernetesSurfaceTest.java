@@ -1,15 +1,15 @@
 package dev.starling.speaker.compat;
 
+import dev.starling.kube.client.ApiReply;
+import dev.starling.kube.client.ApiRequest;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.writer.ApiReply;
-import dev.starling.kube.writer.ApiRequest;
-import dev.starling.kube.writer.WriteExchange;
-import dev.starling.kube.writer.WriterPlace;
-import dev.starling.kube.writes.AnnouncingProtocol;
-import dev.starling.kube.writes.OwnerPod;
-import dev.starling.kube.writes.ServiceEvent;
-import dev.starling.kube.writes.StatusContent;
-import dev.starling.kube.writes.Write;
+import dev.starling.kube.write.WriteExchange;
+import dev.starling.kube.write.WriterPlace;
+import dev.starling.kube.write.rules.AnnouncingProtocol;
+import dev.starling.kube.write.rules.OwnerPod;
+import dev.starling.kube.write.rules.ServiceEvent;
+import dev.starling.kube.write.rules.StatusContent;
+import dev.starling.kube.write.rules.Write;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

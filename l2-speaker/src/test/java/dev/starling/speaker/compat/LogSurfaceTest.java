@@ -2,8 +2,8 @@ package dev.starling.speaker.compat;
 
 import dev.starling.core.Note;
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.writes.WriteKind;
-import dev.starling.kube.writes.WriteNote;
+import dev.starling.kube.write.rules.WriteKind;
+import dev.starling.kube.write.rules.WriteNote;
 import dev.starling.speaker.serve.log.JsonValues;
 import dev.starling.speaker.serve.log.NoteLine;
 import dev.starling.speaker.serve.log.NoteLog;

@@ -17,7 +17,7 @@ import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.Responsibility;
 import dev.starling.kube.assign.json.Bodies;
 import dev.starling.kube.assign.json.LoadBalancerReader;
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.starling.migrate.kubernetes;
 
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

@@ -3,7 +3,7 @@ package dev.starling.migrate.kubernetes;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.syntax.AddressRange;
 import dev.starling.ipam.syntax.LabelSelector;
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.starling.migrate.kubernetes;
 
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.util.List;
 
 /** Reads a cluster. A read that fails throws, and never passes for an empty result. */

@@ -1,7 +1,7 @@
 package dev.starling.migrate.kubernetes;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;

@@ -2,8 +2,8 @@ package dev.starling.migrate.kubernetes;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.syntax.LabelSelector;
-import dev.starling.kube.inputs.JsonTree;
-import dev.starling.kube.termination.Scheduling;
+import dev.starling.kube.client.json.JsonTree;
+import dev.starling.kube.pod.termination.Scheduling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.starling.migrate.kubernetes;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

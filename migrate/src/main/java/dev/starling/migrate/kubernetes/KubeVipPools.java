@@ -1,7 +1,7 @@
 package dev.starling.migrate.kubernetes;
 
 import dev.starling.ipam.syntax.AddressRange;
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.starling.migrate.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.nio.charset.StandardCharsets;
 
 class MigrationFuzzTest {

@@ -2,7 +2,7 @@ package dev.starling.migrate.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.kube.inputs.JsonTree;
+import dev.starling.kube.client.json.JsonTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.starling.kube.accept.rules;
 
-import dev.starling.kube.inputs.ApiStatus;
+import dev.starling.kube.client.json.ApiStatus;
 import dev.starling.kube.model.Violation.ObjectKey;
 
 /**

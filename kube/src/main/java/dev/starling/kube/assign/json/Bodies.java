@@ -6,7 +6,7 @@ import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.EventNotice;
 import dev.starling.ipam.model.Usage;
-import dev.starling.kube.inputs.JsonBody;
+import dev.starling.kube.client.json.JsonBody;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -2,9 +2,9 @@ package dev.starling.kube.assign.json;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
-import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.Metadata;
-import dev.starling.kube.inputs.ObjectReader;
+import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.ObjectReader;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

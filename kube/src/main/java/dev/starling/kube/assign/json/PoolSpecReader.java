@@ -1,14 +1,14 @@
 package dev.starling.kube.assign.json;
 
 import dev.starling.ipam.syntax.LabelSelector;
-import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.JsonStream;
-import dev.starling.kube.inputs.Metadata;
-import dev.starling.kube.inputs.ObjectReader;
-import dev.starling.kube.inputs.PoolReader;
-import dev.starling.kube.inputs.SelectorReader;
-import dev.starling.kube.inputs.Weight;
+import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.ObjectReader;
+import dev.starling.kube.client.json.Weight;
 import dev.starling.kube.model.AddressPool;
+import dev.starling.kube.watch.readers.PoolReader;
+import dev.starling.kube.watch.readers.SelectorReader;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import dev.starling.ipam.syntax.FaultReason;
 import dev.starling.ipam.syntax.LabelSelector;
 import dev.starling.ipam.syntax.Limits;
 import dev.starling.ipam.syntax.RangeText;
-import dev.starling.kube.inputs.ApiStatus;
+import dev.starling.kube.client.json.ApiStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package dev.starling.kube.deadnode.json;
 
+import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.ObjectReader;
 import dev.starling.kube.deadnode.rules.Scope;
 import dev.starling.kube.deadnode.rules.Slice;
-import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.JsonStream;
-import dev.starling.kube.inputs.Metadata;
-import dev.starling.kube.inputs.ObjectReader;
 import dev.starling.kube.model.ObjectName;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.starling.kube.deadnode.json;
 
+import dev.starling.kube.client.json.JsonBody;
 import dev.starling.kube.deadnode.rules.Action;
 import dev.starling.kube.deadnode.rules.PodRef;
-import dev.starling.kube.inputs.JsonBody;
 import java.time.Instant;
 import java.util.List;
 

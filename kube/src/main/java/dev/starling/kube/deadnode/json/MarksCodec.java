@@ -1,9 +1,9 @@
 package dev.starling.kube.deadnode.json;
 
+import dev.starling.kube.client.json.JsonBody;
+import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.deadnode.rules.NodeMarks;
 import dev.starling.kube.deadnode.rules.PodRef;
-import dev.starling.kube.inputs.JsonBody;
-import dev.starling.kube.inputs.JsonStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.starling.kube.deadnode.rules;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.deadnode.rules.SilentHosts.Stage;
-import dev.starling.kube.inputs.CountedSlice;
 import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.watch.readers.CountedSlice;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

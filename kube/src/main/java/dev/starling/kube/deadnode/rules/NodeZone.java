@@ -1,9 +1,9 @@
 package dev.starling.kube.deadnode.rules;
 
-import dev.starling.kube.inputs.CountedSlice.Pod;
-import dev.starling.kube.inputs.Hints;
 import dev.starling.kube.model.KubeNode;
 import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.watch.readers.CountedSlice.Pod;
+import dev.starling.kube.watch.readers.Hints;
 import java.util.List;
 import java.util.function.Function;
 

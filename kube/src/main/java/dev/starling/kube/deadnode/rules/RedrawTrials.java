@@ -1,7 +1,7 @@
 package dev.starling.kube.deadnode.rules;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.inputs.CountedSlice;
+import dev.starling.kube.watch.readers.CountedSlice;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

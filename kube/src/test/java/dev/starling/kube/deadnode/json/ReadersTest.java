@@ -2,12 +2,12 @@ package dev.starling.kube.deadnode.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.JsonStream;
 import dev.starling.kube.deadnode.rules.Action;
 import dev.starling.kube.deadnode.rules.NodeMarks;
 import dev.starling.kube.deadnode.rules.PodRef;
 import dev.starling.kube.deadnode.rules.Slice;
-import dev.starling.kube.inputs.ApiObject;
-import dev.starling.kube.inputs.JsonStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;

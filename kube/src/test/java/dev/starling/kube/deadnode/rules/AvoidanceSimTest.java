@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.histories.seeds.Seeds;
 import dev.starling.kube.deadnode.rules.HostProbeResult.Way;
-import dev.starling.kube.inputs.CountedSlice;
+import dev.starling.kube.watch.readers.CountedSlice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package dev.starling.kube.deadnode.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.inputs.CountedSlice;
-import dev.starling.kube.inputs.JsonStream;
-import dev.starling.kube.inputs.SliceReader;
+import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.watch.readers.CountedSlice;
+import dev.starling.kube.watch.readers.SliceReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.starling.kube.deadnode.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.inputs.CountedSlice;
+import dev.starling.kube.watch.readers.CountedSlice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

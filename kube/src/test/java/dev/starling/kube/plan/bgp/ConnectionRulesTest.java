@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.inputs.SliceReader;
 import dev.starling.kube.model.bgp.BgpKind;
 import dev.starling.kube.plan.ConnectionPlanner;
+import dev.starling.kube.watch.readers.SliceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

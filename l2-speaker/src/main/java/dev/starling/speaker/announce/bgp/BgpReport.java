@@ -3,7 +3,7 @@ package dev.starling.speaker.announce.bgp;
 import dev.starling.core.announce.bgp.BgpStatus;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
-import dev.starling.kube.frrk8s.rules.Delivery;
+import dev.starling.kube.write.frrk8s.rules.Delivery;
 import org.jspecify.annotations.Nullable;
 
 /**

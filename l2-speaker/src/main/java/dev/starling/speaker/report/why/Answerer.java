@@ -13,7 +13,7 @@ import dev.starling.election.Eligibility;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
-import dev.starling.kube.source.ClusterService;
+import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.settings.config.Nearest;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
 import dev.starling.status.cluster.Drain;

@@ -2,7 +2,7 @@ package dev.starling.speaker.report.why;
 
 import dev.starling.core.ServicePlan;
 import dev.starling.election.ServiceIp;
-import dev.starling.kube.source.ClusterService;
+import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.starling.speaker.source.kubernetes;
 
 import dev.starling.core.step.problems.Problem;
-import dev.starling.kube.ApiConnection;
-import dev.starling.kube.KubeAccess;
-import dev.starling.kube.KubeTimes;
-import dev.starling.kube.SecretWatch;
-import dev.starling.kube.source.ClusterConnection;
-import dev.starling.kube.source.KeyProblems;
+import dev.starling.kube.client.ApiConnection;
+import dev.starling.kube.client.KubeAccess;
+import dev.starling.kube.client.KubeTimes;
+import dev.starling.kube.pipeline.ClusterConnection;
+import dev.starling.kube.write.key.KeyProblems;
+import dev.starling.kube.write.key.SecretWatch;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.settings.config.KubernetesSection;

@@ -10,7 +10,7 @@ import dev.starling.kube.model.AdvertisedPool;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.ObjectName;
 import dev.starling.kube.model.OwnPool;
-import dev.starling.kube.source.ClusterService;
+import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.report.node.BalanceSamples;

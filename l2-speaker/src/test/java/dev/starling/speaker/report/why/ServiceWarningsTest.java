@@ -12,7 +12,7 @@ import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.election.ServiceIp;
 import dev.starling.kube.model.WithheldReason;
-import dev.starling.kube.source.ClusterService;
+import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.report.node.StatusAssembler;

@@ -3,8 +3,8 @@ package dev.starling.speaker.source.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.kube.model.ObjectName;
-import dev.starling.kube.writes.OwnedService;
-import dev.starling.kube.writes.Owner;
+import dev.starling.kube.write.rules.OwnedService;
+import dev.starling.kube.write.rules.Owner;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.StaticBfdPeer;
 import dev.starling.frr.state.FrrState;
-import dev.starling.kube.frrk8s.rules.Delivery;
+import dev.starling.kube.write.frrk8s.rules.Delivery;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.status.node.RoutingStatus;
 import java.util.AbstractCollection;

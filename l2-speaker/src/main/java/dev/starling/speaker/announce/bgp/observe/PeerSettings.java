@@ -5,7 +5,7 @@ import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;
-import dev.starling.kube.frrk8s.rules.Delivery;
+import dev.starling.kube.write.frrk8s.rules.Delivery;
 import dev.starling.status.node.RoutingStatus.Setting;
 import java.util.LinkedHashMap;
 import java.util.Map;

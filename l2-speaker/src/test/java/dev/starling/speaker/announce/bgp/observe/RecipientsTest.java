@@ -2,8 +2,8 @@ package dev.starling.speaker.announce.bgp.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.kube.frrk8s.rules.Delivery;
-import dev.starling.kube.frrk8s.rules.FrrConfigurationName;
+import dev.starling.kube.write.frrk8s.rules.Delivery;
+import dev.starling.kube.write.frrk8s.rules.FrrConfigurationName;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import java.util.List;
 import java.util.Set;

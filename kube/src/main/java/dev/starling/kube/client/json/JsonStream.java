@@ -1,0 +1,167 @@
+package dev.starling.kube.client.json;
+
+import dev.starling.core.json.JsonReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
+
+/**
+ * Helpers for streaming JSON. Each method takes a parser at the first token of a value, and leaves
+ * it at the last. A value of an unexpected type reads as missing.
+ */
+public final class JsonStream {
+  /** Any client with write access can nest {@code managedFields} 10,000 levels deep. */
+  private static final int DEPTH = 10_100;
+
+  /**
+   * The limit for strings and field names, which in {@code managedFields} contain values. It
+   * exceeds etcd's limit of 1.5 MiB for an object, so every stored object can be read.
+   */
+  private static final int TEXT_LENGTH = 2 << 20;
+
+  private JsonStream() {}
+
+  /**
+   * Returns a factory with limits for API responses. It recycles no buffers, which may have held a
+   * Secret. It interns no field names, because anyone who may set labels could fill the heap.
+   */
+  public static JsonFactory factory() {
+    return JsonFactory.builderWithJackson2Defaults()
+        .streamReadConstraints(
+            StreamReadConstraints.builder()
+                .maxNestingDepth(DEPTH)
+                .maxNameLength(TEXT_LENGTH)
+                .maxNumberLength(TEXT_LENGTH)
+                .maxStringLength(TEXT_LENGTH)
+                .build())
+        .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
+        .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES)
+        .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+        .build();
+  }
+
+  /** Reads one field of an object. An object or array that it leaves unread is skipped. */
+  @FunctionalInterface
+  public interface Field {
+    void read(String name, JsonParser json) throws IOException;
+  }
+
+  /** Reads one element of a list; null for one to be left out. */
+  @FunctionalInterface
+  public interface Element<T> {
+    @Nullable T read(JsonParser json) throws IOException;
+  }
+
+  /**
+   * Skips the content of an object or a list, and retains none of its names in the parser.
+   *
+   * @throws IOException if the stream breaks off or is no JSON
+   */
+  public static void skip(JsonParser json) throws IOException {
+    JsonReader.skip(json);
+  }
+
+  /** Calls {@code field} for each field of an object. */
+  public static void object(JsonParser json, Field field) throws IOException {
+    if (json.currentToken() != JsonToken.START_OBJECT) {
+      skip(json);
+      return;
+    }
+    while (json.nextToken() == JsonToken.PROPERTY_NAME) {
+      String name = json.currentName();
+      json.nextToken();
+      field.read(name, json);
+      skip(json);
+    }
+  }
+
+  /** Descends into the object in the field {@code wanted}, and ignores the other fields. */
+  public static Field in(String wanted, Field field) {
+    return (name, json) -> {
+      if (name.equals(wanted)) {
+        object(json, field);
+      }
+    };
+  }
+
+  /** The texts in the field {@code wanted} of the objects in a list. */
+  public static List<String> textsOf(JsonParser json, String wanted) throws IOException {
+    return list(json, element -> map(element, wanted::equals).get(wanted));
+  }
+
+  /** Reads an array, without the elements for which {@code element} returns null. */
+  public static <T> List<T> list(JsonParser json, Element<T> element) throws IOException {
+    if (json.currentToken() != JsonToken.START_ARRAY) {
+      skip(json);
+      return List.of();
+    }
+    List<T> list = new ArrayList<>();
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      if (json.currentToken() == null) {
+        throw new IOException("unterminated JSON array");
+      }
+      T read = element.read(json);
+      skip(json);
+      if (read != null) {
+        list.add(read);
+      }
+    }
+    return list;
+  }
+
+  public static List<String> texts(JsonParser json) throws IOException {
+    return list(json, JsonStream::text);
+  }
+
+  /** Reads the string fields of an object whose names match {@code wanted}. */
+  public static SortedMap<String, String> map(JsonParser json, Predicate<String> wanted)
+      throws IOException {
+    SortedMap<String, String> map = new TreeMap<>();
+    object(
+        json,
+        (name, value) -> {
+          String text = wanted.test(name) ? text(value) : null;
+          if (text != null) {
+            map.put(name, text);
+          }
+        });
+    return map.isEmpty() ? Collections.emptySortedMap() : map;
+  }
+
+  public static @Nullable String text(JsonParser json) throws IOException {
+    return json.currentToken() == JsonToken.VALUE_STRING ? json.getString() : null;
+  }
+
+  public static String textOrEmpty(JsonParser json) throws IOException {
+    String text = text(json);
+    return text == null ? "" : text;
+  }
+
+  public static @Nullable Boolean truth(JsonParser json) {
+    return switch (json.currentToken()) {
+      case VALUE_TRUE -> true;
+      case VALUE_FALSE -> false;
+      case null, default -> null;
+    };
+  }
+
+  /** Reads an int; {@code otherwise} for another type or a long, and 0 for a larger integer. */
+  public static int number(JsonParser json, int otherwise) throws IOException {
+    if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) {
+      return otherwise;
+    }
+    long value =
+        json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? 0 : json.getLongValue();
+    return value == (int) value ? (int) value : otherwise;
+  }
+}

@@ -1,5 +1,0 @@
-/** The files of a speaker that holds the address of a Kubernetes API server. */
-@NullMarked
-package dev.starling.kube.manifest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,558 @@
+package dev.starling.kube.pipeline;
+
+import dev.starling.core.Event;
+import dev.starling.core.Owners;
+import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.core.health.serviceprobe.ServiceProbePlan;
+import dev.starling.core.ownership.HashOrders;
+import dev.starling.core.ownership.placement.ClusterDemotion;
+import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.FeatureValues;
+import dev.starling.core.step.bgpplan.BgpPlan;
+import dev.starling.core.step.bgpplan.BgpSettings;
+import dev.starling.core.step.links.LinkPolicy;
+import dev.starling.election.ServiceIp;
+import dev.starling.kube.model.Admissions;
+import dev.starling.kube.model.Admitted;
+import dev.starling.kube.model.KubeNode;
+import dev.starling.kube.model.ModelRules;
+import dev.starling.kube.model.NetworkHints;
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.model.Resolution;
+import dev.starling.kube.model.Resolver;
+import dev.starling.kube.model.ServiceVerdict;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.bgp.BgpObjects;
+import dev.starling.kube.plan.Absence;
+import dev.starling.kube.plan.CheckedSnapshot;
+import dev.starling.kube.plan.ClusterRules;
+import dev.starling.kube.plan.ConnectionPlanner;
+import dev.starling.kube.plan.CordonRule;
+import dev.starling.kube.plan.GatewayPlanner;
+import dev.starling.kube.plan.IgnoredAnnotations;
+import dev.starling.kube.plan.PingPlan;
+import dev.starling.kube.plan.PlacementPlanner;
+import dev.starling.kube.plan.Planned;
+import dev.starling.kube.plan.Planner;
+import dev.starling.kube.plan.ServiceProbePlanner;
+import dev.starling.kube.plan.Unplanned;
+import dev.starling.kube.plan.bgp.BgpInputs;
+import dev.starling.kube.plan.bgp.BgpPlanner;
+import dev.starling.kube.write.OwnershipRecord;
+import dev.starling.kube.write.rules.Conflict;
+import dev.starling.kube.write.rules.Members;
+import dev.starling.kube.write.rules.ServiceOwners;
+import dev.starling.membership.Peer;
+import dev.starling.settings.config.CommandValues;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.plan.PlanTargets;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Plans from the latest snapshot of the cluster, on one thread. It passes the peers to the
+ * membership, the plan to the loop, and the owners to the writer.
+ *
+ * <p>A speaker joins only when the cluster lists a Pod for its node. Its peers would not count it
+ * otherwise, and with a wrong Pod list each speaker would be alone. It drains if that Pod goes
+ * away.
+ */
+public final class ClusterPlanner {
+
+  /** What answers ping: a plan, and this node's addresses in the order of preference. */
+  public record Pings(PingPlan plan, List<ServiceIp> node, Duration restartGrace) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterPlanner.class);
+
+  private final PlanTargets targets;
+  private final Consumer<List<dev.starling.kube.model.ExpectedSpeaker>> located;
+  private final Records records;
+  private final Executor thread;
+  private final AtomicReference<@Nullable Snapshot> arrived = new AtomicReference<>();
+  private SpeakerSettings config;
+
+  private final BgpPlanner bgpPlanner = new BgpPlanner();
+  private volatile BgpObjects bgpObjects = BgpObjects.NONE;
+  private @Nullable BgpObjects plannedObjects;
+  private PlanInputs.Source review = PlanInputs::asWritten;
+  private @Nullable ProxyChecks proxyChecks;
+  private @Nullable EvictionWatch evictions;
+  private Consumer<Pings> pings = _ -> {};
+  private Set<ObjectName> withoutLayer2 = Set.of();
+  private Set<ServiceIp> withoutPool = Set.of();
+  private @Nullable Snapshot snapshot;
+  private @Nullable Planned last;
+  private Event.@Nullable PlanChanged posted;
+  private final AtomicReference<@Nullable Owners> elected = new AtomicReference<>();
+  private @Nullable Owners owners;
+  private @Nullable ServiceOwners recorded;
+  private Map<String, String> warnings = Map.of();
+  private ConnectionPlanner.Result connections = ConnectionPlanner.Result.NONE;
+  private GatewayPlanner.Result gateways = GatewayPlanner.Result.NONE;
+  private boolean begun;
+  private boolean doubting;
+  private final UnplannedLog log;
+  private volatile List<Unplanned> unplanned = List.of();
+  private volatile Supplier<List<ClusterService>> services = List::of;
+  private volatile Consumer<Map<ObjectName, ServiceVerdict>> verdicts = _ -> {};
+  private volatile String problem = "";
+  private String countingPools = "";
+
+  /** Takes what is to be written to the API server, or read from it. */
+  public interface Records {
+    /** Who lives, and who announces which Service. */
+    void owners(Members members, ServiceOwners ownership);
+
+    /** The faulty annotations that this speaker warns of. */
+    void ignored(Map<ObjectName, IgnoredAnnotations> annotations);
+
+    /** A stranger claims an IP of {@code service}. */
+    void conflict(ObjectName service, Conflict conflict);
+
+    /** The password Secrets that this node needs now. */
+    void needSecrets(Set<ObjectName> secrets);
+  }
+
+  /**
+   * Creates a planner without a snapshot.
+   *
+   * @param located receives the addresses of all speakers, this one included
+   * @param thread runs one task after the other, and reports their exceptions
+   * @param clock in nanoseconds
+   */
+  public ClusterPlanner(
+      SpeakerSettings config,
+      PlanTargets targets,
+      Consumer<List<dev.starling.kube.model.ExpectedSpeaker>> located,
+      Records records,
+      Executor thread,
+      LongSupplier clock) {
+    this.config = config;
+
+    this.targets = targets;
+    this.located = located;
+    this.records = records;
+    this.thread = thread;
+    log = new UnplannedLog(clock, (level, line) -> LOG.atLevel(level).log(line));
+  }
+
+  /** Plans without the refused edits, and with the kept IPs. Call it before the first snapshot. */
+  public void enableReview(PlanInputs.Source enabled) {
+    review = enabled;
+  }
+
+  /** Ranks this node by its cordon and its Pods. Call it before the first snapshot. */
+  public void enableDemotions(ProxyChecks checks, EvictionWatch watch) {
+    proxyChecks = checks;
+    evictions = watch;
+  }
+
+  /** Passes on which IPs answer ping. Call it before the first snapshot. */
+  public void sharePings(Consumer<Pings> receiver) {
+    pings = receiver;
+  }
+
+  /** Passes on the verdicts of each plan. Call it before the first snapshot. */
+  public void shareVerdicts(Consumer<Map<ObjectName, ServiceVerdict>> receiver) {
+    verdicts = receiver;
+  }
+
+  public void replan() {
+    thread.execute(this::plan);
+  }
+
+  /** A changed file. */
+  public void configure(SpeakerSettings next) {
+    thread.execute(
+        () -> {
+          config = next;
+
+          plan();
+        });
+  }
+
+  /** What the cluster wants now. */
+  public void accept(Snapshot next) {
+    arrived.set(next);
+    thread.execute(
+        () -> {
+          // Several may have come while the last one was planned: the latest says it all.
+          Snapshot latest = arrived.getAndSet(null);
+          if (latest != null) {
+            snapshot = check(latest);
+            plan();
+          }
+        });
+  }
+
+  /** What the cluster has for BGP now. */
+  public void acceptBgp(BgpObjects next) {
+    bgpObjects = next;
+    thread.execute(
+        () -> {
+          if (!bgpObjects.equals(plannedObjects)) {
+            plan();
+          }
+        });
+  }
+
+  /** Who owns what now. */
+  public void elected(Owners now) {
+    elected.set(now);
+    thread.execute(
+        () -> {
+          Owners latest = elected.getAndSet(null);
+          if (latest != null) {
+            owners = latest;
+            record();
+          }
+        });
+  }
+
+  /** Sets the Warnings that this speaker posts, by Service. */
+  public void warn(Map<String, String> texts) {
+    thread.execute(
+        () -> {
+          warnings = texts;
+          record();
+        });
+  }
+
+  /** A stranger claims {@code ip}. */
+  public void conflict(String ip, Conflict heard) {
+    thread.execute(
+        () -> {
+          Planned current = last;
+          if (current != null) {
+            OwnershipRecord.having(current.verdicts(), ip)
+                .forEach(name -> records.conflict(name, heard));
+          }
+        });
+  }
+
+  private Snapshot check(Snapshot next) {
+    CheckedSnapshot checked = CheckedSnapshot.of(next, snapshot);
+    if (checked.speakersAreStale() && !doubting) {
+      LOG.warn("no speaker has a Pod any more, {}: keeping the last known peers", place());
+    }
+    doubting = checked.speakersAreStale();
+    return checked.snapshot();
+  }
+
+  private String place() {
+    KubernetesSection kubernetes = config.kubernetes();
+    return kubernetes == null
+        ? ""
+        : "in namespace " + kubernetes.namespace() + " by the selector " + kubernetes.podSelector();
+  }
+
+  private void record() {
+    Owners now = owners;
+    Snapshot known = snapshot;
+    Planned planned = last;
+    // Between a plan and the election by it the one knows Services that the other does not.
+    if (now == null || known == null || planned == null || !now.wanted().equals(planned.plan())) {
+      return;
+    }
+    SortedMap<ObjectName, String> uids = new TreeMap<>();
+    known.services().forEach((name, service) -> uids.put(name, service.uid()));
+    uids.values().removeIf(String::isEmpty);
+    SortedMap<ObjectName, String> onLayer2 = new TreeMap<>(uids);
+    onLayer2.keySet().removeAll(withoutLayer2);
+    ServiceOwners plain = OwnershipRecord.of(planned.verdicts(), onLayer2, now, recorded);
+    ServiceOwners next = OwnershipRecord.warned(plain, uids, warnings);
+    recorded = next;
+    records.owners(new Members(now.nodes(), now.leader()), next);
+    records.ignored(now.leader() ? gateways.ignoredWith(connections.ignored()) : Map.of());
+  }
+
+  /** What is not announced as the cluster asks. */
+  public List<Unplanned> unplanned() {
+    return unplanned;
+  }
+
+  /** Lists the Services of the last plan, on the caller's thread. */
+  public List<ClusterService> services() {
+    return services.get();
+  }
+
+  /** Why this speaker takes no part; empty if it does. */
+  public String problem() {
+    return problem;
+  }
+
+  private void plan() {
+    KubernetesSection kubernetes = config.kubernetes();
+    if (snapshot != null && kubernetes != null) {
+      BgpObjects objects = bgpObjects;
+      plannedObjects = objects;
+      plan(review.of(config, snapshot, objects), kubernetes);
+    }
+  }
+
+  private void plan(PlanInputs inputs, KubernetesSection kubernetes) {
+    Snapshot known = inputs.snapshot();
+    var keeper =
+        new ConnectionPlanner(
+            new ConnectionPlanner.Setting<>(config.connections().drain(), CommandValues::drain),
+            new ConnectionPlanner.Setting<>(config.connections().reset(), CommandValues::reset),
+            new ConnectionPlanner.Setting<>(kubernetes.balance(), CommandValues::balance),
+            CommandValues::hashesClient);
+    boolean keeps = keeper.isNeeded(known);
+    GatewayPlanner replies = ClusterRules.gateways(kubernetes);
+    boolean admits =
+        keeps
+            || config.serviceProbes()
+            || replies.isNeeded(known)
+            || !inputs.rules().kept().isEmpty();
+    BgpPlanner.Result result = resolve(inputs, kubernetes, admits);
+    gateways = replies.plan(known, result.admitted());
+    connections =
+        keeps
+            ? keeper.plan(known, result.admitted(), result.planned().verdicts(), config.node())
+            : ConnectionPlanner.Result.NONE;
+    Resolution resolved = result.resolution();
+    located.accept(resolved.peers());
+    Planned next = result.planned();
+    withoutLayer2 = result.withoutLayer2();
+    logPoolSource(known, kubernetes);
+    PlacementPlanner.Result placement =
+        PlacementPlanner.plan(known, next, config.defaults(), CommandValues::failback);
+    unplanned =
+        Stream.of(next.unplanned(), placement.faults(), connections.faults(), gateways.faults())
+            .flatMap(List::stream)
+            .sorted()
+            .toList();
+    log.update(unplanned);
+    reportAbsence(next.absence(), resolved.peers().size());
+    Planned shared = last == null ? next : next.after(last);
+    services = () -> ClusterService.all(known, shared, inputs.inUse());
+    withoutPool = inputs.inUse().withoutPool();
+    verdicts.accept(shared.verdicts());
+    if (begun || next.absence() == null) {
+      Map<ServiceIp, ClusterDemotion> demotions = Map.of();
+      Map<ServiceIp, ConnectionRule> kept = connections.rules();
+      if (proxyChecks != null) {
+        Predicate<ServiceIp> leaves = leavesCordon(known, result.admitted(), kubernetes);
+        demotions = proxyChecks.demotions(known, next, leaves);
+        kept = proxyChecks.withholdWeights(known, kept, leaves);
+      }
+      var rules =
+          new PlacementRules(
+              config.defaults(),
+              placement.rules().services(),
+              config.evenSpread(),
+              demotions,
+              !demotions.isEmpty() && kubernetes.nodeStates().cordonedLast() == null,
+              NetworkHints.isSetOn(known.nodes().get(config.node())));
+      planPings(kubernetes.ping(), known, result);
+      apply(shared, rules, result.bgp(), kept, probes(known, result), kubernetes);
+    }
+  }
+
+  private void planPings(boolean on, Snapshot known, BgpPlanner.Result result) {
+    PingPlan plan =
+        on
+            ? PingPlan.of(known, result.admitted(), result.planned().plan(), result.bgp())
+            : PingPlan.NONE;
+    var bind = new ServiceIp(config.bind());
+    List<ServiceIp> own = new ArrayList<>(List.of(bind));
+    result.resolution().peers().stream()
+        .filter(it -> it.node().equals(config.node()))
+        .flatMap(it -> Stream.ofNullable(it.host(!bind.isIpv6())))
+        .forEach(own::add);
+    pings.accept(new Pings(plan, own, config.restartGrace()));
+  }
+
+  private ServiceProbePlan probes(Snapshot known, BgpPlanner.Result result) {
+    return config.serviceProbes()
+        ? ServiceProbePlanner.plan(
+            known, result.admitted(), result.planned().plan(), result.bgp(), config.node())
+        : ServiceProbePlan.NONE;
+  }
+
+  private Predicate<ServiceIp> leavesCordon(
+      Snapshot known, List<Admitted> services, KubernetesSection kubernetes) {
+    Boolean set = kubernetes.nodeStates().cordonedLast();
+    if (set != null) {
+      return _ -> set;
+    }
+    boolean drained = evictions != null && evictions.isDrained(known.nodes());
+    KubeNode own = known.nodes().get(config.node());
+    return own != null && own.unschedulable()
+        ? CordonRule.leaving(services, connections.rules(), drained)::contains
+        : _ -> false;
+  }
+
+  private BgpPlanner.Result resolve(
+      PlanInputs inputs, KubernetesSection kubernetes, boolean admits) {
+    Snapshot known = NetworkHints.without(inputs.snapshot());
+    BgpSettings bgp = config.bgp();
+    if (!bgp.enabled()) {
+      ModelRules rules = inputs.rules();
+      Admissions all =
+          admits || kubernetes.ping()
+              ? Resolver.admit(known, rules, config.node(), _ -> true)
+              : null;
+      Resolution resolved =
+          all == null ? Resolver.resolve(known, rules, config.node()) : all.resolution();
+      List<Admitted> admitted = all == null ? List.of() : all.services();
+      return new BgpPlanner.Result(
+          resolved,
+          Planner.plan(resolved, ClusterRules.self(config)),
+          BgpPlan.NONE,
+          Set.of(),
+          Set.of(),
+          admitted);
+    }
+    BgpPlanner.Setup setup = BgpInputs.setup(config, kubernetes).withRules(inputs.rules());
+    BgpPlanner.Result result = bgpPlanner.plan(known, inputs.bgp(), setup, inputs.refused());
+    records.needSecrets(result.secrets());
+    return result;
+  }
+
+  /** Says which pools count, at the start and whenever that is another matter than before. */
+  private void logPoolSource(Snapshot known, KubernetesSection kubernetes) {
+    boolean metalLb = known.metalLb() != null;
+    int own = kubernetes.pools().size();
+    String all =
+        (metalLb ? "the IPAddressPools" : "no IPAddressPool")
+            + " in namespace "
+            + kubernetes.metallbNamespace();
+    String now;
+    if (metalLb) {
+      now = all + (own == 0 ? " count" : " count, and those of the settings do not");
+    } else if (own == 0) {
+      now = all + " and none in the settings: no new IP is announced";
+    } else {
+      now = all + ": those of the settings count, " + own + " in all";
+    }
+    if (!now.equals(countingPools)) {
+      countingPools = now;
+      // One source of pools is as it should be; none, or two, is what nobody can want.
+      LOG.atLevel(metalLb == (own == 0) ? Level.INFO : Level.WARN).log(now);
+    }
+  }
+
+  private void apply(
+      Planned next,
+      PlacementRules placement,
+      BgpPlan bgp,
+      Map<ServiceIp, ConnectionRule> kept,
+      ServiceProbePlan probes,
+      KubernetesSection kubernetes) {
+    Planned before = last;
+    last = next;
+    HashOrders orders =
+        (posted == null ? HashOrders.NONE : posted.orders()).next(next.plan(), config.node());
+    boolean peersChanged = before == null || !before.peers().equals(next.peers());
+    if (peersChanged) {
+      targets.expect().accept(peers(next));
+    }
+    var policy =
+        new LinkPolicy(
+            config.node(),
+            config.bind(),
+            new LinkPolicy.AllExcept(kubernetes.excludeInterfaces()),
+            config.witness(),
+            addresses(next),
+            /* reservesHostAddresses= */ true,
+            Map.of(),
+            Map.of(),
+            gateways.gateways(),
+            Set.of(),
+            withoutPool);
+    var change =
+        new Event.PlanChanged(
+            next.plan(),
+            policy,
+            /* asked= */ false,
+            /* fromFile= */ false,
+            placement,
+            Map.of(),
+            bgp,
+            kept,
+            orders,
+            probes,
+            FeatureValues.NONE);
+    if (!change.equals(posted)) {
+      posted = change;
+      targets.plans().accept(change);
+    }
+    if (!begun) {
+      begun = true;
+      targets.join().run();
+    }
+    record();
+  }
+
+  private void reportAbsence(@Nullable Absence absence, int speakers) {
+    String now =
+        switch (absence) {
+          case null -> "";
+          case NO_POD ->
+              "no Pod of ours: of "
+                  + speakers
+                  + " nodes with a speaker's Pod "
+                  + place()
+                  + " none is "
+                  + config.node();
+          case TOO_MANY_SPEAKERS ->
+              speakers
+                  + " nodes have a speaker's Pod, and "
+                  + config.node()
+                  + " exceeds the group's size limit";
+        };
+    if (!now.isEmpty() && problem.isEmpty()) {
+      LOG.error("{}: {}", now, begun ? "its IPs are handed over" : "waiting for it");
+    } else if (now.isEmpty() && !problem.isEmpty()) {
+      LOG.info("{} is one of the speakers", config.node());
+    }
+    problem = now;
+  }
+
+  private static Set<InetAddress> addresses(Planned planned) {
+    Set<InetAddress> addresses = new HashSet<>();
+    for (dev.starling.kube.model.ExpectedSpeaker peer : planned.peers()) {
+      for (boolean ofIpv6 : new boolean[] {false, true}) {
+        ServiceIp host = peer.host(ofIpv6);
+        if (host != null) {
+          addresses.add(host.address());
+        }
+      }
+    }
+    return addresses;
+  }
+
+  private List<Peer> peers(Planned planned) {
+    boolean ipv6 = new ServiceIp(config.bind()).isIpv6();
+    List<Peer> peers = new ArrayList<>();
+    for (dev.starling.kube.model.ExpectedSpeaker peer : planned.peers()) {
+      ServiceIp host = peer.host(ipv6);
+      if (host != null) {
+        peers.add(new Peer(peer.node(), new InetSocketAddress(host.address(), config.port())));
+      }
+    }
+    return peers;
+  }
+}

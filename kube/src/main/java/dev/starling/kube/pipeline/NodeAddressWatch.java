@@ -1,0 +1,70 @@
+package dev.starling.kube.pipeline;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.kube.model.ExpectedSpeaker;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends a speaker whose node has a new address. Peers use the address that the cluster reports, and
+ * the kubelet passes it to a container only at start-up.
+ *
+ * <p>The watch waits until the cluster reports the new address, because an earlier restart would
+ * bring the old one back. An address that is only missing ends nothing.
+ */
+public final class NodeAddressWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeAddressWatch.class);
+
+  private final String node;
+  private final ServiceIp bind;
+  private final Predicate<InetAddress> isHere;
+  private final Runnable end;
+  private boolean agreedOnce;
+  private boolean ended;
+
+  /**
+   * One that has heard nothing of the cluster.
+   *
+   * @param isHere whether a link of this node has an address now
+   * @param end is called once at most; must only hand over
+   */
+  public NodeAddressWatch(
+      String node, InetAddress bind, Predicate<InetAddress> isHere, Runnable end) {
+    this.node = node;
+    this.bind = new ServiceIp(bind);
+    this.isHere = isHere;
+    this.end = end;
+  }
+
+  /** Takes where the cluster says that the speakers are, this one among them. */
+  public void check(List<ExpectedSpeaker> speakers) {
+    for (ExpectedSpeaker speaker : speakers) {
+      ServiceIp told = speaker.host(bind.isIpv6());
+      if (!ended && told != null && speaker.node().equals(node)) {
+        compare(told);
+      }
+    }
+  }
+
+  private void compare(ServiceIp told) {
+    if (told.equals(bind)) {
+      agreedOnce = true;
+    } else if (isSuccessor(told)) {
+      ended = true;
+      LOG.warn(
+          "node {} has another address, {} in place of {}: the speaker exits for a restart",
+          node,
+          told.text(),
+          bind.text());
+      end.run();
+    }
+  }
+
+  /** What is known at a start may be older than {@code bind}: that would end each life anew. */
+  private boolean isSuccessor(ServiceIp told) {
+    return isHere.test(told.address()) && (agreedOnce || !isHere.test(bind.address()));
+  }
+}

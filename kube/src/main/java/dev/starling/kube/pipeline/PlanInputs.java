@@ -1,0 +1,81 @@
+package dev.starling.kube.pipeline;
+
+import dev.starling.core.step.bgpplan.Rejection;
+import dev.starling.kube.accept.EditGate;
+import dev.starling.kube.accept.rules.Configuration;
+import dev.starling.kube.accept.rules.IpsInUse;
+import dev.starling.kube.accept.rules.Refusal;
+import dev.starling.kube.model.ModelRules;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.model.bgp.BgpKind;
+import dev.starling.kube.model.bgp.BgpObjects;
+import dev.starling.kube.plan.ClusterRules;
+import dev.starling.kube.plan.bgp.BgpInputs;
+import dev.starling.settings.config.KubernetesSection;
+import dev.starling.settings.config.SpeakerSettings;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one plan is made from.
+ *
+ * @param refused the changes of BGP objects that {@code bgp} lacks
+ */
+public record PlanInputs(
+    Snapshot snapshot,
+    BgpObjects bgp,
+    ModelRules rules,
+    List<Rejection> refused,
+    IpsInUse.Result inUse) {
+  /** Makes the inputs from the settings and the objects as the user wrote them. */
+  @FunctionalInterface
+  interface Source {
+    PlanInputs of(SpeakerSettings config, Snapshot snapshot, BgpObjects bgp);
+  }
+
+  static PlanInputs asWritten(SpeakerSettings config, Snapshot snapshot, BgpObjects bgp) {
+    ModelRules rules = ClusterRules.rules(Objects.requireNonNull(config.kubernetes()));
+    return new PlanInputs(snapshot, bgp, rules, List.of(), IpsInUse.Result.NONE);
+  }
+
+  /** Returns a source that leaves refused changes out, and gives the allocator the same pools. */
+  public static Source reviewedBy(EditGate gate, @Nullable AssignFeed assign) {
+    return (config, snapshot, bgp) -> {
+      KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
+      ModelRules rules = ClusterRules.rules(kubernetes);
+      Configuration written =
+          Configuration.of(snapshot.metalLb(), bgp, BgpInputs.advertisedPools(kubernetes));
+      EditGate.Passed passed = gate.review(written, snapshot, rules);
+      Configuration accepted = passed.outcome().accepted().configuration();
+      if (assign != null && passed.fresh()) {
+        assign.setPools(config, written, accepted, passed.outcome().refusals());
+      }
+      return new PlanInputs(
+          accepted.applyTo(snapshot),
+          accepted.applyTo(bgp),
+          new ModelRules(
+              rules.loadBalancerClass(),
+              rules.nodes(),
+              rules.policyAnnotation(),
+              accepted.applyTo(rules.pools()),
+              passed.outcome().keptPools(),
+              passed.outcome().inUse().yielded()),
+          rejections(passed.outcome().refusals(), kubernetes.metallbNamespace()),
+          passed.outcome().inUse());
+    };
+  }
+
+  private static List<Rejection> rejections(List<Refusal> refusals, String namespace) {
+    List<String> kinds = Stream.of(BgpKind.values()).map(BgpKind::title).toList();
+    return refusals.stream()
+        .filter(it -> kinds.contains(it.object().kind()))
+        .map(
+            it -> {
+              String what = it.object().kind() + " " + namespace + "/" + it.object().name();
+              return new Rejection(what, it.reason(), it.text(), true);
+            })
+        .toList();
+  }
+}

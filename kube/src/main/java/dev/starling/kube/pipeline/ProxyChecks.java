@@ -1,0 +1,155 @@
+package dev.starling.kube.pipeline;
+
+import dev.starling.core.connections.requests.ConnectionRule;
+import dev.starling.core.ownership.placement.ClusterDemotion;
+import dev.starling.election.ServiceIp;
+import dev.starling.kube.model.KubeNode;
+import dev.starling.kube.model.Snapshot;
+import dev.starling.kube.plan.BalanceWaits;
+import dev.starling.kube.plan.DemotionPlanner;
+import dev.starling.kube.plan.Planned;
+import dev.starling.kube.plan.ProxyWaits;
+import dev.starling.kube.plan.ProxyWaits.Answer;
+import dev.starling.membership.threads.GuardedExecutor;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Plans this node's demotions, and asks its service proxy for as long as {@link ProxyWaits} wait.
+ */
+public final class ProxyChecks implements AutoCloseable {
+  private static final long PAUSE_MILLIS = 50;
+  private static final int TIMEOUT_MILLIS = 250;
+
+  private final ProxyWaits waits = new ProxyWaits();
+  private final String node;
+  private final InetAddress address;
+  private final Runnable replan;
+  private final LongSupplier clock;
+  private final GuardedExecutor thread;
+  private final BalanceWaits weights;
+  private boolean asking;
+  private boolean delaying;
+
+  public ProxyChecks(
+      String node,
+      InetAddress address,
+      Runnable replan,
+      LongSupplier clock,
+      Consumer<Throwable> fatalErrors) {
+    this.node = node;
+    weights = new BalanceWaits(node);
+    this.address = address;
+    this.replan = replan;
+    this.clock = clock;
+    thread = new GuardedExecutor("kube-proxy-check", fatalErrors);
+  }
+
+  /** See {@link DemotionPlanner#plan}. */
+  synchronized Map<ServiceIp, ClusterDemotion> demotions(
+      Snapshot snapshot, Planned planned, Predicate<ServiceIp> leavesCordon) {
+    var demotions =
+        DemotionPlanner.plan(snapshot, planned, node, leavesCordon, waits, clock.getAsLong());
+    if (!asking) {
+      askLater();
+    }
+    return demotions;
+  }
+
+  /** See {@link BalanceWaits#apply}. Call it after {@link #demotions}. */
+  synchronized Map<ServiceIp, ConnectionRule> withholdWeights(
+      Snapshot snapshot, Map<ServiceIp, ConnectionRule> rules, Predicate<ServiceIp> leavesCordon) {
+    KubeNode own = snapshot.nodes().get(node);
+    boolean cordoned = own != null && own.unschedulable();
+    var result =
+        weights.apply(rules, ip -> cordoned && leavesCordon.test(ip), waits, clock.getAsLong());
+    if (!delaying && weights.remainingNanos() > 0) {
+      delaying = true;
+      thread.schedule(this::endDelay, TimeUnit.NANOSECONDS.toMillis(weights.remainingNanos()) + 1);
+    }
+    return result;
+  }
+
+  private void endDelay() {
+    synchronized (this) {
+      delaying = false;
+    }
+    replan.run();
+  }
+
+  private synchronized void askLater() {
+    Set<Integer> ports = waits.ports();
+    asking = !ports.isEmpty();
+    if (asking) {
+      thread.schedule(() -> askAll(ports), PAUSE_MILLIS);
+    }
+  }
+
+  private void askAll(Set<Integer> ports) {
+    boolean ended = false;
+    for (int port : ports) {
+      Answer answer = port == 0 ? Answer.NONE : ask(port);
+      synchronized (this) {
+        ended |= waits.answered(port, answer, clock.getAsLong());
+        if (waits.ports().isEmpty()) {
+          // Ports that time out must not prolong a round whose waits have all ended.
+          break;
+        }
+      }
+    }
+    if (ended) {
+      replan.run();
+    }
+    askLater();
+  }
+
+  /** kube-proxy has its own rules and its own listener for each address family. */
+  private Answer ask(int port) {
+    List<ServiceIp> addresses;
+    synchronized (this) {
+      addresses = waits.addresses(port);
+    }
+    return addresses.stream()
+        .map(each -> ask(each.address(), port))
+        .reduce(Answer::and)
+        .orElseGet(() -> ask(address, port));
+  }
+
+  private static Answer ask(InetAddress address, int port) {
+    try {
+      var uri = new URI("http", null, address.getHostAddress(), port, "/healthz", null, null);
+      var request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+      try {
+        request.setConnectTimeout(TIMEOUT_MILLIS);
+        request.setReadTimeout(TIMEOUT_MILLIS);
+        request.setInstanceFollowRedirects(false);
+        request.setRequestProperty("Connection", "close");
+        return switch (request.getResponseCode()) {
+          case HttpURLConnection.HTTP_OK -> Answer.READY;
+          case HttpURLConnection.HTTP_UNAVAILABLE -> Answer.NOT_READY;
+          default -> Answer.NONE;
+        };
+      } finally {
+        request.disconnect();
+      }
+    } catch (IOException | URISyntaxException _) {
+      return Answer.NONE;
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.starling.kube.pipeline;
+
+import dev.starling.ipam.syntax.FaultReason;
+import dev.starling.kube.plan.PlacementPlanner;
+import dev.starling.kube.plan.Unplanned;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import org.slf4j.event.Level;
+
+/**
+ * Logs each object that is not announced, once while the cause lasts and within a rate limit. The
+ * status lists all of them.
+ */
+final class UnplannedLog {
+  /** Lines in a minute. */
+  static final int LINES_MAX = 20;
+
+  private static final long MINUTE_NANOS = 60_000_000_000L;
+
+  private final LongSupplier clock;
+  private final Sink voice;
+  private SortedSet<Unplanned> told = new TreeSet<>();
+  private boolean begun;
+  private long minuteNanos;
+  private int lines;
+  private long untold;
+
+  /** Where the lines go. */
+  interface Sink {
+    /** Says one. */
+    void log(Level level, String line);
+  }
+
+  /**
+   * A log that has told nothing.
+   *
+   * @param clock in nanoseconds
+   */
+  UnplannedLog(LongSupplier clock, Sink voice) {
+    this.clock = clock;
+    this.voice = voice;
+  }
+
+  /** Says what is new in {@code now}, what has to be mended first. */
+  void update(List<Unplanned> now) {
+    long nowNanos = clock.getAsLong();
+    if (!begun || nowNanos - minuteNanos >= MINUTE_NANOS) {
+      begun = true;
+      minuteNanos = nowNanos;
+      lines = 0;
+      untold = 0;
+    }
+    SortedSet<Unplanned> all = new TreeSet<>(now);
+    List<Unplanned> fresh = new ArrayList<>(all);
+    fresh.removeAll(told);
+    told = all;
+    fresh.stream().filter(Unplanned::fault).forEach(each -> log(Level.WARN, each));
+    fresh.stream().filter(each -> !each.fault()).forEach(each -> log(Level.INFO, each));
+  }
+
+  private static String topicOf(Unplanned each) {
+    if (each.reason().equals(FaultReason.CONNECTIONS.name())) {
+      return "connections: ";
+    }
+    return PlacementPlanner.isPlacementFault(each) ? "placement: " : "not announced: ";
+  }
+
+  private void log(Level level, Unplanned each) {
+    if (lines < LINES_MAX) {
+      lines++;
+      voice.log(level, topicOf(each) + each);
+    } else if (untold++ == 0) {
+      voice.log(Level.INFO, "not announced: further entries are in 'starling status'");
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package dev.starling.kube.pod.termination;
+
+import dev.starling.kube.client.json.JsonTree;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Tells whether a later speaker will have the capability to remove this one's nftables table. */
+final class NetAdmin {
+  private static final String CONTAINER = "speaker";
+  private static final Set<String> NAMES = Set.of("NET_ADMIN", "CAP_NET_ADMIN", "ALL");
+
+  private NetAdmin() {}
+
+  /**
+   * Returns whether the DaemonSet is deleted, or its template takes the capability away. An object
+   * that does not exist has no fields, and one that is not known is null.
+   */
+  static boolean endsWith(@Nullable JsonTree pod, @Nullable JsonTree daemonSet) {
+    if (daemonSet == null) {
+      return false;
+    }
+    if (daemonSet.fields().isEmpty() || Termination.isDeleted(daemonSet)) {
+      return true;
+    }
+    return pod != null
+        && hasSpeaker(pod, /* capable= */ true)
+        && hasSpeaker(daemonSet.at("spec", "template"), /* capable= */ false);
+  }
+
+  private static boolean hasSpeaker(JsonTree pod, boolean capable) {
+    return pod.objects("spec", "containers").stream()
+        .filter(container -> container.text("name").equals(CONTAINER))
+        .anyMatch(container -> isCapable(container.at("securityContext")) == capable);
+  }
+
+  /** A container that lists no capability may be privileged. */
+  private static boolean isCapable(JsonTree context) {
+    List<String> added = context.texts("capabilities", "add");
+    return added.isEmpty() || added.stream().anyMatch(NAMES::contains);
+  }
+}

@@ -1,5 +1,0 @@
-/** Decides whether the SIGTERM of a Pod is a restart or a stop. */
-@NullMarked
-package dev.starling.kube.termination;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package dev.starling.kube.watch;
+
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the start and the end of an API server outage once for all watched kinds. Refusals are
+ * tracked separately, so that a permanently forbidden kind does not hide an outage. Thread-safe.
+ */
+public final class ApiHealth {
+  private static final Logger LOG = LoggerFactory.getLogger(ApiHealth.class);
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private final Supplier<String> meanwhile;
+
+  /** The kinds whose list or watch is failing. */
+  private final TreeSet<String> lost = new TreeSet<>();
+
+  /** The kinds that were refused when the server last answered. */
+  private final TreeSet<String> refused = new TreeSet<>();
+
+  /** The kinds whose last response was implausible and awaits confirmation. */
+  private final TreeSet<String> doubted = new TreeSet<>();
+
+  private long lostNanos;
+
+  /** {@code meanwhile} describes the effect of an outage, for the log. */
+  public ApiHealth(Supplier<String> meanwhile) {
+    this.meanwhile = meanwhile;
+  }
+
+  /** Records that the list or watch of {@code kind} is failing. */
+  synchronized void lost(String kind, String why, long nowNanos) {
+    if (lost.isEmpty()) {
+      lostNanos = nowNanos;
+      LOG.warn("cannot watch the Kubernetes API ({}: {}); {}", kind, why, meanwhile.get());
+    }
+    lost.add(kind);
+  }
+
+  /** The server answers, and refuses {@code kind}. */
+  synchronized void refused(String kind, String why, long nowNanos) {
+    answered(kind, nowNanos);
+    if (refused.add(kind)) {
+      LOG.warn("the Kubernetes API refuses {}: {}; {}", kind, why, meanwhile.get());
+    }
+  }
+
+  /** Records an implausible response, such as a list that is suddenly empty. */
+  synchronized void doubted(String kind, String why, long nowNanos) {
+    answered(kind, nowNanos);
+    if (doubted.add(kind)) {
+      LOG.warn("rechecking an implausible response for {}: {}; {}", kind, why, meanwhile.get());
+    }
+  }
+
+  /** Records that {@code kind} is up to date. */
+  synchronized void heard(String kind, long nowNanos) {
+    doubted.remove(kind);
+    if (refused.remove(kind)) {
+      LOG.info("the Kubernetes API allows access to {} again", kind);
+    }
+    answered(kind, nowNanos);
+  }
+
+  private void answered(String kind, long nowNanos) {
+    if (lost.remove(kind) && lost.isEmpty()) {
+      long millis = (nowNanos - lostNanos) / NANOS_PER_MILLI;
+      LOG.info("the Kubernetes API is available again after {} ms", millis);
+    }
+  }
+}

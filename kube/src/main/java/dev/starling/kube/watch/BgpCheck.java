@@ -1,0 +1,115 @@
+package dev.starling.kube.watch;
+
+import dev.starling.kube.client.ApiConnection;
+import dev.starling.kube.client.ApiRefusedException;
+import dev.starling.kube.client.ApiRequests;
+import dev.starling.kube.client.KubeResource;
+import dev.starling.kube.client.KubeTimes;
+import dev.starling.kube.client.json.ObjectReader;
+import java.io.IOException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns a speaker without BGP once at start-up if MetalLB has BGPAdvertisements. A missing
+ * permission or CRD ends the check silently. {@link #findsNone} repeats the check on demand.
+ */
+public final class BgpCheck implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BgpCheck.class);
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final ApiConnection api;
+  private final String namespace;
+  private final KubeTimes times;
+  private volatile Thread thread = newThread();
+  private volatile boolean none;
+  private volatile boolean closed;
+  private long nextCheckNanos = System.nanoTime();
+
+  /** {@code namespace} is MetalLB's. */
+  public BgpCheck(ApiConnection api, String namespace, KubeTimes times) {
+    this.api = api;
+    this.namespace = namespace;
+    this.times = times;
+  }
+
+  /** Asks in the background until the server gives a definite answer. */
+  public void start() {
+    thread.start();
+  }
+
+  /**
+   * Returns whether the server's last answer showed no BGPAdvertisement. Since one may have been
+   * created, such an answer is renewed in the background, at most every 30 s.
+   */
+  public synchronized boolean findsNone(long nowNanos) {
+    boolean answer = none;
+    if (answer && !closed && nowNanos - nextCheckNanos >= 0 && !thread.isAlive()) {
+      nextCheckNanos = nowNanos + RECHECK_NANOS;
+      thread = newThread();
+      thread.start();
+    }
+    return answer;
+  }
+
+  private Thread newThread() {
+    return Thread.ofVirtual().name("kube-bgp-check").unstarted(this::run);
+  }
+
+  void run() {
+    WatchBackoff backoff =
+        new WatchBackoff(
+            times.retryMax(), times.retryAfterMax(), () -> ThreadLocalRandom.current().nextLong());
+    try {
+      while (!closed && !check()) {
+        TimeUnit.MILLISECONDS.sleep(backoff.nextMillis());
+      }
+    } catch (InterruptedException _) {
+      LOG.debug("closed");
+    }
+  }
+
+  /** Returns whether the answer was definite. */
+  private boolean check() {
+    try {
+      none = !exists();
+      if (!none) {
+        LOG.atWarn()
+            .addKeyValue("event", "bgp-advertisements")
+            .log(
+                "namespace {} has BGPAdvertisements, and BGP is off in this speaker: add the"
+                    + " kustomize component bgp, or keep MetalLB's speaker running for them",
+                namespace);
+      }
+      return true;
+    } catch (IOException e) {
+      LOG.debug("BGPAdvertisements are not checked: {}", ApiConnection.reason(e));
+      boolean definite = e instanceof ApiRefusedException refusal && refusal.isFinal();
+      if (definite) {
+        none = true;
+      }
+      return definite;
+    }
+  }
+
+  private boolean exists() throws IOException {
+    String path = KubeSource.METALLB + KubeResource.encode(namespace) + "/bgpadvertisements";
+    AtomicBoolean found = new AtomicBoolean();
+    ObjectReader<Object> reader =
+        _ -> {
+          found.set(true);
+          return null;
+        };
+    new ApiRequests(api, times).page(path + "?limit=1", reader, times.list());
+    return found.get();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,54 @@
+package dev.starling.kube.watch;
+
+import dev.starling.kube.watch.KindStatus.State;
+import org.jspecify.annotations.Nullable;
+
+/** The watch state and the counters of one kind, for its {@link KindStatus}. Thread-safe. */
+final class KindRecord {
+  private final String name;
+  private final Runnable stateChanged;
+  private State state = State.STARTING;
+  private long sinceMillis = System.currentTimeMillis();
+  private long lists;
+  private long watches;
+  private @Nullable String lastError;
+
+  /** {@code stateChanged} must not block. */
+  KindRecord(String name, Runnable stateChanged) {
+    this.stateChanged = stateChanged;
+    this.name = name;
+  }
+
+  synchronized void listed() {
+    lists++;
+  }
+
+  synchronized void watched() {
+    watches++;
+  }
+
+  synchronized void failed(String why) {
+    lastError = why;
+  }
+
+  synchronized void become(State next) {
+    if (state != next) {
+      state = next;
+      sinceMillis = System.currentTimeMillis();
+      stateChanged.run();
+    }
+  }
+
+  /** Records the error, and marks this kind as lost unless it is still starting. */
+  synchronized void lose(String why) {
+    lastError = why;
+    if (state != State.STARTING) {
+      become(State.LOST);
+    }
+  }
+
+  synchronized KindStatus status(int objects, long dropped, int leftOut) {
+    return new KindStatus(
+        name, state, objects, dropped, leftOut, sinceMillis, lists, watches, lastError);
+  }
+}

@@ -1,0 +1,37 @@
+package dev.starling.kube.watch;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watch status of one kind.
+ *
+ * @param name the resource name, as in RBAC rules
+ * @param objects the number of cached objects
+ * @param dropped how often an object was omitted, because it did not fit or was unreadable
+ * @param leftOut the number of objects that are omitted now, capped at 2000
+ * @param sinceMillis the Unix time of the last change of state
+ * @param lists the number of complete lists, not of pages
+ * @param watches the number of watches started
+ * @param lastError one line, or null if there was none yet
+ */
+public record KindStatus(
+    String name,
+    State state,
+    int objects,
+    long dropped,
+    int leftOut,
+    long sinceMillis,
+    long lists,
+    long watches,
+    @Nullable String lastError) {
+  public enum State {
+    /** Not listed yet. */
+    STARTING,
+    /** The watch is open. */
+    WATCHING,
+    /** The list or watch is failing; the cached objects stay in use. */
+    LOST,
+    /** The API server does not serve the resource; the list is retried periodically. */
+    ABSENT
+  }
+}

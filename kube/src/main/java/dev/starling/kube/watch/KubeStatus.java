@@ -1,0 +1,27 @@
+package dev.starling.kube.watch;
+
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * The status of a {@link KubeSource}.
+ *
+ * @param synced whether every kind has been listed, so that snapshots are published
+ * @param snapshots the number of published snapshots
+ * @param requests the number of requests by verb, from all users of the connection
+ */
+public record KubeStatus(
+    boolean synced, long snapshots, List<KindStatus> kinds, SortedMap<String, Long> requests) {
+  public KubeStatus {
+    kinds = List.copyOf(kinds);
+  }
+
+  /** Whether every kind that the API server serves has an open watch. */
+  public boolean connected() {
+    return kinds.stream()
+        .allMatch(
+            kind ->
+                kind.state() == KindStatus.State.WATCHING
+                    || kind.state() == KindStatus.State.ABSENT);
+  }
+}

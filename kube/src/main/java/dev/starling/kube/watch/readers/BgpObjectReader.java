@@ -1,0 +1,114 @@
+package dev.starling.kube.watch.readers;
+
+import dev.starling.core.json.JsonReader;
+import dev.starling.kube.client.json.ApiObject;
+import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.Metadata;
+import dev.starling.kube.client.json.ObjectReader;
+import dev.starling.kube.client.json.Weight;
+import dev.starling.kube.model.bgp.BgpObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+
+/** Reads an object of any of MetalLB's BGP kinds, with its whole spec. */
+public final class BgpObjectReader implements ObjectReader<BgpObject> {
+  /** The values of a selector's expression, the deepest known field, are at level 6. */
+  private static final int DEPTH_MAX = 8;
+
+  private static final JsonReader READER =
+      new JsonReader(DEPTH_MAX, JsonParser::currentName, BgpObjectReader::leaf);
+
+  /** Returns a reader of Secrets that keeps the shared password and that of {@code node}. */
+  public static ObjectReader<BgpObject> ofSecrets(String node) {
+    return json -> {
+      Metadata metadata = Metadata.bare();
+      SortedMap<String, Object> spec = new TreeMap<>();
+      metadata.read(
+          json,
+          (name, value) -> {
+            switch (name) {
+              case "type" -> spec.put(BgpObject.SECRET_TYPE, JsonStream.textOrEmpty(value));
+              case "data" -> passwords(value, node, spec);
+              default -> {}
+            }
+          });
+      return object(metadata, spec);
+    };
+  }
+
+  private static void passwords(JsonParser json, String node, SortedMap<String, Object> spec)
+      throws IOException {
+    JsonStream.map(json, key -> key.equals(BgpObject.PASSWORD) || key.equals(node))
+        .forEach(
+            (key, base64) ->
+                spec.put(
+                    key.equals(BgpObject.PASSWORD) ? key : BgpObject.NODE_PASSWORD,
+                    decoded(base64)));
+  }
+
+  private static Object decoded(String base64) {
+    try {
+      byte[] bytes = Base64.getDecoder().decode(base64);
+      return new String(bytes, StandardCharsets.ISO_8859_1);
+    } catch (IllegalArgumentException _) {
+      return BgpObject.UNUSABLE;
+    }
+  }
+
+  @Override
+  public @Nullable ApiObject<BgpObject> read(JsonParser json) throws IOException {
+    Metadata metadata = Metadata.bare();
+    SortedMap<String, Object> spec = new TreeMap<>();
+    metadata.read(
+        json,
+        JsonStream.in(
+            "spec",
+            (name, field) -> {
+              Object value = READER.read(field);
+              if (value != null) {
+                spec.put(name, value);
+              }
+            }));
+    return object(metadata, spec);
+  }
+
+  private static @Nullable ApiObject<BgpObject> object(
+      Metadata metadata, SortedMap<String, Object> spec) {
+    var object = new BgpObject(metadata.name().name(), metadata.uid(), metadata.created(), spec);
+    return metadata.with(object, metadata.bytes() + bytes(spec));
+  }
+
+  private static @Nullable Object leaf(JsonParser json) throws IOException {
+    return switch (json.currentToken()) {
+      case VALUE_STRING -> json.getString();
+      case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+      case VALUE_NUMBER_INT -> {
+        if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+          yield BgpObject.UNUSABLE;
+        }
+        yield json.getLongValue();
+      }
+      case VALUE_NULL -> json.streamReadContext().inArray() ? BgpObject.UNUSABLE : null;
+      case null, default -> BgpObject.UNUSABLE;
+    };
+  }
+
+  private static long bytes(Object value) {
+    return switch (value) {
+      case String text -> Weight.of(text);
+      case Collection<?> items ->
+          Weight.of("") + items.stream().mapToLong(BgpObjectReader::bytes).sum();
+      case Map<?, ?> fields ->
+          Weight.of(fields.keySet().stream().map(Object::toString).toList())
+              + bytes(fields.values());
+      default -> Weight.of("");
+    };
+  }
+}

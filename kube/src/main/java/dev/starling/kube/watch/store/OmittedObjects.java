@@ -1,0 +1,78 @@
+package dev.starling.kube.watch.store;
+
+import dev.starling.kube.client.json.ApiStatus;
+import dev.starling.kube.client.json.ReadFault;
+import dev.starling.kube.model.ObjectName;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts the objects of one kind that are omitted, and logs each once, up to a limit. */
+final class OmittedObjects {
+  private static final Logger LOG = LoggerFactory.getLogger(OmittedObjects.class);
+  private static final int TOLD_MAX = 20;
+
+  /** Bounds the stored names, so that omitted objects cannot fill the heap with them. */
+  static final int NAMES_MAX = 2_000;
+
+  private final String kind;
+  private final TreeSet<String> told = new TreeSet<>();
+  private long count;
+  private SortedSet<ObjectName> names = new TreeSet<>();
+
+  /** The names for the list in progress; otherwise the same set as {@link #names}. */
+  private SortedSet<ObjectName> coming = names;
+
+  OmittedObjects(String kind) {
+    this.kind = kind;
+  }
+
+  /** Returns how often an object has been omitted. */
+  long count() {
+    return count;
+  }
+
+  /** Returns the number of objects that are omitted now, without unreadable ones. */
+  int size() {
+    return names.size();
+  }
+
+  void begin() {
+    coming = new TreeSet<>();
+  }
+
+  void end() {
+    names = coming;
+  }
+
+  /** Removes an object that has been cached or deleted. */
+  void forget(ObjectName name) {
+    coming.remove(name);
+  }
+
+  /** Warns that {@code user} may need objects that were silently omitted while unused. */
+  void logMissedBy(ObjectName user) {
+    LOG.warn(
+        "{} may need {} for which the cache had no room; listing them again",
+        ApiStatus.oneLine(user.toString()),
+        kind);
+  }
+
+  void add(ObjectName name, ReadFault why) {
+    count++;
+    if (why != ReadFault.UNREADABLE && coming.size() < NAMES_MAX) {
+      coming.add(name);
+    }
+    // CarefulReader logs an unreadable object, with the exception.
+    if (why != ReadFault.UNREADABLE && told.size() < TOLD_MAX && told.add(name + " " + why)) {
+      boolean last = told.size() == TOLD_MAX;
+      LOG.warn(
+          "{} of the {} {}, and is left out{}",
+          ApiStatus.oneLine(name.toString()),
+          kind,
+          why.text(),
+          last ? "; further omissions are counted but not logged" : "");
+    }
+  }
+}

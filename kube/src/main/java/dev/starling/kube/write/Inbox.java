@@ -1,0 +1,188 @@
+package dev.starling.kube.write;
+
+import dev.starling.kube.model.ObjectName;
+import dev.starling.kube.plan.IgnoredAnnotations;
+import dev.starling.kube.write.rules.Conflict;
+import dev.starling.kube.write.rules.KeySecret;
+import dev.starling.kube.write.rules.Members;
+import dev.starling.kube.write.rules.OwnerPod;
+import dev.starling.kube.write.rules.Registrar;
+import dev.starling.kube.write.rules.SeenStatus;
+import dev.starling.kube.write.rules.ServiceOwners;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The updates that the writer has not processed yet. Only the latest value of each input is kept,
+ * so the inbox stays bounded during a slow request, and producers never wait for one.
+ */
+final class Inbox {
+  private static final int CONFLICTS_MAX = 1_000;
+  private static final int STATUSES_MAX = 200_000;
+
+  private News news = new News();
+  private boolean closing;
+  private long lost;
+
+  private static final class News {
+    private @Nullable OwnerPod pod;
+    private @Nullable Members members;
+    private @Nullable ServiceOwners owners;
+    private @Nullable Map<ObjectName, IgnoredAnnotations> ignored;
+    private @Nullable Boolean keysSettled;
+    private boolean secretChanged;
+    private @Nullable KeySecret secret;
+    private boolean statusesListed;
+    private boolean statusesNotServed;
+    private final Map<String, Status> statuses = new LinkedHashMap<>();
+    private final List<Heard> conflicts = new ArrayList<>();
+    private boolean any;
+  }
+
+  /** An update of a status object; {@code seen} is null after a deletion. */
+  private record Status(String uid, @Nullable SeenStatus seen) {}
+
+  private record Heard(ObjectName service, Conflict conflict) {}
+
+  void pod(OwnerPod pod) {
+    put(news -> news.pod = pod);
+  }
+
+  void members(Members members) {
+    put(news -> news.members = members);
+  }
+
+  void owners(ServiceOwners owners) {
+    put(news -> news.owners = owners);
+  }
+
+  void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {
+    put(news -> news.ignored = annotations);
+  }
+
+  void keysSettled(boolean settled) {
+    put(news -> news.keysSettled = settled);
+  }
+
+  void secret(@Nullable KeySecret secret) {
+    put(
+        news -> {
+          news.secretChanged = true;
+          news.secret = secret;
+        });
+  }
+
+  void statusesListed() {
+    put(news -> news.statusesListed = true);
+  }
+
+  void statusesNotServed() {
+    put(news -> news.statusesNotServed = true);
+  }
+
+  void status(String name, String uid, @Nullable SeenStatus seen) {
+    put(
+        news -> {
+          if (news.statuses.size() < STATUSES_MAX || news.statuses.containsKey(name)) {
+            news.statuses.put(name, new Status(uid, seen));
+          } else {
+            lost++;
+          }
+        });
+  }
+
+  void conflict(ObjectName service, Conflict conflict) {
+    put(
+        news -> {
+          if (news.conflicts.size() < CONFLICTS_MAX) {
+            news.conflicts.add(new Heard(service, conflict));
+          } else {
+            lost++;
+          }
+        });
+  }
+
+  /** Signals the writer to shut down. */
+  synchronized void close() {
+    closing = true;
+    notifyAll();
+  }
+
+  synchronized boolean isClosing() {
+    return closing;
+  }
+
+  /** Returns the number of updates that were dropped because the inbox was full. */
+  synchronized long lost() {
+    return lost;
+  }
+
+  private synchronized void put(Consumer<News> change) {
+    change.accept(news);
+    news.any = true;
+    notifyAll();
+  }
+
+  /**
+   * Waits for updates, and passes them to {@code registrar}, the members before the owners.
+   *
+   * @param dueNanos the deadline; {@link Long#MAX_VALUE} for none
+   */
+  void drain(Registrar registrar, long dueNanos) throws InterruptedException {
+    tell(take(dueNanos), registrar, System.nanoTime());
+  }
+
+  private synchronized News take(long dueNanos) throws InterruptedException {
+    while (!news.any && !closing) {
+      long waitNanos = dueNanos == Long.MAX_VALUE ? dueNanos : dueNanos - System.nanoTime();
+      if (waitNanos <= 0) {
+        break;
+      }
+      TimeUnit.NANOSECONDS.timedWait(this, waitNanos);
+    }
+    News taken = news;
+    news = new News();
+    return taken;
+  }
+
+  private static void tell(News news, Registrar registrar, long nowNanos) {
+    if (news.pod != null) {
+      registrar.pod(news.pod, nowNanos);
+    }
+    news.statuses.forEach(
+        (name, status) -> {
+          if (status.seen() == null) {
+            registrar.statusGone(name, status.uid(), nowNanos);
+          } else {
+            registrar.statusSeen(status.seen(), nowNanos);
+          }
+        });
+    if (news.statusesListed) {
+      registrar.statusesListed(nowNanos);
+    }
+    if (news.statusesNotServed) {
+      registrar.statusesNotServed();
+    }
+    if (news.members != null) {
+      registrar.members(news.members, nowNanos);
+    }
+    if (news.owners != null) {
+      registrar.owners(news.owners, nowNanos);
+    }
+    if (news.ignored != null) {
+      registrar.ignored(news.ignored, nowNanos);
+    }
+    news.conflicts.forEach(heard -> registrar.conflict(heard.service, heard.conflict, nowNanos));
+    if (news.secretChanged) {
+      registrar.secret(news.secret, nowNanos);
+    }
+    if (news.keysSettled != null) {
+      registrar.keysSettled(news.keysSettled, nowNanos);
+    }
+  }
+}

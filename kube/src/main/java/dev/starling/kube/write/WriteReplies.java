@@ -1,0 +1,98 @@
+package dev.starling.kube.write;
+
+import dev.starling.kube.client.ApiReply;
+import dev.starling.kube.client.json.ApiStatus;
+import dev.starling.kube.client.json.JsonStream;
+import dev.starling.kube.client.json.JsonTree;
+import dev.starling.kube.write.rules.WriteOutcome;
+import java.io.IOException;
+import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+
+/** Maps the API server's responses to the outcomes of writes. */
+final class WriteReplies {
+  private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
+  private static final int NOT_FOUND = 404;
+  private static final int TIMED_OUT = 408;
+  private static final int CONFLICT = 409;
+  private static final int TOO_MANY = 429;
+  private static final int SERVER_FAULTS = 500;
+  private static final long MILLIS_PER_SECOND = 1_000;
+  private static final JsonFactory FACTORY = JsonStream.factory();
+
+  private WriteReplies() {}
+
+  /** The outcomes of a request for 404 Not Found and 409 Conflict. */
+  record Meaning(WriteOutcome ifMissing, WriteOutcome ifThere) {}
+
+  /** Returns the outcome of a request. {@code rule} names the RBAC permission that it needs. */
+  static WriteOutcome outcome(ApiReply reply, String rule, Meaning meaning) {
+    JsonTree body = fields(reply);
+    int code = reply.code();
+    if (code >= 200 && code < 300) {
+      JsonTree metadata = body.at("metadata");
+      return new WriteOutcome.Written(metadata.text("uid"), metadata.text("resourceVersion"));
+    }
+    String why = why(reply, body);
+    return switch (code) {
+      case NOT_FOUND -> named(meaning.ifMissing(), why);
+      case CONFLICT -> named(meaning.ifThere(), why);
+      case FORBIDDEN ->
+          isTerminating(body)
+              ? new WriteOutcome.Refused(why)
+              : new WriteOutcome.Forbidden(rule + " (" + why + ")");
+      case TOO_MANY -> new WriteOutcome.Throttled(retryAfterMillis(reply), why);
+      case UNAUTHORIZED, TIMED_OUT -> new WriteOutcome.Unreachable(why);
+      default -> {
+        long wait = retryAfterMillis(reply);
+        if (code < SERVER_FAULTS) {
+          yield new WriteOutcome.Refused(why);
+        }
+        yield wait > 0 ? new WriteOutcome.Throttled(wait, why) : new WriteOutcome.Unreachable(why);
+      }
+    };
+  }
+
+  /** Whether the server says that there is an object of that name already. */
+  static boolean isThereAlready(ApiReply reply) {
+    return reply.code() == CONFLICT && fields(reply).text("reason").equals("AlreadyExists");
+  }
+
+  /** Whether a 403 is due to a terminating namespace, not to a missing permission. */
+  private static boolean isTerminating(JsonTree body) {
+    List<JsonTree> causes = body.objects("details", "causes");
+    return causes.stream().anyMatch(cause -> cause.text("reason").equals("NamespaceTerminating"));
+  }
+
+  private static WriteOutcome named(WriteOutcome meaning, String why) {
+    return switch (meaning) {
+      case WriteOutcome.NotServed _ -> new WriteOutcome.NotServed(why);
+      case WriteOutcome.Conflicted _ -> new WriteOutcome.Conflicted(why);
+      case WriteOutcome.Refused _ -> new WriteOutcome.Refused(why);
+      default -> meaning;
+    };
+  }
+
+  private static String why(ApiReply reply, JsonTree body) {
+    String message = body.text("message");
+    return ApiStatus.oneLine(reply.code() + " " + (message.isEmpty() ? reply.body() : message));
+  }
+
+  private static long retryAfterMillis(ApiReply reply) {
+    String header = reply.retryAfter();
+    return header.matches("\\d{1,6}") ? Long.parseLong(header) * MILLIS_PER_SECOND : 0;
+  }
+
+  private static JsonTree fields(ApiReply reply) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), reply.body())) {
+      json.nextToken();
+      return JsonTree.readStrings(json);
+    } catch (IOException | JacksonException e) {
+      return JsonTree.NONE;
+    }
+  }
+}

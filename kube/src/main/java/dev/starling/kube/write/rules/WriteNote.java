@@ -1,0 +1,112 @@
+package dev.starling.kube.write.rules;
+
+import dev.starling.kube.model.ObjectName;
+
+/** A log message about the writes. It is emitted once for a condition, not for each attempt. */
+public sealed interface WriteNote {
+  /** Writes fail, and are retried until they succeed. */
+  record WritesFailing(String why) implements WriteNote {}
+
+  /** The API server answers again, after {@code failedMillis}. */
+  record WritesWorking(long failedMillis) implements WriteNote {}
+
+  /**
+   * Writes of one kind have been forbidden for at least ten seconds.
+   *
+   * @param rule the permission that the role lacks
+   */
+  record WritesForbidden(WriteKind kind, String rule) implements WriteNote {}
+
+  /** The API server does not serve the resource. For status objects, MetalLB's CRD is missing. */
+  record KindNotServed(WriteKind kind, String why) implements WriteNote {}
+
+  /** A kind of write that was forbidden or not served succeeds again. */
+  record WritesAllowed(WriteKind kind) implements WriteNote {}
+
+  /** The API server rejected one write. It is dropped, or retried much later. */
+  record WriteRefused(WriteKind kind, String key, String why) implements WriteNote {}
+
+  /** This speaker deletes the status objects of a node that has left the view. */
+  record OrphansSwept(String node, int objects, long absentMillis) implements WriteNote {}
+
+  /** Another program has repeatedly changed or deleted a status object of this speaker. */
+  record StatusDisturbed(ObjectName service, int times) implements WriteNote {}
+
+  /** This speaker has written a new key into the Secret. */
+  record KeyRotated(String resourceVersion) implements WriteNote {}
+
+  /** The Secret changed before this speaker's write, so the rotation did not happen. */
+  record KeyRotationOvertaken() implements WriteNote {}
+
+  /** A bug has stopped the writer. The speaker writes nothing until it is restarted. */
+  record WriterEnded(String why) implements WriteNote {}
+
+  /** Returns the name of the log event, such as {@code writes-failing}. */
+  default String event() {
+    return switch (this) {
+      case WritesFailing _ -> "writes-failing";
+      case WritesWorking _ -> "writes-working";
+      case WritesForbidden _ -> "writes-forbidden";
+      case KindNotServed _ -> "kind-not-served";
+      case WritesAllowed _ -> "writes-allowed";
+      case WriteRefused _ -> "write-refused";
+      case OrphansSwept _ -> "orphans-swept";
+      case StatusDisturbed _ -> "status-disturbed";
+      case KeyRotated _ -> "key-rotated";
+      case KeyRotationOvertaken _ -> "key-rotation-overtaken";
+      case WriterEnded _ -> "writer-ended";
+    };
+  }
+
+  /** Returns whether the note is logged as a warning. */
+  default boolean isWarning() {
+    return switch (this) {
+      case WritesFailing _,
+          WritesForbidden _,
+          KindNotServed _,
+          WriteRefused _,
+          StatusDisturbed _,
+          WriterEnded _ ->
+          true;
+      case WritesWorking _, WritesAllowed _, OrphansSwept _, KeyRotated _, KeyRotationOvertaken _ ->
+          false;
+    };
+  }
+
+  /** Returns the log message. */
+  default String text() {
+    return switch (this) {
+      case WritesFailing(String why) ->
+          "writes to the Kubernetes API fail (" + why + "); the latest state will be retried";
+      case WritesWorking(long failedMillis) ->
+          "writes to the Kubernetes API work again after " + failedMillis + " ms";
+      case WritesForbidden(WriteKind kind, String rule) ->
+          "no " + kind.text() + " is written: the role lacks " + rule;
+      case KindNotServed(WriteKind kind, String why) ->
+          "no " + kind.text() + " is written: the API server does not know the kind (" + why + ")";
+      case WritesAllowed(WriteKind kind) -> kind.text() + " writes succeed again";
+      case WriteRefused(WriteKind kind, String key, String why) ->
+          "the API server refuses a " + kind.text() + " (" + key + "): " + why;
+      case OrphansSwept(String node, int objects, long absentMillis) ->
+          "removed "
+              + objects
+              + " status objects of "
+              + node
+              + ", gone for "
+              + absentMillis
+              + " ms";
+      case StatusDisturbed(ObjectName service, int times) ->
+          "the status object of "
+              + service
+              + " was changed by another program "
+              + times
+              + " times; repairs are backing off";
+      case KeyRotated(String resourceVersion) ->
+          "a new key is in the Secret, version " + resourceVersion;
+      case KeyRotationOvertaken() ->
+          "skipped the key rotation: the Secret was changed concurrently";
+      case WriterEnded(String why) ->
+          "an internal error has stopped all writes to the Kubernetes API: " + why;
+    };
+  }
+}

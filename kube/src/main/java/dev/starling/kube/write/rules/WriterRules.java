@@ -1,0 +1,15 @@
+package dev.starling.kube.write.rules;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects what a speaker writes.
+ *
+ * @param node this speaker's node
+ * @param status whether it writes status objects
+ * @param events whether it posts Events
+ * @param keyPeriod the age at which the leader replaces the key, or null for no rotation
+ */
+public record WriterRules(
+    String node, boolean status, boolean events, @Nullable Duration keyPeriod) {}
