@@ -2,7 +2,7 @@ package dev.starling.cli;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
-import dev.starling.netfilter.Footprint;
+import dev.starling.netfilter.footprint.Footprint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +70,7 @@ final class CleanupCommand implements Command {
       List<Footprint> kinds = List.of(Footprint.values());
       if (!unit.isEmpty() || arguments.hasMatchedOption(EXPIRED)) {
         boolean held = host.addresses().stream().anyMatch(HostNetwork.Address::managed);
-        kinds = held && followed ? List.of() : List.of(Footprint.SERVICE_ROUTES);
+        kinds = held && followed ? List.of() : Footprint.boundToAddresses();
       } else {
         awaitEndOfGrace(host, console);
         release(/* followed= */ false);

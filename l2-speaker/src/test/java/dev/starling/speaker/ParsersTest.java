@@ -180,7 +180,7 @@ class ParsersTest {
           Map.entry(
               SPEAKER + "apps.probe.ServiceProbeHost", "compares twelve bytes with two constants"),
           Map.entry(ARP_NDP + "responder.RecentAskers", "splits an IP address into numbers"),
-          Map.entry("dev.starling.netfilter.GatewayLayout", "masks an IPv4 address"),
+          Map.entry("dev.starling.netfilter.gateway.GatewayLayout", "masks an IPv4 address"),
           Map.entry("dev.starling.arpndp.link.LinkSettings", "masks an IPv4 address"),
           Map.entry("dev.starling.core.step.problems.ProblemCode", "looks a word up in a map"),
           Map.entry(SCRIPT + "ScriptFile", "hands over to Script"),
@@ -191,8 +191,9 @@ class ParsersTest {
           Map.entry("dev.starling.netfilter.ConntrackSettings", "one number in each sysctl"),
           Map.entry("dev.starling.netfilter.ResetFilter", "reads configured addresses"),
           Map.entry("dev.starling.netfilter.ResetGuard", "only writes requests"),
-          Map.entry("dev.starling.netfilter.FlowSampler", "reads what it has written"),
-          Map.entry("dev.starling.netfilter.SampledFlow", "splits a kernel key of fixed size"),
+          Map.entry("dev.starling.netfilter.balance.FlowSampler", "reads what it has written"),
+          Map.entry(
+              "dev.starling.netfilter.balance.SampledFlow", "splits a kernel key of fixed size"),
           Map.entry(ARP_NDP + "link.OpenFiles", "hands over to InterfaceFiles"),
           Map.entry(ARP_NDP + "link.SolicitedNodeGroups", "reads configured addresses"),
           Map.entry(ARP_NDP + "pcap.CaptureFilter", "reads configured addresses"),

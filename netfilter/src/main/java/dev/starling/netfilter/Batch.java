@@ -5,37 +5,37 @@ import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import java.io.IOException;
 
 /** Changes to nf_tables. The kernel applies those between two commits at once, or not at all. */
-final class Batch {
-  static final int NEW_TABLE = 0xa00;
-  static final int GET_TABLE = 0xa01;
-  static final int DELETE_TABLE = 0xa02;
-  static final int NEW_CHAIN = 0xa03;
-  static final int GET_CHAIN = 0xa04;
-  static final int DELETE_CHAIN = 0xa05;
-  static final int NEW_RULE = 0xa06;
-  static final int GET_RULE = 0xa07;
-  static final int DELETE_RULE = 0xa08;
-  static final int NEW_SET = 0xa09;
-  static final int GET_SET = 0xa0a;
-  static final int DELETE_SET = 0xa0b;
-  static final int NEW_ELEMENTS = 0xa0c;
-  static final int GET_ELEMENTS = 0xa0d;
-  static final int GET_GENERATION = 0xa10;
-  static final int DELETE_ELEMENTS = 0xa0e;
+public final class Batch {
+  public static final int NEW_TABLE = 0xa00;
+  public static final int GET_TABLE = 0xa01;
+  public static final int DELETE_TABLE = 0xa02;
+  public static final int NEW_CHAIN = 0xa03;
+  public static final int GET_CHAIN = 0xa04;
+  public static final int DELETE_CHAIN = 0xa05;
+  public static final int NEW_RULE = 0xa06;
+  public static final int GET_RULE = 0xa07;
+  public static final int DELETE_RULE = 0xa08;
+  public static final int NEW_SET = 0xa09;
+  public static final int GET_SET = 0xa0a;
+  public static final int DELETE_SET = 0xa0b;
+  public static final int NEW_ELEMENTS = 0xa0c;
+  public static final int GET_ELEMENTS = 0xa0d;
+  public static final int GET_GENERATION = 0xa10;
+  public static final int DELETE_ELEMENTS = 0xa0e;
 
   /** The attribute that names the table, in each kind of message. */
-  static final int TABLE = 1;
+  public static final int TABLE = 1;
 
-  static final int CHAIN_NAME = 3;
-  static final int RULE_CHAIN = 2;
-  static final int SET_NAME = 2;
-  static final int LIST_ELEMENT = 1;
-  static final int DATA_VALUE = 1;
-  static final int PREROUTING = 0;
-  static final int INPUT = 1;
-  static final int FORWARD = 2;
-  static final int OUTPUT = 3;
-  static final int POSTROUTING = 4;
+  public static final int CHAIN_NAME = 3;
+  public static final int RULE_CHAIN = 2;
+  public static final int SET_NAME = 2;
+  public static final int LIST_ELEMENT = 1;
+  public static final int DATA_VALUE = 1;
+  public static final int PREROUTING = 0;
+  public static final int INPUT = 1;
+  public static final int FORWARD = 2;
+  public static final int OUTPUT = 3;
+  public static final int POSTROUTING = 4;
 
   private static final int CHAIN_HOOK = 4;
   private static final int CHAIN_TYPE = 7;
@@ -53,7 +53,7 @@ final class Batch {
   private NetlinkRequestWriter out = begin();
   private int setId;
 
-  Batch(NetlinkChannel netlink, String table) {
+  public Batch(NetlinkChannel netlink, String table) {
     this.netlink = netlink;
     this.table = table;
   }
@@ -62,27 +62,27 @@ final class Batch {
     return new NetlinkRequestWriter().message(BEGIN, 0, 0, SUBSYSTEM);
   }
 
-  NetlinkRequestWriter add(int type, Family family) {
+  public NetlinkRequestWriter add(int type, Family family) {
     return out.message(
             type, NetlinkRequestWriter.CREATE | NetlinkRequestWriter.APPEND, family.number)
         .text(TABLE, table);
   }
 
-  NetlinkRequestWriter delete(int type, Family family) {
+  public NetlinkRequestWriter delete(int type, Family family) {
     return out.message(type, 0, family.number).text(TABLE, table);
   }
 
   /** Returns a number by which a rule finds a set without a name. */
-  int nextSetId() {
+  public int nextSetId() {
     return ++setId;
   }
 
   /** Creates a chain that a hook calls, or deletes its rules. */
-  void emptyHook(Family family, String chain, int hook, int priority) {
+  public void emptyHook(Family family, String chain, int hook, int priority) {
     emptyHook(family, chain, "filter", hook, priority);
   }
 
-  void emptyHook(Family family, String chain, String type, int hook, int priority) {
+  public void emptyHook(Family family, String chain, String type, int hook, int priority) {
     add(NEW_CHAIN, family)
         .text(CHAIN_NAME, chain)
         .text(CHAIN_TYPE, type)
@@ -93,19 +93,19 @@ final class Batch {
     delete(DELETE_RULE, family).text(RULE_CHAIN, chain);
   }
 
-  void commitIfLarge() throws IOException {
+  public void commitIfLarge() throws IOException {
     if (out.size() > LARGE_BYTES) {
       commit();
     }
   }
 
-  void commit() throws IOException {
+  public void commit() throws IOException {
     netlink.send(out.message(END, 0, 0, SUBSYSTEM));
     out = begin();
   }
 
   /** The kernel checks a batch without an end and discards it, as for {@code nft --check}. */
-  void check() throws IOException {
+  public void check() throws IOException {
     netlink.send(out);
   }
 }

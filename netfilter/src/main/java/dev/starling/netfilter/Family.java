@@ -7,12 +7,12 @@ public enum Family {
   IPV4(2, 4, 8, 9, 16),
   IPV6(10, 16, 7, 6, 24);
 
-  final int number;
-  final int addressBytes;
-  final int ttl;
-  final int protocol;
-  final int source;
-  final int destination;
+  public final int number;
+  public final int addressBytes;
+  public final int ttl;
+  public final int protocol;
+  public final int source;
+  public final int destination;
 
   Family(int number, int addressBytes, int ttl, int protocol, int destination) {
     this.number = number;

@@ -38,7 +38,7 @@ public final class ForwardingTable implements AutoCloseable {
   /** After conntrack and before DNAT, so a dropped packet leaves no entry. */
   private static final int PRIORITY = -190;
 
-  static final HostChange CHANGE = TableListing.tables(PREFIX, HOOK_CHAIN, HOOK_RULES);
+  public static final HostChange CHANGE = TableListing.tables(PREFIX, HOOK_CHAIN, HOOK_RULES);
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final String name;

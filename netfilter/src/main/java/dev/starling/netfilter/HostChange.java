@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One kind of change that speakers make to a host. {@link Footprint} lists them all. */
+/** One kind of change that speakers make to a host. {@code footprint.Footprint} lists them all. */
 public interface HostChange {
   /**
    * What is looked for.

@@ -2,7 +2,6 @@ package dev.starling.netfilter;
 
 import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.election.ServiceIp;
-import dev.starling.netfilter.Buckets.Flows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -12,9 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Adds maps to a batch. */
-final class Maps {
+public final class Maps {
   /** The kernel completes the name. */
-  static final String ANONYMOUS = "__map%d";
+  public static final String ANONYMOUS = "__map%d";
 
   private static final int SET_USER_DATA = 13;
   private static final int SET_DATA_TYPE = 6;
@@ -42,7 +41,7 @@ final class Maps {
    * Adds a map from buckets to neighbours, and returns its id. A rule must use it before the next
    * commit. It has no name, because nft has no type with which it could load a named one.
    */
-  static int addBuckets(Batch batch, Family family, List<@Nullable ServiceIp> gateways) {
+  public static int addBuckets(Batch batch, Family family, List<@Nullable ServiceIp> gateways) {
     int id = batch.nextSetId();
     int size = (int) gateways.stream().filter(Objects::nonNull).count();
     Sets.add(batch, family, ANONYMOUS, id, size)
@@ -67,8 +66,8 @@ final class Maps {
   }
 
   /** Adds a map to chains: from an IP, or {@code byPort} from an IP, a protocol and a port. */
-  static void addChains(
-      Batch batch, Family family, String map, boolean byPort, Map<Flows, String> chains)
+  public static void addChains(
+      Batch batch, Family family, String map, boolean byPort, Map<ServiceFlows, String> chains)
       throws IOException {
     int type = Sets.addressType(family);
     int withPort = (type << Sets.TYPE_BITS | TYPE_PROTOCOL) << Sets.TYPE_BITS | Sets.TYPE_PORT;
@@ -94,7 +93,7 @@ final class Maps {
   }
 
   /** Each part of a concatenation fills whole words. */
-  private static byte[] keyOf(Flows flows) {
+  private static byte[] keyOf(ServiceFlows flows) {
     byte[] ip = flows.ip().address().getAddress();
     return ByteBuffer.allocate(ip.length + 2 * Integer.BYTES)
         .put(ip)

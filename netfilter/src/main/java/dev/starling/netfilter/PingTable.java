@@ -48,7 +48,7 @@ public final class PingTable implements AutoCloseable {
 
   private static final int AFTER_DNAT = -90;
 
-  static final HostChange CHANGE = TableListing.tables(PREFIX, RATES, 1);
+  public static final HostChange CHANGE = TableListing.tables(PREFIX, RATES, 1);
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final TableListing listing;
@@ -109,7 +109,7 @@ public final class PingTable implements AutoCloseable {
   private void addRanges(Batch batch, String map, Map<ServiceIp, Set<Subnet>> sources)
       throws IOException {
     Map<Set<Subnet>, String> chains = new HashMap<>();
-    Map<Buckets.Flows, String> byIp = new HashMap<>();
+    Map<ServiceFlows, String> byIp = new HashMap<>();
     for (var each : sources.entrySet()) {
       String chain = chains.get(each.getValue());
       if (chain == null) {
@@ -122,7 +122,7 @@ public final class PingTable implements AutoCloseable {
         }
         rule.get().count().drop();
       }
-      byIp.put(new Buckets.Flows(each.getKey(), false, 0), chain);
+      byIp.put(ServiceFlows.toAllPorts(each.getKey()), chain);
     }
     Maps.addChains(batch, family, map, /* byPort= */ false, byIp);
   }

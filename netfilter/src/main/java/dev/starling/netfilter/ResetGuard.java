@@ -161,7 +161,7 @@ public final class ResetGuard implements AutoCloseable {
     return new NetlinkRequestWriter().message(type, flags, header.putInt(parent).putInt(info));
   }
 
-  static List<HostChange.Found> filters(HostChange.Scope scope) throws IOException {
+  public static List<HostChange.Found> filters(HostChange.Scope scope) throws IOException {
     String cluster = scope.cluster();
     List<HostChange.Found> found = new ArrayList<>();
     try (var kernel = NetlinkChannel.large(NetlinkSocket::route)) {
@@ -182,7 +182,7 @@ public final class ResetGuard implements AutoCloseable {
   }
 
   /** A qdisc in which another program has a filter becomes that program's. */
-  static List<HostChange.Found> qdiscs(HostChange.Scope scope) throws IOException {
+  public static List<HostChange.Found> qdiscs(HostChange.Scope scope) throws IOException {
     var settings = new LinkSettings(scope.host());
     List<HostChange.Found> found = new ArrayList<>();
     try (var kernel = NetlinkChannel.large(NetlinkSocket::route)) {

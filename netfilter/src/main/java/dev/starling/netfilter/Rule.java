@@ -13,17 +13,17 @@ import java.util.Set;
  * Appends a rule to a chain; a verdict completes it. The attributes of each expression have the
  * numbers of {@code linux/netfilter/nf_tables.h}.
  */
-final class Rule {
-  static final int CT_INVALID = 0x1;
-  static final int CT_ESTABLISHED = 0x2;
-  static final int CT_RELATED = 0x4;
-  static final int CT_NEW = 0x8;
-  static final int CT_UNTRACKED = 0x40;
-  static final String LOOPBACK = "lo";
-  static final int GOTO = -4;
-  static final int HASH_SEED = 1;
-  static final byte TCP = 6;
-  static final byte UDP = 17;
+public final class Rule {
+  public static final int CT_INVALID = 0x1;
+  public static final int CT_ESTABLISHED = 0x2;
+  public static final int CT_RELATED = 0x4;
+  public static final int CT_NEW = 0x8;
+  public static final int CT_UNTRACKED = 0x40;
+  public static final String LOOPBACK = "lo";
+  public static final int GOTO = -4;
+  public static final int HASH_SEED = 1;
+  public static final byte TCP = 6;
+  public static final byte UDP = 17;
 
   private static final int EXPRESSIONS = 4;
   private static final int VERDICT_REGISTER = 0;
@@ -88,44 +88,44 @@ final class Rule {
   private final NetlinkRequestWriter out;
   private final Family family;
 
-  Rule(Batch batch, Family family, String chain) {
+  public Rule(Batch batch, Family family, String chain) {
     this.family = family;
     out = batch.add(Batch.NEW_RULE, family).text(Batch.RULE_CHAIN, chain).nest(EXPRESSIONS);
   }
 
-  Rule state(int anyOf) {
+  public Rule state(int anyOf) {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATE));
     return mask(NetlinkRequestWriter.hostOrder(anyOf)).compare(UNEQUAL, new byte[4]);
   }
 
   /** Matches the packets of the end that has begun a flow. */
-  Rule fromInitiator() {
+  public Rule fromInitiator() {
     return end(expression("ct").u32(1, REGISTER).u32(2, CT_DIRECTION)).compare(EQUAL, CT_ORIGINAL);
   }
 
-  Rule withoutNat() {
+  public Rule withoutNat() {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
     return mask(NetlinkRequestWriter.hostOrder(IPS_NAT)).compare(EQUAL, new byte[4]);
   }
 
   /** Matches the first packet of a flow after a DNAT, while conntrack can still forget it. */
-  Rule justTranslated() {
+  public Rule justTranslated() {
     translated();
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
     return mask(NetlinkRequestWriter.hostOrder(IPS_CONFIRMED)).compare(EQUAL, new byte[4]);
   }
 
-  Rule translated() {
+  public Rule translated() {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
     return mask(NetlinkRequestWriter.hostOrder(IPS_DST_NAT)).compare(UNEQUAL, new byte[4]);
   }
 
   /** Gives the packet the destination that it had before its DNAT. Follows {@link #transport}. */
-  Rule undoDnat(boolean udp) {
+  public Rule undoDnat(boolean udp) {
     return setDestination(CT_ORIGINAL, ctSource() + 1, CT_DESTINATION_PORT, udp);
   }
 
-  Rule redoDnat(boolean udp) {
+  public Rule redoDnat(boolean udp) {
     return setDestination(CT_REPLY, ctSource(), CT_SOURCE_PORT, udp);
   }
 
@@ -143,38 +143,38 @@ final class Rule {
   }
 
   /** Matches a UDP datagram whose sender has left the checksum out, as IPv4 allows. */
-  Rule withoutChecksum() {
+  public Rule withoutChecksum() {
     return transport(true).carries(UDP_CHECKSUM, new byte[2]);
   }
 
-  Rule clearChecksum() {
+  public Rule clearChecksum() {
     immediate(REGISTER, new byte[2]);
     return end(store(TRANSPORT_HEADER, UDP_CHECKSUM, 2));
   }
 
   /** Lets conntrack see a copy, which is untracked. */
-  Rule track() {
+  public Rule track() {
     immediate(REGISTER, new byte[2]);
     return end(expression("ct").u32(4, REGISTER).u32(2, CT_ZONE));
   }
 
-  Rule priority(int value) {
+  public Rule priority(int value) {
     return meta(META_PRIORITY).compare(EQUAL, NetlinkRequestWriter.hostOrder(value));
   }
 
-  Rule setPriority(int value) {
+  public Rule setPriority(int value) {
     immediate(REGISTER, NetlinkRequestWriter.hostOrder(value));
     return end(expression("meta").u32(3, REGISTER).u32(2, META_PRIORITY));
   }
 
   /** Matches the replies of flows whose destination, before any DNAT, is in the set. */
-  Rule repliesFrom(String set) {
+  public Rule repliesFrom(String set) {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_DIRECTION)).compare(EQUAL, CT_REPLY);
     return originalDestination().in(set);
   }
 
   /** Matches the clients' packets for the range that these IPs span, before any DNAT. */
-  Rule requestsTo(Set<ServiceIp> ips) {
+  public Rule requestsTo(Set<ServiceIp> ips) {
     fromInitiator().originalDestination().compare(AT_LEAST, Collections.min(ips).toBytes());
     return originalDestination().compare(AT_MOST, Collections.max(ips).toBytes());
   }
@@ -184,7 +184,7 @@ final class Rule {
   }
 
   /** Matches if these bits of the mark have the value {@code from}, and changes only them. */
-  Rule replaceMark(int bits, int from, int to) {
+  public Rule replaceMark(int bits, int from, int to) {
     meta(META_MARK)
         .mask(NetlinkRequestWriter.hostOrder(bits))
         .compare(EQUAL, NetlinkRequestWriter.hostOrder(from));
@@ -193,37 +193,37 @@ final class Rule {
     return end(expression("meta").u32(3, REGISTER).u32(2, META_MARK));
   }
 
-  Rule tcpWithoutSyn() {
+  public Rule tcpWithoutSyn() {
     return tcpFlags().mask(SYN).compare(EQUAL, (byte) 0);
   }
 
-  Rule tcpWithRst(boolean set) {
+  public Rule tcpWithRst(boolean set) {
     return tcpFlags().mask(RST).compare(set ? UNEQUAL : EQUAL, (byte) 0);
   }
 
-  Rule tcpWithSyn() {
+  public Rule tcpWithSyn() {
     return tcpFlags().mask(SYN).compare(UNEQUAL, (byte) 0);
   }
 
   /** Follows a match for TCP. */
-  Rule withFinOrRst() {
+  public Rule withFinOrRst() {
     load(TRANSPORT_HEADER, TCP_FLAGS, 1);
     return mask((byte) (FIN | RST)).compare(UNEQUAL, (byte) 0);
   }
 
   /** The RST of a socket also has an ACK, and the speaker's own has a window. */
-  Rule resetOfUnknownConnection() {
+  public Rule resetOfUnknownConnection() {
     tcpFlags().compare(EQUAL, RST);
     return load(TRANSPORT_HEADER, TCP_WINDOW, 2).compare(EQUAL, new byte[2]);
   }
 
   /** Follows a match for TCP. */
-  Rule setWindow(int value) {
+  public Rule setWindow(int value) {
     immediate(REGISTER, (byte) (value >> 8), (byte) value);
     return end(store(TRANSPORT_HEADER, TCP_WINDOW, 2).u32(6, CHECKSUM_INET).u32(7, TCP_CHECKSUM));
   }
 
-  Rule opensConnection() {
+  public Rule opensConnection() {
     return tcpFlags().mask((byte) (SYN | ACK)).compare(EQUAL, SYN);
   }
 
@@ -232,32 +232,32 @@ final class Rule {
   }
 
   /** Matches the reply to a connection that a host has opened from a service IP. */
-  Rule tcpSynAck() {
+  public Rule tcpSynAck() {
     return tcpFlags().mask((byte) (SYN | ACK)).compare(EQUAL, (byte) (SYN | ACK));
   }
 
   /** Matches the ICMP errors that a socket acts on, such as those of path MTU discovery. */
-  Rule icmpError() {
+  public Rule icmpError() {
     boolean ipv6 = family == Family.IPV6;
     meta(META_L4PROTO).compare(EQUAL, ipv6 ? ICMPV6 : ICMP).load(TRANSPORT_HEADER, 0, 1);
     return ipv6 ? compare(AT_MOST, PARAMETER_PROBLEM) : compare(EQUAL, DESTINATION_UNREACHABLE);
   }
 
-  Rule echoRequest() {
+  public Rule echoRequest() {
     boolean ipv6 = family == Family.IPV6;
     meta(META_L4PROTO).compare(EQUAL, ipv6 ? ICMPV6 : ICMP).load(TRANSPORT_HEADER, 0, 1);
     return compare(EQUAL, ipv6 ? ECHO_REQUEST_IPV6 : ECHO_REQUEST);
   }
 
-  Rule neighbourSolicitation() {
+  public Rule neighbourSolicitation() {
     return meta(META_L4PROTO).compare(EQUAL, ICMPV6).carries(0, new byte[] {SOLICITATION});
   }
 
-  Rule arrivesOnBridge() {
+  public Rule arrivesOnBridge() {
     return meta(META_IIFKIND).compare(EQUAL, linkName("bridge"));
   }
 
-  Rule from(Subnet sources) {
+  public Rule from(Subnet sources) {
     if (sources.length() == 0) {
       return this;
     }
@@ -270,12 +270,12 @@ final class Rule {
     return compare(EQUAL, sources.first().toBytes());
   }
 
-  Rule exceeds(int perSecond, int burst) {
+  public Rule exceeds(int perSecond, int burst) {
     return end(excess(expression("limit"), perSecond, burst));
   }
 
   /** Keeps a rate for each source in a set. A source that does not fit the set never matches. */
-  Rule sourceExceeds(String set, int perSecond, int burst) {
+  public Rule sourceExceeds(String set, int perSecond, int burst) {
     load(NETWORK_HEADER, family.source, family.addressBytes);
     expression("dynset").text(1, set).u32(3, DYNSET_UPDATE).u32(4, REGISTER);
     return end(excess(out.nest(7).text(1, "limit").nest(2), perSecond, burst).end().end());
@@ -288,39 +288,39 @@ final class Rule {
   }
 
   /** Sets the conntrack zone of this direction. Replies find the flow without a rule. */
-  Rule setOriginalZone(short zone) {
+  public Rule setOriginalZone(short zone) {
     immediate(REGISTER, NetlinkRequestWriter.struct(Short.BYTES).putShort(zone).array());
     return end(expression("ct").u32(4, REGISTER).u32(2, CT_ZONE).bytes(3, CT_ORIGINAL));
   }
 
-  void dnat(ServiceIp to) {
+  public void dnat(ServiceIp to) {
     immediate(REGISTER, to.toBytes());
     end(expression("nat").u32(1, NAT_DESTINATION).u32(2, family.number).u32(3, REGISTER)).proceed();
   }
 
   /** Translates the destination to an address of the link on which the packet has arrived. */
-  void redirect() {
+  public void redirect() {
     end(expression("redir")).proceed();
   }
 
-  Rule transport(boolean udp) {
+  public Rule transport(boolean udp) {
     return meta(META_L4PROTO).compare(EQUAL, udp ? UDP : TCP);
   }
 
   /** Matches by name: nft refuses to load a rule with the index of a link that does not exist. */
-  Rule arrivesOn(String link) {
+  public Rule arrivesOn(String link) {
     return meta(META_IIFNAME).compare(EQUAL, linkName(link));
   }
 
-  Rule arrivesFromOutside() {
+  public Rule arrivesFromOutside() {
     return meta(META_IIFNAME).compare(UNEQUAL, linkName(LOOPBACK));
   }
 
-  Rule leavesHost() {
+  public Rule leavesHost() {
     return meta(META_OIFNAME).compare(UNEQUAL, linkName(LOOPBACK));
   }
 
-  Rule leavesOn(String link) {
+  public Rule leavesOn(String link) {
     return meta(META_OIFNAME).compare(EQUAL, linkName(link));
   }
 
@@ -328,30 +328,30 @@ final class Rule {
     return Arrays.copyOf(link.getBytes(StandardCharsets.UTF_8), LINK_NAME_BYTES);
   }
 
-  Rule sourceIn(String set) {
+  public Rule sourceIn(String set) {
     return load(NETWORK_HEADER, family.source, family.addressBytes).in(set);
   }
 
-  Rule destinationIn(String set) {
+  public Rule destinationIn(String set) {
     return load(NETWORK_HEADER, family.destination, family.addressBytes).in(set);
   }
 
-  Rule destinationNotIn(String set) {
+  public Rule destinationNotIn(String set) {
     return load(NETWORK_HEADER, family.destination, family.addressBytes).notIn(set);
   }
 
   /** Loads the key for a set of flows: the address and the port of the source, then the others. */
-  Rule flow() {
+  public Rule flow() {
     return endpoint(0, family.source, 0).endpoint(1, family.destination, 2);
   }
 
   /** Loads the key of the flow in the other direction. */
-  Rule replyFlow() {
+  public Rule replyFlow() {
     return endpoint(0, family.destination, 2).endpoint(1, family.source, 0);
   }
 
   /** Loads the key for a set of clients: the source and the destination. */
-  Rule addresses() {
+  public Rule addresses() {
     int words = family.addressBytes / Integer.BYTES;
     load(FIRST_WORD_REGISTER, NETWORK_HEADER, family.source, family.addressBytes);
     return load(
@@ -365,21 +365,21 @@ final class Rule {
     return load(register + words, TRANSPORT_HEADER, port, 2);
   }
 
-  Rule in(String set) {
+  public Rule in(String set) {
     return end(expression("lookup").text(1, set).u32(2, REGISTER));
   }
 
-  Rule notIn(String set) {
+  public Rule notIn(String set) {
     return end(expression("lookup").text(1, set).u32(2, REGISTER).u32(5, LOOKUP_INVERTED));
   }
 
   /** Adds the loaded key, or renews it. The rule ends here if the set is full. */
-  Rule update(String set) {
+  public Rule update(String set) {
     return end(expression("dynset").text(1, set).u32(3, DYNSET_UPDATE).u32(4, REGISTER));
   }
 
   /** Deletes the loaded key, or has it expire in a moment if the kernel cannot. */
-  Rule forget(String set) {
+  public Rule forget(String set) {
     if (SetDeletion.isSupported()) {
       return delete(set);
     }
@@ -388,38 +388,38 @@ final class Rule {
         out.bytes(6, ByteBuffer.allocate(Long.BYTES).putLong(SetDeletion.TICK_MILLIS).array()));
   }
 
-  Rule delete(String set) {
+  public Rule delete(String set) {
     return end(expression("dynset").text(1, set).u32(3, DYNSET_DELETE).u32(4, REGISTER));
   }
 
-  Rule ttlAbove(int ttl) {
+  public Rule ttlAbove(int ttl) {
     return load(NETWORK_HEADER, family.ttl, 1).compare(GREATER, (byte) ttl);
   }
 
-  Rule ttlAtMost(int ttl) {
+  public Rule ttlAtMost(int ttl) {
     return ttl >= Detour.TTL_ANY
         ? this
         : load(NETWORK_HEADER, family.ttl, 1).compare(AT_MOST, (byte) ttl);
   }
 
-  Rule count() {
+  public Rule count() {
     return end(expression("counter"));
   }
 
   /** Inverts the source address. A second inversion restores it. */
-  Rule invertSource() {
+  public Rule invertSource() {
     byte[] ones = new byte[family.addressBytes];
     Arrays.fill(ones, (byte) -1);
     load(NETWORK_HEADER, family.source, ones.length).bitwise(ones, ones);
     return end(storeInIpHeader(family.source, ones.length));
   }
 
-  Rule setSource(ServiceIp source) {
+  public Rule setSource(ServiceIp source) {
     immediate(REGISTER, source.toBytes());
     return end(storeInIpHeader(family.source, family.addressBytes).u32(8, CHECKSUM_OF_TRANSPORT));
   }
 
-  Rule setTtl(int ttl) {
+  public Rule setTtl(int ttl) {
     immediate(REGISTER, (byte) ttl);
     return end(storeInIpHeader(family.ttl, 1));
   }
@@ -434,64 +434,63 @@ final class Rule {
   }
 
   /** Sends a copy to a neighbour on the link on which the packet has arrived. */
-  Rule dup(ServiceIp gateway) {
+  public Rule dup(ServiceIp gateway) {
     immediate(REGISTER, gateway.address().getAddress());
-    end(expression("meta").u32(1, SECOND_REGISTER).u32(2, META_IIF));
-    return end(expression("dup").u32(1, REGISTER).u32(2, SECOND_REGISTER));
+    return dupOnSameLink();
   }
 
   /**
    * Sends a copy to a neighbour that a route leads to. No rule may give another device than {@code
    * iif}: nft prints a constant as a link's name, and nft 1.1 cannot load any other expression.
    */
-  Rule dupByRoute(ServiceIp gateway) {
+  public Rule dupByRoute(ServiceIp gateway) {
     immediate(REGISTER, gateway.address().getAddress());
     return end(expression("dup").u32(1, REGISTER));
   }
 
   /** Has a copy of a packet for this host arrive again, as if the host had sent it. */
-  Rule dupToLoopback() {
+  public Rule dupToLoopback() {
     load(NETWORK_HEADER, family.destination, family.addressBytes);
     return end(expression("dup").u32(1, REGISTER));
   }
 
-  void jump(String chain) {
+  public void jump(String chain) {
     end(verdict(JUMP).text(2, chain).end().end()).proceed();
   }
 
-  Rule tcpTo(int port) {
+  public Rule tcpTo(int port) {
     meta(META_L4PROTO).compare(EQUAL, TCP);
     return load(TRANSPORT_HEADER, 2, 2).compare(EQUAL, (byte) (port >> 8), (byte) port);
   }
 
   /** Matches the bytes at an offset from the transport header. */
-  Rule carries(int offset, byte[] value) {
+  public Rule carries(int offset, byte[] value) {
     return load(TRANSPORT_HEADER, offset, value.length).compare(EQUAL, value);
   }
 
   /** Like {@link #dup}, to the packet's own destination. */
-  Rule dupToDestination() {
+  public Rule dupToDestination() {
     load(NETWORK_HEADER, family.destination, family.addressBytes);
-    return dupLoaded(true);
+    return dupOnSameLink();
   }
 
   /** Like {@link #dup}, back to the packet's source. */
-  Rule dupToSource() {
-    return load(NETWORK_HEADER, family.source, family.addressBytes).dupLoaded(true);
+  public Rule dupToSource() {
+    return load(NETWORK_HEADER, family.source, family.addressBytes).dupOnSameLink();
   }
 
   /** Sends a copy to the neighbour that a map has for the source port, if need be by a route. */
-  Rule dupByPort(String map, boolean sameLink) {
+  public Rule dupByPort(String map, boolean sameLink) {
     load(TRANSPORT_HEADER, 0, 2);
     end(expression("lookup").text(1, map).u32(2, REGISTER).u32(3, REGISTER));
-    return dupLoaded(sameLink);
+    return sameLink ? dupOnSameLink() : end(expression("dup").u32(1, REGISTER));
   }
 
   /**
    * Like {@link #dup}, to the neighbour that an anonymous map has for the hash of the source. The
    * rule ends here if it has none. Without a seed, each kernel would choose its own.
    */
-  Rule dupByHash(boolean addressOnly, int buckets, int map) {
+  public Rule dupByHash(boolean addressOnly, int buckets, int map) {
     int words = family.addressBytes / Integer.BYTES;
     load(FIRST_WORD_REGISTER, NETWORK_HEADER, family.source, family.addressBytes);
     if (!addressOnly) {
@@ -501,16 +500,16 @@ final class Rule {
     expression("hash").u32(1, REGISTER).u32(2, REGISTER).u32(3, bytes).u32(4, buckets);
     end(out.u32(5, HASH_SEED));
     end(expression("lookup").text(1, Maps.ANONYMOUS).u32(2, REGISTER).u32(3, REGISTER).u32(4, map));
-    return dupLoaded(true);
+    return dupOnSameLink();
   }
 
   /** Goes to the chain that a map has for the destination. */
-  void goToByDestination(String map) {
+  public void goToByDestination(String map) {
     load(NETWORK_HEADER, family.destination, family.addressBytes).goToLoaded(map);
   }
 
   /** Goes to the chain that a map has for the destination, the protocol and the port. */
-  void goToByPort(String map) {
+  public void goToByPort(String map) {
     int protocol = FIRST_WORD_REGISTER + family.addressBytes / Integer.BYTES;
     load(NETWORK_HEADER, family.destination, family.addressBytes);
     end(expression("meta").u32(1, protocol).u32(2, META_L4PROTO));
@@ -521,31 +520,28 @@ final class Rule {
     end(expression("lookup").text(1, map).u32(2, REGISTER).u32(3, VERDICT_REGISTER)).proceed();
   }
 
-  private Rule dupLoaded(boolean sameLink) {
-    if (!sameLink) {
-      return end(expression("dup").u32(1, REGISTER));
-    }
+  private Rule dupOnSameLink() {
     end(expression("meta").u32(1, SECOND_REGISTER).u32(2, META_IIF));
     return end(expression("dup").u32(1, REGISTER).u32(2, SECOND_REGISTER));
   }
 
-  void accept() {
+  public void accept() {
     end(verdict(ACCEPT).end().end()).proceed();
   }
 
-  void rejectWithReset() {
+  public void rejectWithReset() {
     end(expression("reject").u32(1, 1)).proceed();
   }
 
-  void drop() {
+  public void drop() {
     end(verdict(DROP).end().end()).proceed();
   }
 
-  void goTo(String chain) {
+  public void goTo(String chain) {
     end(verdict(GOTO).text(2, chain).end().end()).proceed();
   }
 
-  void proceed() {
+  public void proceed() {
     out.end();
   }
 

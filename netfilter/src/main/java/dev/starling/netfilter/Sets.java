@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.stream.Gatherers;
 
 /** Adds sets to a batch. Their elements expire. */
-final class Sets {
-  static final int FLAGS = 3;
-  static final int KEY_TYPE = 4;
-  static final int KEY_LENGTH = 5;
+public final class Sets {
+  public static final int FLAGS = 3;
+  public static final int KEY_TYPE = 4;
+  public static final int KEY_LENGTH = 5;
   private static final int SET_DESCRIPTION = 9;
   private static final int SET_ID = 10;
   private static final int SET_TIMEOUT = 11;
@@ -22,17 +22,18 @@ final class Sets {
   private static final int FLAG_DYNAMIC = 0x20;
   private static final int TYPE_IPV4_ADDR = 7;
   private static final int TYPE_IPV6_ADDR = 8;
-  static final int TYPE_PORT = 13;
-  static final int TYPE_BITS = 6;
-  static final int ELEMENTS = 3;
-  static final int ELEMENT_KEY = 1;
+  public static final int TYPE_PORT = 13;
+  public static final int TYPE_BITS = 6;
+  public static final int ELEMENTS = 3;
+  public static final int ELEMENT_KEY = 1;
 
   /** An attribute has at most 64 KiB. */
   private static final int ELEMENTS_MAX = 1_024;
 
   private Sets() {}
 
-  static void addIps(Batch batch, Family family, String set, Set<ServiceIp> ips, Duration lifetime)
+  public static void addIps(
+      Batch batch, Family family, String set, Set<ServiceIp> ips, Duration lifetime)
       throws IOException {
     add(batch, family, set, ips.size(), lifetime)
         .u32(FLAGS, FLAG_TIMEOUT)
@@ -45,12 +46,12 @@ final class Sets {
   }
 
   /** Splits keys into the parts that fit one message. */
-  static List<List<byte[]>> parts(List<byte[]> keys) {
+  public static List<List<byte[]>> parts(List<byte[]> keys) {
     return keys.stream().gather(Gatherers.windowFixed(ELEMENTS_MAX)).toList();
   }
 
   /** Completes a message that adds or deletes elements. */
-  static void elements(NetlinkRequestWriter out, String set, List<byte[]> keys) {
+  public static void elements(NetlinkRequestWriter out, String set, List<byte[]> keys) {
     out.text(Batch.SET_NAME, set).nest(ELEMENTS);
     keys.forEach(
         key ->
@@ -63,7 +64,8 @@ final class Sets {
   }
 
   /** Adds a set that {@link Rule#sourceExceeds} fills, unless it exists. */
-  static void addSources(Batch batch, Family family, String set, int size, Duration lifetime) {
+  public static void addSources(
+      Batch batch, Family family, String set, int size, Duration lifetime) {
     add(batch, family, set, size, lifetime)
         .u32(FLAGS, FLAG_TIMEOUT | FLAG_DYNAMIC)
         .u32(KEY_TYPE, addressType(family))
@@ -71,7 +73,8 @@ final class Sets {
   }
 
   /** Adds a set that rules fill with {@link Rule#addresses}, unless it exists. */
-  static void addClients(Batch batch, Family family, String set, int size, Duration lifetime) {
+  public static void addClients(
+      Batch batch, Family family, String set, int size, Duration lifetime) {
     add(batch, family, set, size, lifetime)
         .u32(FLAGS, FLAG_TIMEOUT | FLAG_DYNAMIC)
         .u32(KEY_TYPE, addressType(family) << TYPE_BITS | addressType(family))
@@ -79,7 +82,7 @@ final class Sets {
   }
 
   /** Adds a set that rules fill with {@link Rule#flow}s, unless it exists. */
-  static void addFlows(Batch batch, Family family, String set, int size, Duration lifetime) {
+  public static void addFlows(Batch batch, Family family, String set, int size, Duration lifetime) {
     int endpoint = addressType(family) << TYPE_BITS | TYPE_PORT;
     add(batch, family, set, size, lifetime)
         .u32(FLAGS, FLAG_TIMEOUT | FLAG_DYNAMIC)
@@ -94,7 +97,7 @@ final class Sets {
   }
 
   /** Begins a set or a map of at most {@code size} elements. */
-  static NetlinkRequestWriter add(Batch batch, Family family, String set, int id, int size) {
+  public static NetlinkRequestWriter add(Batch batch, Family family, String set, int id, int size) {
     return batch
         .add(Batch.NEW_SET, family)
         .text(Batch.SET_NAME, set)
@@ -104,7 +107,7 @@ final class Sets {
         .end();
   }
 
-  static int addressType(Family family) {
+  public static int addressType(Family family) {
     return family == Family.IPV4 ? TYPE_IPV4_ADDR : TYPE_IPV6_ADDR;
   }
 }

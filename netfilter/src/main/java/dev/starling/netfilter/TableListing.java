@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Reads what one table of nf_tables contains, and deletes it. */
-record TableListing(NetlinkChannel netlink, String name) {
+public record TableListing(NetlinkChannel netlink, String name) {
   private static final int ELEMENT_EXPIRATION = 5;
   private static final int GENERATION_ID = 1;
   private static final int NAME_CHARS_MAX = 249;
   private static final Pattern UNREADABLE = Pattern.compile("[^\\w./-]");
 
   /** nft prints a table's name without quotes, and cannot read other characters back. */
-  static String nameOf(String prefix, String cluster) {
+  public static String nameOf(String prefix, String cluster) {
     return shortened(
         prefix
             + UNREADABLE
@@ -31,7 +31,7 @@ record TableListing(NetlinkChannel netlink, String name) {
   }
 
   /** Returns the generation of the whole ruleset. */
-  int generation() throws IOException {
+  public int generation() throws IOException {
     int[] id = {0};
     netlink.exchange(
         new NetlinkRequestWriter().message(Batch.GET_GENERATION, 0, 0),
@@ -43,28 +43,28 @@ record TableListing(NetlinkChannel netlink, String name) {
   }
 
   /** Returns the number of a chain's rules. */
-  int rules(Family family, String chain) throws IOException {
+  public int rules(Family family, String chain) throws IOException {
     return names(dump(Batch.GET_RULE, family).text(Batch.RULE_CHAIN, chain), Batch.RULE_CHAIN)
         .size();
   }
 
   /** Returns the chain of each rule. A dump of the chains would include all of kube-proxy's. */
-  List<String> chainsOfRules(Family family) throws IOException {
+  public List<String> chainsOfRules(Family family) throws IOException {
     return names(dump(Batch.GET_RULE, family), Batch.RULE_CHAIN).stream().sorted().toList();
   }
 
-  Set<String> sets(Family family) throws IOException {
+  public Set<String> sets(Family family) throws IOException {
     return Set.copyOf(names(dump(Batch.GET_SET, family), Batch.SET_NAME));
   }
 
-  boolean hasSet(Family family, String set) throws IOException {
+  public boolean hasSet(Family family, String set) throws IOException {
     NetlinkRequestWriter query =
         new NetlinkRequestWriter().message(Batch.GET_SET, 0, family.number);
     return netlink.ifPresent(query.text(Batch.TABLE, name).text(Batch.SET_NAME, set), _ -> true);
   }
 
   /** Whether a set has the IP, and keeps it for longer than {@code least}. */
-  boolean hasIp(String set, ServiceIp ip, Duration least) throws IOException {
+  public boolean hasIp(String set, ServiceIp ip, Duration least) throws IOException {
     NetlinkRequestWriter query =
         new NetlinkRequestWriter().message(Batch.GET_ELEMENTS, 0, Family.of(ip).number);
     query.text(Batch.TABLE, name).text(Batch.SET_NAME, set).nest(Sets.ELEMENTS);
@@ -81,7 +81,7 @@ record TableListing(NetlinkChannel netlink, String name) {
   }
 
   /** Returns the keys of a set's elements. */
-  List<byte[]> keys(Family family, String set) throws IOException {
+  public List<byte[]> keys(Family family, String set) throws IOException {
     List<byte[]> keys = new ArrayList<>();
     netlink.exchange(
         dump(Batch.GET_ELEMENTS, family).text(Batch.SET_NAME, set),
@@ -99,7 +99,7 @@ record TableListing(NetlinkChannel netlink, String name) {
   }
 
   /** Deletes the table of a family, if it is there. */
-  void remove(Family family) throws IOException {
+  public void remove(Family family) throws IOException {
     NetlinkRequestWriter query =
         new NetlinkRequestWriter().message(Batch.GET_TABLE, 0, family.number);
     if (netlink.ifPresent(query.text(Batch.TABLE, name), _ -> true)) {
@@ -110,7 +110,7 @@ record TableListing(NetlinkChannel netlink, String name) {
   }
 
   /** Without a cluster, a table with the prefix counts if its {@code hook} has so many rules. */
-  static HostChange tables(String prefix, String hook, int rules) {
+  public static HostChange tables(String prefix, String hook, int rules) {
     return scope -> {
       List<HostChange.Found> found = new ArrayList<>();
       String cluster = scope.cluster();

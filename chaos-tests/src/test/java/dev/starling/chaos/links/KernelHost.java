@@ -19,7 +19,7 @@ import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
-import dev.starling.netfilter.Footprint;
+import dev.starling.netfilter.footprint.Footprint;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import java.time.Duration;
 import java.util.ArrayList;

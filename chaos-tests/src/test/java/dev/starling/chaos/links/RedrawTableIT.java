@@ -13,10 +13,10 @@ import dev.starling.chaos.observe.TcpServer;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Family;
-import dev.starling.netfilter.Footprint;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
 import dev.starling.netfilter.RedrawTrial;
+import dev.starling.netfilter.footprint.Footprint;
 import dev.starling.netfilter.probe.HalfOpenProbe;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -235,8 +235,8 @@ class RedrawTableIT extends KernelCase {
           try (var table = new RedrawTable("lab")) {
             for (ServiceIp pod : AVOIDED) {
               String own = pod.isIpv6() ? Plan.ipv6Of(Plan.CLIENT) : Plan.CLIENT_IPV4;
-              results.add(table.test(ServiceIp.of(own), pod, EchoServer.PORT));
-              results.add(table.test(pod, pod, EchoServer.PORT));
+              results.add(table.runTrial(ServiceIp.of(own), pod, EchoServer.PORT));
+              results.add(table.runTrial(pod, pod, EchoServer.PORT));
             }
           }
           return results;

@@ -7,7 +7,7 @@ import dev.starling.arpndp.link.Netlink;
 import dev.starling.cli.Failure;
 import dev.starling.cli.child.Child;
 import dev.starling.election.ServiceIp;
-import dev.starling.netfilter.Footprint;
+import dev.starling.netfilter.footprint.Footprint;
 import dev.starling.settings.config.Variables;
 import java.io.IOException;
 import java.io.InputStream;

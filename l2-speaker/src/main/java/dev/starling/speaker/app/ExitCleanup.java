@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.core.step.time.Delays;
 import dev.starling.election.ServiceIp;
-import dev.starling.netfilter.Footprint;
+import dev.starling.netfilter.footprint.Footprint;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import java.io.IOException;

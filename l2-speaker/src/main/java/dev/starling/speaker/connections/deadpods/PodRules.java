@@ -111,7 +111,7 @@ final class PodRules {
     try {
       for (ServiceIp source : trial.sources()) {
         if (!results.contains(RedrawTrial.Result.PASSED)) {
-          results.add(table().test(source, trial.pod(), trial.port()));
+          results.add(table().runTrial(source, trial.pod(), trial.port()));
         }
       }
     } catch (IOException e) {

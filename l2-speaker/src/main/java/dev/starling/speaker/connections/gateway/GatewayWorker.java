@@ -6,7 +6,7 @@ import dev.starling.core.Event;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.netfilter.Family;
-import dev.starling.netfilter.RoutingRules;
+import dev.starling.netfilter.gateway.RoutingRules;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.connections.kernel.Routine;
 import dev.starling.speaker.connections.kernel.Upkeep;

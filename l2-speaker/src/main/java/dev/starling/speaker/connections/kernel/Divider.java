@@ -11,9 +11,10 @@ import dev.starling.core.connections.requests.KernelReport;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
-import dev.starling.netfilter.BalanceTable;
-import dev.starling.netfilter.Buckets;
-import dev.starling.netfilter.SampledFlow;
+import dev.starling.netfilter.ServiceFlows;
+import dev.starling.netfilter.balance.BalanceTable;
+import dev.starling.netfilter.balance.Buckets;
+import dev.starling.netfilter.balance.SampledFlow;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,7 +215,7 @@ final class Divider implements Upkeep.Keeper {
   }
 
   private void write(Wish next) throws IOException {
-    Map<Buckets, Set<Buckets.Flows>> all = new HashMap<>();
+    Map<Buckets, Set<ServiceFlows>> all = new HashMap<>();
     next.request
         .tables()
         .forEach(
@@ -227,9 +228,9 @@ final class Divider implements Upkeep.Keeper {
         all, next.request.ttlMax(), lifetime.minusNanos(System.nanoTime() - next.madeNanos));
   }
 
-  private static Buckets.Flows flowsOf(Target target) {
+  private static ServiceFlows flowsOf(Target target) {
     Balance.Port port = target.port();
-    return new Buckets.Flows(
+    return new ServiceFlows(
         target.ip(), port != null && port.udp(), port == null ? 0 : port.number());
   }
 

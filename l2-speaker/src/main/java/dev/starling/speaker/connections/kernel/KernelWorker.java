@@ -7,7 +7,7 @@ import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
-import dev.starling.netfilter.Footprint;
+import dev.starling.netfilter.footprint.Footprint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.EnumSet;

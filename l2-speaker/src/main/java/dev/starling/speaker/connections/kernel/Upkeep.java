@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that keeps one kind of change in the kernel. All tables share its repair, its retries
- * and its handling of errors. {@link dev.starling.netfilter.Footprint} removes them.
+ * and its handling of errors. {@link dev.starling.netfilter.footprint.Footprint} removes them.
  */
 public final class Upkeep {
   /** How often a table is compared with what was written. */

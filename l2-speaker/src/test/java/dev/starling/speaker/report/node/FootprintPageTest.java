@@ -2,7 +2,7 @@ package dev.starling.speaker.report.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.netfilter.Footprint;
+import dev.starling.netfilter.footprint.Footprint;
 import dev.starling.settings.PageTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ class FootprintPageTest {
   void theReferenceListsEachChange() throws IOException {
     String source =
         Files.readString(
-            Path.of("../netfilter/src/main/java/dev/starling/netfilter/Footprint.java"));
+            Path.of("../netfilter/src/main/java/dev/starling/netfilter/footprint/Footprint.java"));
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("feature", "change", "outlasts its speaker"));
     Matcher entry =

@@ -1,6 +1,8 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.balance;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.Rule;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.gateway;
 
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.arpndp.netlink.NetlinkChannel;
@@ -7,6 +7,7 @@ import dev.starling.arpndp.netlink.NetlinkRequestWriter;
 import dev.starling.arpndp.netlink.NetlinkSocket;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.netfilter.Family;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

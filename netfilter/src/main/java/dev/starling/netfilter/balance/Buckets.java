@@ -1,4 +1,4 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.balance;
 
 import dev.starling.election.ServiceIp;
 import java.util.List;
@@ -28,11 +28,4 @@ public interface Buckets {
    *     elsewhere before
    */
   record Search(ServiceIp next, int hops, boolean open) {}
-
-  /**
-   * The flows to an IP.
-   *
-   * @param port 0 for all TCP and UDP ports
-   */
-  record Flows(ServiceIp ip, boolean udp, int port) {}
 }

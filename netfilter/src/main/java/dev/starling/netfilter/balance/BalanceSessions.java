@@ -1,6 +1,11 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.balance;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.Batch;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.Rule;
+import dev.starling.netfilter.Sets;
+import dev.starling.netfilter.TableListing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

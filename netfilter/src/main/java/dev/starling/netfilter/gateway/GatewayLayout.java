@@ -1,4 +1,4 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.gateway;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.RouteTable;

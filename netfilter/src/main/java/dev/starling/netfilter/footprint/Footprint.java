@@ -1,8 +1,17 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.footprint;
 
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.ForwardingTable;
+import dev.starling.netfilter.HostChange;
+import dev.starling.netfilter.PingTable;
+import dev.starling.netfilter.RedrawTable;
+import dev.starling.netfilter.ResetGuard;
+import dev.starling.netfilter.balance.BalanceTable;
+import dev.starling.netfilter.gateway.GatewayChanges;
+import dev.starling.netfilter.gateway.ReplyMarks;
+import dev.starling.netfilter.serviceroute.ServiceRouteChanges;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,15 +30,15 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ImmutableEnumChecker")
 public enum Footprint {
   /** `routes`: the owner's routes, with `proto 146` */
-  SERVICE_ROUTES(RoutingChanges::serviceRoutes, Need.RESTART),
+  SERVICE_ROUTES(ServiceRouteChanges::routes, Need.RESTART),
   /** `address`: the service IPs, on `lo` or on a card */
   ADDRESSES(LinkChanges::addresses, Need.RESTART, Need.CONNECTIONS),
   /** `gateway`: routing rules from 32599 to 32727 and their tables, with `proto 146` */
-  GATEWAY_ROUTES(RoutingChanges::gateways, Need.RESTART, Need.CONNECTIONS),
+  GATEWAY_ROUTES(GatewayChanges::routing, Need.RESTART, Need.CONNECTIONS),
   /** `gateway`: the nftables table `starling_replies-CLUSTER`, where conntrack is on */
   REPLY_MARKS(ReplyMarks.CHANGE, Need.RESTART, Need.CONNECTIONS),
   /** `gateway`: on a link that forwards, a loose `rp_filter`; 127.146.0.1 if it has no address */
-  GATEWAY_FILTER(LinkChanges::gatewayFilters, Need.RESTART, Need.CONNECTIONS),
+  GATEWAY_FILTER(GatewayChanges::filters, Need.RESTART, Need.CONNECTIONS),
   /** `connections`, `balance`: on hosts, tc filters with the priorities 946 and 947 */
   RESET_FILTERS(ResetGuard::filters),
   /** `connections`, `balance`: on hosts, the qdisc `clsact` on the service links */
@@ -70,6 +79,11 @@ public enum Footprint {
   Footprint(HostChange change, Need... needs) {
     this.change = change;
     this.needs = List.of(needs);
+  }
+
+  /** Returns the changes that must go when the service IPs have gone, and may not do so alone. */
+  public static List<Footprint> boundToAddresses() {
+    return List.of(SERVICE_ROUTES);
   }
 
   /** Returns the changes that have none of these needs. */

@@ -1,8 +1,16 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.balance;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.election.ServiceIp;
-import dev.starling.netfilter.Buckets.Flows;
+import dev.starling.netfilter.Batch;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.ForwardingTable;
+import dev.starling.netfilter.HostChange;
+import dev.starling.netfilter.Maps;
+import dev.starling.netfilter.Rule;
+import dev.starling.netfilter.ServiceFlows;
+import dev.starling.netfilter.Sets;
+import dev.starling.netfilter.TableListing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,12 +47,12 @@ public final class BalanceTable implements AutoCloseable {
   private static final class Written {
     final Map<Buckets, String> chains = new HashMap<>();
     final Set<ServiceIp> served = new HashSet<>();
-    Map<Buckets, Set<Flows>> flows = Map.of();
+    Map<Buckets, Set<ServiceFlows>> flows = Map.of();
     String ips = "";
     int ttlMax;
   }
 
-  static final HostChange CHANGE = TableListing.tables(PREFIX, HOOK_CHAIN, 1);
+  public static final HostChange CHANGE = TableListing.tables(PREFIX, HOOK_CHAIN, 1);
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Map<Family, Written> written = new EnumMap<>(Family.class);
@@ -95,10 +103,10 @@ public final class BalanceTable implements AutoCloseable {
    * @param ttlMax a packet is passed on only if it would arrive with a higher TTL, and then arrives
    *     with the next one. No host divides it again
    */
-  public void write(Map<Buckets, Set<Flows>> all, int ttlMax, Duration lifetime)
+  public void write(Map<Buckets, Set<ServiceFlows>> all, int ttlMax, Duration lifetime)
       throws IOException {
     for (Family family : Family.values()) {
-      Map<Buckets, Set<Flows>> own = new HashMap<>(all);
+      Map<Buckets, Set<ServiceFlows>> own = new HashMap<>(all);
       // Buckets without a neighbour may have flows of both families.
       own.replaceAll(
           (_, flows) ->
@@ -118,7 +126,8 @@ public final class BalanceTable implements AutoCloseable {
     written.forEach(this::deleteUnused);
   }
 
-  private void write(Family family, Map<Buckets, Set<Flows>> all, int ttlMax, Duration lifetime)
+  private void write(
+      Family family, Map<Buckets, Set<ServiceFlows>> all, int ttlMax, Duration lifetime)
       throws IOException {
     boolean intact = isIntact(family);
     // After a failure, nothing is known of the table.
@@ -133,7 +142,7 @@ public final class BalanceTable implements AutoCloseable {
       sessionsOf(family).restore(batch);
       FlowSampler.addSets(batch, family);
     }
-    Map<String, Map<Flows, String>> byLink = new TreeMap<>();
+    Map<String, Map<ServiceFlows, String>> byLink = new TreeMap<>();
     Set<ServiceIp> ips = new HashSet<>();
     for (var each : all.entrySet()) {
       Buckets buckets = each.getKey();
@@ -141,7 +150,7 @@ public final class BalanceTable implements AutoCloseable {
           intact && last != null && last.ttlMax == ttlMax ? last.chains.get(buckets) : null;
       String chain = kept == null ? addChain(batch, family, buckets, ttlMax) : kept;
       next.chains.put(buckets, chain);
-      for (Flows flows : each.getValue()) {
+      for (ServiceFlows flows : each.getValue()) {
         byLink.computeIfAbsent(buckets.link(), _ -> new HashMap<>()).put(flows, chain);
         ips.add(flows.ip());
         if (buckets.serves()) {
@@ -219,7 +228,7 @@ public final class BalanceTable implements AutoCloseable {
   }
 
   private static void addHook(
-      Batch batch, Family family, Written next, Map<String, Map<Flows, String>> byLink)
+      Batch batch, Family family, Written next, Map<String, Map<ServiceFlows, String>> byLink)
       throws IOException {
     List<Runnable> rules = new ArrayList<>();
     for (var link : byLink.entrySet()) {
@@ -230,7 +239,7 @@ public final class BalanceTable implements AutoCloseable {
                   .destinationIn(next.ips)
                   .ttlAbove(BalanceSessions.LAST_TTL - 1);
       for (boolean byPort : List.of(true, false)) {
-        Map<Flows, String> chains = new HashMap<>(link.getValue());
+        Map<ServiceFlows, String> chains = new HashMap<>(link.getValue());
         chains.keySet().removeIf(flows -> (flows.port() != 0) != byPort);
         String map = next.ips + "-" + rules.size();
         if (chains.isEmpty()) {

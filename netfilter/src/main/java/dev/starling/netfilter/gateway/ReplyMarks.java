@@ -1,7 +1,13 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.gateway;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.Batch;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.HostChange;
+import dev.starling.netfilter.Rule;
+import dev.starling.netfilter.Sets;
+import dev.starling.netfilter.TableListing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +62,7 @@ public final class ReplyMarks implements AutoCloseable {
 
   private record Written(Map<Integer, Marked> ips, Set<String> sets, List<String> chains) {}
 
-  static final HostChange CHANGE = TableListing.tables(PREFIX, ROUTED, 1);
+  public static final HostChange CHANGE = TableListing.tables(PREFIX, ROUTED, 1);
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final Map<Family, Written> written = new EnumMap<>(Family.class);

@@ -1,10 +1,10 @@
-package dev.starling.netfilter;
+package dev.starling.netfilter.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.election.ServiceIp;
-import dev.starling.netfilter.GatewayLayout.Hop;
+import dev.starling.netfilter.gateway.GatewayLayout.Hop;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
