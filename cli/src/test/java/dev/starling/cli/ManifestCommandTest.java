@@ -10,6 +10,7 @@ import dev.starling.membership.KeyFile;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.Surroundings;
+import dev.starling.settings.config.balance.BalanceSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -82,18 +83,18 @@ class ManifestCommandTest {
   @Test
   void balanceCoversOnlyThePortOfTheApiServer() {
     run("settings" + FLAGS);
-    assertThat(settingsOf("a").services()).allMatch(it -> it.balance() == null);
+    assertThat(settingsOf("a").services()).allMatch(it -> BalanceSettings.of(it) == null);
 
     run(
         "settings"
             + FLAGS
             + " --balance --api-port 8443 --ingress-ip 192.0.2.20 --ingress-check 80");
     var services = settingsOf("a").services();
-    assertThat(Objects.requireNonNull(services.getFirst().balance()).group().ports())
+    assertThat(Objects.requireNonNull(BalanceSettings.of(services.getFirst())).group().ports())
         .containsExactly(new Balance.Port(false, 8443));
     assertThat(services.getFirst().address()).isEqualTo(AddressMode.HEALTHY);
     assertThat(services.getFirst().connections().drains()).isTrue();
-    assertThat(services.getLast().balance()).isNull();
+    assertThat(BalanceSettings.of(services.getLast())).isNull();
 
     assertThat(run("settings" + FLAGS + BGP + " 192.0.2.254 --also-l2 --balance")).isZero();
     assertThat(out.toString()).contains("balance: {ports: [tcp/6443]}");

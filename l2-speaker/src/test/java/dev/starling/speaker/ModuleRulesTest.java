@@ -238,6 +238,7 @@ final class ModuleRulesTest {
           "dev.starling.settings.config..",
           "dev.starling.settings.config..",
           "dev.starling.frr.model",
+          "dev.starling.core.step",
           "dev.starling.core.step.bgpplan",
           "dev.starling.core.announce.address",
           "dev.starling.core.connections.balance.buckets",

@@ -99,7 +99,7 @@ class ParsersTest {
           Map.entry("dev.starling.core.step.time.Durations", "LiteralsFuzzTest"),
           Map.entry("dev.starling.settings.config.PortsReader", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.RedactedSettings", "ConfigFileFuzzTest"),
-          Map.entry("dev.starling.settings.config.RoutesReader", "ConfigFileFuzzTest"),
+          Map.entry("dev.starling.settings.config.serviceroute.RoutesReader", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.Section", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.Value", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.settings.config.yaml.YamlTree", "ConfigFileFuzzTest"),

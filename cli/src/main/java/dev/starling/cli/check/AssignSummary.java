@@ -1,10 +1,11 @@
 package dev.starling.cli.check;
 
-import dev.starling.settings.config.DeadNodeMode;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.PoolOptions;
 import dev.starling.settings.config.assign.PoolOptions.ServiceAllocation;
+import dev.starling.settings.config.marks.DeadNodeMode;
+import dev.starling.settings.config.marks.MarkSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -35,16 +36,18 @@ final class AssignSummary {
     if (kubernetes != null && kubernetes.generateKey()) {
       lines.add("key: generated if the Secret " + kubernetes.secret() + " has none");
     }
-    if (config.deadNodes() != DeadNodeMode.IGNORE) {
+    if (MarkSettings.of(config).mode() != DeadNodeMode.IGNORE) {
       String action =
-          config.deadNodes() == DeadNodeMode.MARK ? "marked as not ready" : "only logged";
-      String services = config.deadNodesAllServices() ? "do not opt out" : "opt in";
+          MarkSettings.of(config).mode() == DeadNodeMode.MARK
+              ? "marked as not ready"
+              : "only logged";
+      String services = MarkSettings.of(config).allServices() ? "do not opt out" : "opt in";
       lines.add(
           "dead nodes: their Pods are "
               + action
               + ", for Services that "
               + services
-              + (config.deadNodesBackends() ? ", including backends" : ""));
+              + (MarkSettings.of(config).backends() ? ", including backends" : ""));
     }
     return lines;
   }

@@ -2,9 +2,9 @@ package dev.starling.cli.check;
 
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.balance.buckets.Balance;
-import dev.starling.settings.config.BalanceSettings;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.balance.BalanceSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,13 +16,13 @@ final class BalanceSummary {
 
   static List<String> lines(SpeakerSettings config) {
     List<String> lines = new ArrayList<>();
-    if (config.balancesLocalServices()) {
+    if (BalanceSettings.coversLocalServices(config.kubernetes())) {
       lines.add(
           "balance, by default: Services with externalTrafficPolicy Local"
               + (config.connections().drains() ? "" : "; implies a drain"));
     }
     for (ServiceSettings service : config.services()) {
-      BalanceSettings balance = service.balance();
+      BalanceSettings balance = BalanceSettings.of(service);
       if (balance != null) {
         lines.add(
             "balance of "
@@ -40,7 +40,7 @@ final class BalanceSummary {
     List<String> warnings = new ArrayList<>();
     for (int i = 0; i < config.services().size(); i++) {
       ServiceSettings service = config.services().get(i);
-      BalanceSettings balance = service.balance();
+      BalanceSettings balance = BalanceSettings.of(service);
       if (balance == null) {
         continue;
       }

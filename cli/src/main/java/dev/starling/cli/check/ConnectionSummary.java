@@ -23,11 +23,7 @@ final class ConnectionSummary {
 
   private static String line(ServiceSettings service, ConnectionSettings defaults) {
     String line = "connections of " + service.name() + ": " + words(service.connections());
-    var obstacle =
-        service.announce().provider()
-            ? DrainObstacle.PROVIDER
-            : DrainObstacle.of(
-                service.unique(), service.address(), service.promotes(), service.hooks());
+    var obstacle = DrainObstacle.of(service);
     return obstacle != null && defaults.drains() && !service.connections().drains()
         ? line + " (" + obstacle.cause() + ")"
         : line;

@@ -9,6 +9,8 @@ import dev.starling.settings.config.Nearest;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.AssignReview;
+import dev.starling.settings.config.gateway.GatewaySettings;
+import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import dev.starling.settings.host.HostSubnets;
 import dev.starling.settings.host.LinkSubnets;
 import dev.starling.settings.host.SettingsFiles;
@@ -101,7 +103,7 @@ public record HostWarnings(
         config.ownServices().stream().filter(each -> each.announce().l2()).toList();
     List<String> warnings = new ArrayList<>();
     config.ownServices().stream()
-        .flatMap(service -> service.routes().stream())
+        .flatMap(service -> ServiceRouteSettings.of(service).stream())
         .flatMap(route -> Stream.ofNullable(route.link()))
         .distinct()
         .filter(name -> !interfaces.contains(name))
@@ -156,7 +158,8 @@ public record HostWarnings(
       // A missing interface and lo have their own warnings.
       service.ips().stream()
           .filter(isOutside)
-          .filter(ip -> service.interfaces().isEmpty() || !service.gateways().containsKey(ip))
+          .filter(
+              ip -> service.interfaces().isEmpty() || !GatewaySettings.of(service).containsKey(ip))
           .filter(
               ip ->
                   usedBy(service, ip, config).stream()

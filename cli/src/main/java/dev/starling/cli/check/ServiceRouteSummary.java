@@ -4,6 +4,7 @@ import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +15,7 @@ final class ServiceRouteSummary {
 
   static List<String> lines(SpeakerSettings config) {
     return config.services().stream()
-        .flatMap(service -> service.routes().stream())
+        .flatMap(service -> ServiceRouteSettings.of(service).stream())
         .map(route -> "route on the owner of " + route.service() + ": " + route.text())
         .toList();
   }
@@ -23,7 +24,7 @@ final class ServiceRouteSummary {
   static List<String> warnings(SpeakerSettings config) {
     List<String> warnings = new ArrayList<>();
     for (ServiceSettings service : config.services()) {
-      for (ServiceRoute route : service.routes()) {
+      for (ServiceRoute route : ServiceRouteSettings.of(service)) {
         ServiceIp source = route.source();
         String link = route.link();
         Set<String> answering = source == null ? Set.of() : service.interfacesOf(source);

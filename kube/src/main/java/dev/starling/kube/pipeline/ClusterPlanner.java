@@ -46,6 +46,8 @@ import dev.starling.membership.Peer;
 import dev.starling.settings.config.CommandValues;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.balance.BalanceSettings;
+import dev.starling.settings.config.spread.SpreadSettings;
 import dev.starling.settings.plan.PlanTargets;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -316,8 +318,9 @@ public final class ClusterPlanner {
         new ConnectionPlanner(
             new ConnectionPlanner.Setting<>(config.connections().drain(), CommandValues::drain),
             new ConnectionPlanner.Setting<>(config.connections().reset(), CommandValues::reset),
-            new ConnectionPlanner.Setting<>(kubernetes.balance(), CommandValues::balance),
-            CommandValues::hashesClient);
+            new ConnectionPlanner.Setting<>(
+                BalanceSettings.coversLocalServices(kubernetes), BalanceSettings::parseFlag),
+            BalanceSettings::parseHashesClient);
     boolean keeps = keeper.isNeeded(known);
     GatewayPlanner replies = ClusterRules.gateways(kubernetes);
     boolean admits =
@@ -361,7 +364,7 @@ public final class ClusterPlanner {
           new PlacementRules(
               config.defaults(),
               placement.rules().services(),
-              config.evenSpread(),
+              SpreadSettings.isEven(config),
               demotions,
               !demotions.isEmpty() && kubernetes.nodeStates().cordonedLast() == null,
               NetworkHints.isSetOn(known.nodes().get(config.node())));

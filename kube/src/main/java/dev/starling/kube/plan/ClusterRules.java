@@ -5,10 +5,10 @@ import dev.starling.kube.assign.json.PoolSpec;
 import dev.starling.kube.model.ModelRules;
 import dev.starling.kube.model.NodeRules;
 import dev.starling.kube.model.OwnPool;
-import dev.starling.settings.config.CommandValues;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.assign.PoolOptions;
+import dev.starling.settings.config.gateway.GatewaySettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -63,9 +63,8 @@ public final class ClusterRules {
   public static GatewayPlanner gateways(KubernetesSection kubernetes) {
     return new GatewayPlanner(
         kubernetes.pools().stream()
-            .collect(
-                Collectors.toMap(KubernetesSection.Pool::name, KubernetesSection.Pool::gateways)),
-        CommandValues::gateways);
+            .collect(Collectors.toMap(KubernetesSection.Pool::name, GatewaySettings::of)),
+        GatewaySettings::parse);
   }
 
   public static Self self(SpeakerSettings config) {

@@ -12,9 +12,10 @@ import dev.starling.kube.deadnode.rules.Authority;
 import dev.starling.kube.deadnode.rules.MarkerStatus;
 import dev.starling.membership.Membership;
 import dev.starling.membership.PeerQueries;
-import dev.starling.settings.config.DeadNodeMode;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.marks.DeadNodeMode;
+import dev.starling.settings.config.marks.MarkSettings;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.connections.deadpods.DeadPods;
 import dev.starling.speaker.connections.reset.ResetWorker;
@@ -41,7 +42,7 @@ final class DeadNodeWiring {
   DeadNodeWiring(SpeakerSettings config, PeerQueries peers, ResetWorker resets) {
     settings = config;
     KubernetesSection kubernetes = config.kubernetes();
-    DeadNodeMode mode = config.deadNodes();
+    DeadNodeMode mode = MarkSettings.of(config).mode();
     namespace = kubernetes == null ? "" : kubernetes.namespace();
     deadPods =
         kubernetes == null
@@ -53,8 +54,8 @@ final class DeadNodeWiring {
             : new DeadNodes(
                 config.node(),
                 mode == DeadNodeMode.MARK,
-                kubernetes.deadNodesAllServices(),
-                kubernetes.deadNodesBackends(),
+                MarkSettings.of(kubernetes).allServices(),
+                MarkSettings.of(kubernetes).backends(),
                 kubernetes.events(),
                 peers);
   }

@@ -4,7 +4,8 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.membership.Membership;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.settings.host.ProgramAudit;
+import dev.starling.settings.config.provider.ProviderSettings;
+import dev.starling.settings.host.provider.RouteCommandAudit;
 import dev.starling.speaker.apps.hooks.OwedReleases;
 import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.report.assignment.AssignmentProblems;
@@ -52,8 +53,9 @@ final class ProblemWiring {
   /** Only a look at its file shows that a command has become unusable. */
   static ProblemSource ofRouteCommands(Supplier<SpeakerSettings> inForce) {
     return new ProblemSource(
-        () -> ProgramAudit.unusableRouteCommands(inForce.get()),
-        () -> inForce.get().services().stream().allMatch(it -> it.hooks().route() == null));
+        () -> RouteCommandAudit.problems(inForce.get()),
+        () ->
+            inForce.get().services().stream().allMatch(it -> ProviderSettings.command(it) == null));
   }
 
   /** Reports the files that the speaker writes, and once it has a reloader those that it reads. */

@@ -4,6 +4,7 @@ import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.settings.config.ConfigFile;
 import dev.starling.settings.config.Fault;
 import dev.starling.settings.config.Surroundings;
+import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ final class Validator {
   /** Reads a route that has no fault. */
   static ServiceRoute route(List<String> ips, String route) {
     var config = ConfigFile.read(withRoute(ips, route), Surroundings.named("n")).config();
-    return Objects.requireNonNull(config).services().getFirst().routes().getFirst();
+    return ServiceRouteSettings.of(Objects.requireNonNull(config).services().getFirst()).getFirst();
   }
 
   private static String withRoute(List<String> ips, String route) {

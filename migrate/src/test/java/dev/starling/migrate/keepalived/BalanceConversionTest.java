@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.migrate.keepalived.KeepalivedImport.Result;
+import dev.starling.settings.config.balance.BalanceSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,11 +49,11 @@ class BalanceConversionTest {
   }
 
   private static Balance.Group group(Result result) {
-    return Objects.requireNonNull(options(result).balance(), report(result)).group();
+    return Objects.requireNonNull(BalanceSettings.of(options(result)), report(result)).group();
   }
 
   private static void assertRefused(Result result, String cause) {
-    assertThat(options(result).balance()).isNull();
+    assertThat(BalanceSettings.of(options(result))).isNull();
     assertThat(result.remainders()).containsKey("a");
     assertThat(report(result))
         .containsSubsequence("Stays in keepalived:", cause)
@@ -157,7 +158,7 @@ class BalanceConversionTest {
                 checker.replace("OWN", "192.0.2.1"),
                 checker.replace("OWN", "192.0.2.2")));
 
-    assertThat(options(result).balance()).as(report(result)).isNotNull();
+    assertThat(BalanceSettings.of(options(result))).as(report(result)).isNotNull();
     assertThat(String.valueOf(result.settings()).replaceAll("\n +", "; ")).contains(keys);
     assertThat(report(result)).doesNotContain("unknown in this place");
   }

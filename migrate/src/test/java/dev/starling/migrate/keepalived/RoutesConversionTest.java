@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.migrate.keepalived.KeepalivedImport.Result;
+import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +33,9 @@ class RoutesConversionTest {
           """)
   void aRouteIsConverted(String line, String route) {
     Result result = ImportCheck.hosts(routes(line), routes(line));
-    assertThat(options(result).routes()).extracting(ServiceRoute::text).containsExactly(route);
+    assertThat(ServiceRouteSettings.of(options(result)))
+        .extracting(ServiceRoute::text)
+        .containsExactly(route);
     assertThat(report(result)).doesNotContain("Not carried over");
   }
 
@@ -54,7 +57,7 @@ class RoutesConversionTest {
           """)
   void aRouteThatWouldDifferIsReportedAndLeftOut(String line, String cause) {
     Result result = ImportCheck.hosts(routes("172.16.0.1 dev e; " + line));
-    assertThat(options(result).routes()).hasSize(1);
+    assertThat(ServiceRouteSettings.of(options(result))).hasSize(1);
     assertThat(report(result))
         .startsWith("Not carried over:\n  a:4: virtual_routes: ")
         .contains(cause);
@@ -66,7 +69,7 @@ class RoutesConversionTest {
     String second = first.replace("instance i", "instance j").replace("192.0.2.9", "192.0.2.8");
 
     assertThat(ImportCheck.filled(ImportCheck.hosts(first + second)).services())
-        .extracting(service -> service.routes().size())
+        .extracting(service -> ServiceRouteSettings.of(service).size())
         .containsExactly(1, 1);
     assertThat(report(ImportCheck.hosts(first + second.replace("192.0.2.1", "192.0.2.2"))))
         .contains("the same destination");
@@ -83,7 +86,7 @@ class RoutesConversionTest {
   @Test
   void aRouteThatDiffersBetweenTheHostsIsReported() {
     Result result = ImportCheck.hosts(routes("10.0.0.0/8 dev eth1"), routes("10.0.0.0/8 dev eth2"));
-    assertThat(options(result).routes()).isEmpty();
+    assertThat(ServiceRouteSettings.of(options(result))).isEmpty();
     assertThat(report(result)).contains("a:3, b:3: virtual_routes: the hosts' files differ");
   }
 }

@@ -43,7 +43,7 @@ public final class AddressReader {
   private AddressReader() {}
 
   /** An address that a frame on a segment may name as its sender: no host's own, no group's. */
-  static @Nullable ServiceIp onSegment(Value value) {
+  public static @Nullable ServiceIp onSegment(Value value) {
     ServiceIp ip = any(value);
     if (ip == null) {
       return null;

@@ -3,8 +3,6 @@ package dev.starling.settings.config;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.yaml.Faults;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +21,6 @@ public final class CommandValues {
     return read(text, Settings.IP_ADDRESS, AddressReader::any, refusal);
   }
 
-  /** A value of {@code gateway}; or null, after {@code refusal} has got the problem. */
-  public static @Nullable List<ServiceIp> gateways(String text, Consumer<String> refusal) {
-    List<String> faults = new ArrayList<>();
-    List<ServiceIp> gateways =
-        read(text, Settings.SERVICE_GATEWAY, GatewayReader::read, faults::add);
-    faults.forEach(refusal);
-    return faults.isEmpty() ? gateways : null;
-  }
-
   /** A value of {@code failback}; or null, after {@code refusal} has got the problem. */
   public static @Nullable Duration failback(String text, Consumer<String> refusal) {
     return read(text, Settings.FAILBACK, PreferenceReader::failback, refusal);
@@ -47,20 +36,8 @@ public final class CommandValues {
     return read(text, Settings.CONNECTIONS_RESET, Value::flag, refusal);
   }
 
-  /** A flag that turns {@code balance} on; or null, after {@code refusal} has got the problem. */
-  public static @Nullable Boolean balance(String text, Consumer<String> refusal) {
-    return read(text, Settings.BALANCE_LOCAL, Value::flag, refusal);
-  }
-
-  /**
-   * Whether a value of {@code balance.hash} is {@code client} and not {@code flow}; or null, after
-   * {@code refusal} has got the problem.
-   */
-  public static @Nullable Boolean hashesClient(String text, Consumer<String> refusal) {
-    return read(text, BalanceReader.HASH, BalanceReader::byClient, refusal);
-  }
-
-  private static <T> @Nullable T read(
+  /** What {@code reader} makes of the text; {@code refusal} gets each problem with its remedy. */
+  public static <T> @Nullable T read(
       String text, Setting setting, Function<Value, @Nullable T> reader, Consumer<String> refusal) {
     Faults faults = new Faults();
     T value = reader.apply(Value.of(text, setting, faults));

@@ -1,6 +1,7 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.time.Durations;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Observers;
@@ -86,7 +87,7 @@ final class ConfigReader {
     Preference defaults = defaults(file, nodes);
     boolean damping = failbackDamping(file);
     boolean probes = !Boolean.FALSE.equals(file.get(Settings.SERVICE_PROBES).flag());
-    boolean even = "even".equals(file.get(Settings.SPREAD).choice("hash", "even"));
+    FeatureValues features = SettingsFeatures.read(feature -> feature.readFile(file));
     List<InetAddress> witness = witness(file, hosts, services);
     boolean drain = isDrained(file);
     Section detecting = file.subsection("detection");
@@ -115,7 +116,6 @@ final class ConfigReader {
         defaults,
         damping,
         probes,
-        even,
         connections,
         bgp,
         witness,
@@ -124,7 +124,8 @@ final class ConfigReader {
         settle,
         restartGrace,
         realtime,
-        http);
+        http,
+        features);
   }
 
   private static BgpReader bgpReader(Speakers speakers, @Nullable KubernetesSection kubernetes) {

@@ -1,6 +1,5 @@
 package dev.starling.settings.config;
 
-import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.settings.config.yaml.YamlNode;
 import java.time.Duration;
 import java.util.Objects;
@@ -8,7 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code connections}, of a service or of the whole file. */
-final class ConnectionsReader {
+public final class ConnectionsReader {
   private static final String KEY = "connections";
 
   /** The old owner of a Service's IP only forwards to Pods, so nothing urges it to stop. */
@@ -36,23 +35,21 @@ final class ConnectionsReader {
     return read(parent, defaults, obstacle, Variables.NONE);
   }
 
-  /** As {@link #read}, for a balanced service: it always has a drain. */
-  static ConnectionSettings ofBalanced(Section service, ConnectionSettings defaults) {
+  /** As {@link #read}, for a service that all nodes serve: it always has a drain. */
+  static ConnectionSettings ofShared(
+      Section service, ConnectionSettings defaults, ServiceDraft.SharedServing shared) {
     int before = service.faultCount();
-    Duration drain = defaults.drains() ? defaults.drain() : Balance.DRAIN;
-    var settings = read(service, new ConnectionSettings(drain, defaults.reset()), null);
+    Duration drain = defaults.drains() ? defaults.drain() : shared.drain();
+    var settings =
+        read(service, new ConnectionSettings(drain, defaults.reset()), /* obstacle= */ null);
     if (!settings.drains() && service.faultCount() == before) {
-      service.fault(
-          KEY,
-          "turns the drain off, but balance needs it to keep open connections when the shares"
-              + " change",
-          "give a drain time such as {drain: 5m}, or remove balance");
+      service.fault(KEY, shared.withoutDrain().problem(), shared.withoutDrain().remedy());
     }
     return settings;
   }
 
-  /** Whether a service has a drain time of its own. */
-  static boolean hasOwnDrain(Section service) {
+  /** Reads the keys of a service's section, and returns whether it has a drain time. */
+  public static boolean readHasDrain(Section service) {
     return service.raw(KEY) instanceof YamlNode.Entries
         && service.subsection(KEY).has(Settings.CONNECTIONS_DRAIN);
   }
@@ -87,10 +84,10 @@ final class ConnectionsReader {
     if (drain == null || drain.isZero()) {
       return drain;
     }
-    if (obstacle != null && obstacle.alternative != null) {
+    if (obstacle != null && obstacle.alternative() != null) {
       value.fault(
           "cannot apply, because " + obstacle.cause(),
-          "remove it, or give " + obstacle.alternative);
+          "remove it, or give " + obstacle.alternative());
     } else if (drain.toSeconds() == 0) {
       value.refuse("is too short", "give at least 1s, such as 5m, or 0s to turn it off");
       return null;

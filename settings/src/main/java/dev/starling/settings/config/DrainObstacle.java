@@ -4,28 +4,36 @@ import dev.starling.core.announce.address.AddressMode;
 import dev.starling.settings.config.health.Hooks;
 import org.jspecify.annotations.Nullable;
 
-/** Why a service does not inherit {@code connections.drain}. */
-public enum DrainObstacle {
-  UNIQUE("policy: unique forbids that two nodes serve at once", "policy: available"),
-  LINK("with address: link the old owner's kernel would go on answering ARP", "address: owner"),
-  PROVIDER("nodes cannot send or forward packets for an IP that a provider routes elsewhere", null),
-  PRIMARY(
-      "the old primary would accept writes on its open connections beside the new one",
-      "promotes: false if onClaim makes no primary"),
-  COMMANDS("a service with onClaim or onRelease must set connections.drain itself", null);
+/**
+ * Why a service does not inherit {@code connections.drain}.
+ *
+ * @param cause a clause for the user
+ * @param alternative the setting that permits a drain; null if there is none to name
+ */
+public record DrainObstacle(String cause, @Nullable String alternative) {
+  public static final DrainObstacle UNIQUE =
+      new DrainObstacle("policy: unique forbids that two nodes serve at once", "policy: available");
+  private static final DrainObstacle LINK =
+      new DrainObstacle(
+          "with address: link the old owner's kernel would go on answering ARP", "address: owner");
+  private static final DrainObstacle PRIMARY =
+      new DrainObstacle(
+          "the old primary would accept writes on its open connections beside the new one",
+          "promotes: false if onClaim makes no primary");
+  private static final DrainObstacle COMMANDS =
+      new DrainObstacle(
+          "a service with onClaim or onRelease must set connections.drain itself", null);
 
-  private final String cause;
-
-  /** The setting that permits a drain; null if there is none to name. */
-  final @Nullable String alternative;
-
-  DrainObstacle(String cause, @Nullable String alternative) {
-    this.cause = cause;
-    this.alternative = alternative;
+  /** Returns the obstacle of a service, or null. */
+  public static @Nullable DrainObstacle of(ServiceSettings service) {
+    ExternalDelivery delivery = service.announce().delivery();
+    return delivery != null
+        ? delivery.drainObstacle()
+        : of(service.unique(), service.address(), service.promotes(), service.hooks());
   }
 
-  /** Returns the obstacle of a service with these settings, or null. */
-  public static @Nullable DrainObstacle of(
+  /** Returns the obstacle that follows from these settings, or null. */
+  static @Nullable DrainObstacle of(
       boolean unique, AddressMode address, boolean promotes, Hooks hooks) {
     if (unique) {
       return UNIQUE;
@@ -37,9 +45,5 @@ public enum DrainObstacle {
       return PRIMARY;
     }
     return hooks.isEmpty() ? null : COMMANDS;
-  }
-
-  public String cause() {
-    return cause;
   }
 }

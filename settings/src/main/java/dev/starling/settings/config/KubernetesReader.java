@@ -1,5 +1,6 @@
 package dev.starling.settings.config;
 
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.ClusterSettings;
 import dev.starling.settings.config.KubernetesSection.NodeStates;
 import dev.starling.settings.config.KubernetesSection.Pool;
@@ -12,7 +13,6 @@ import dev.starling.settings.config.yaml.YamlNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,10 +44,8 @@ final class KubernetesReader {
     boolean assign = isOn(section.get(AssignTable.ASSIGN, variables, Variables.ASSIGN));
     boolean generateKey =
         isOn(section.get(AssignTable.GENERATE_KEY, variables, Variables.GENERATE_KEY));
-    DeadNodeMode deadNodes =
-        mode(section.get(Settings.DEAD_NODES, variables, Variables.DEAD_NODES));
-    boolean allServices =
-        isOn(section.get(Settings.DEAD_NODES_ALL, variables, Variables.DEAD_NODES_ALL));
+    FeatureValues features =
+        SettingsFeatures.read(feature -> feature.readKubernetes(section, variables));
     String own = namespace(section, namespace);
     String metallb = text(section.get(KubernetesSettings.METALLB_NAMESPACE));
     Value autoRotate =
@@ -75,13 +73,10 @@ final class KubernetesReader {
         assign,
         externalIps(section, assign),
         generateKey,
-        deadNodes,
-        allServices,
-        backends(section, variables, allServices),
         section.isSet(Settings.AVOID_DEAD_PODS),
         isOn(ping) || bestEffort.ping(),
-        isOn(section.get(Settings.BALANCE_LOCAL, variables, Variables.BALANCE)),
-        bestEffort);
+        bestEffort,
+        features);
   }
 
   private static NodeStates nodeStates(Section section) {
@@ -91,16 +86,6 @@ final class KubernetesReader {
         section.isSet(KubernetesSettings.OUT_OF_SERVICE),
         section.isSet(KubernetesSettings.CORDONED),
         section.get(KubernetesSettings.CORDONED_LAST).flag());
-  }
-
-  private static boolean backends(Section section, Variables variables, boolean allServices) {
-    Value given =
-        section.get(Settings.DEAD_NODES_BACKENDS, variables, Variables.DEAD_NODES_BACKENDS);
-    boolean on = isOn(given);
-    if (on && !allServices) {
-      given.fault("needs " + Settings.DEAD_NODES_ALL.key(), "turn that on, or this setting off");
-    }
-    return on;
   }
 
   private static boolean externalIps(Section section, boolean assign) {
@@ -135,11 +120,6 @@ final class KubernetesReader {
 
   private static boolean isOn(Value value) {
     return Boolean.TRUE.equals(value.flag());
-  }
-
-  private static DeadNodeMode mode(Value value) {
-    String word = value.choice("ignore", "log", "mark");
-    return word == null ? DeadNodeMode.IGNORE : DeadNodeMode.valueOf(word.toUpperCase(Locale.ROOT));
   }
 
   private static String namespace(Section section, @Nullable String own) {
@@ -220,10 +200,10 @@ final class KubernetesReader {
         name,
         addresses,
         links.isEmpty() ? List.of() : links.each(Value::linkName),
-        ServicesReader.isUnique(pool.get(KubernetesSettings.POOL_POLICY)),
-        GatewayReader.ofPool(pool.get(KubernetesSettings.POOL_GATEWAY), addresses),
+        ServicesReader.readUnique(pool.get(KubernetesSettings.POOL_POLICY)),
         options,
-        routes);
+        routes,
+        SettingsFeatures.read(feature -> feature.readPool(pool, addresses)));
   }
 
   /** Helm charts write "" for a setting that is off. */

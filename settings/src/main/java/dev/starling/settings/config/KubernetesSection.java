@@ -1,7 +1,7 @@
 package dev.starling.settings.config;
 
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.ClusterSettings;
-import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.assign.PoolOptions;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param loadBalancerClasses sorted and at least one; an empty text for Services without a class
  * @param excludeInterfaces regular expressions, all of which compile
  * @param autoRotate null for never
- * @param balance the default for Services with {@code externalTrafficPolicy: Local}
+ * @param features what the optional features have read in this section
  */
 public record KubernetesSection(
     String namespace,
@@ -35,13 +35,15 @@ public record KubernetesSection(
     boolean assign,
     boolean externalIps,
     boolean generateKey,
-    DeadNodeMode deadNodes,
-    boolean deadNodesAllServices,
-    boolean deadNodesBackends,
     boolean avoidDeadPods,
     boolean ping,
-    boolean balance,
-    BestEffort bestEffort) {
+    BestEffort bestEffort,
+    FeatureValues features) {
+
+  boolean featureImpliesDrain() {
+    return SettingsFeatures.ALL.stream().anyMatch(feature -> feature.impliesDrain(this));
+  }
+
   /** The features that are on only by the installation's default, so their obstacles are notes. */
   public record BestEffort(boolean connections, boolean ping) {}
 
@@ -62,15 +64,15 @@ public record KubernetesSection(
    *
    * @param addresses prefixes and ranges, in MetalLB's syntax
    * @param interfaces empty for all
-   * @param gateways at most one of each family
    * @param routes null if routers do not reach the pool
+   * @param features what the optional features have read in the pool
    */
   public record Pool(
       String name,
       List<String> addresses,
       List<String> interfaces,
       boolean unique,
-      List<ServiceIp> gateways,
       PoolOptions options,
-      ClusterSettings.@Nullable Pool routes) {}
+      ClusterSettings.@Nullable Pool routes,
+      FeatureValues features) {}
 }

@@ -100,12 +100,8 @@ final class KubernetesSettings {
       ROWS.row("pools[].interfaces", Kind.NAMES, 1, 16)
           .otherwise("all but `excludeInterfaces`")
           .doc("Links to answer on.");
-  static final Setting POOL_GATEWAY =
-      ROWS.row("pools[].gateway", Kind.ADDRESSES, 1, 2)
-          .otherwise("the node's routes")
-          .doc("As `services[].gateway`. A Service's `starling.dev/gateway` overrides it.");
   static final Setting POOL_POLICY =
-      ROWS.row("pools[].policy", Kind.CHOICE)
+      ROWS.choice("pools[].policy", "available", "unique")
           .byDefault("available")
           .doc("As `services[].policy`. A Service's `starling.dev/policy` overrides it.");
   static final Setting STATUS =

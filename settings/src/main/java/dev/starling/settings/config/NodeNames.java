@@ -25,7 +25,7 @@ public final class NodeNames {
   }
 
   /** Returns false after it has noted that the node is unknown, or not in a service's nodes. */
-  static boolean checkAllowed(
+  public static boolean checkAllowed(
       Value item, String name, @Nullable Set<String> known, @Nullable Set<String> allowed) {
     if (!checkKnown(item, name, known)) {
       return false;

@@ -1,25 +1,23 @@
 package dev.starling.settings.config;
 
-import dev.starling.core.connections.balance.buckets.Balance;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the lists of ports of a service. */
-final class PortsReader {
+public final class PortsReader {
   private static final int PORT_MAX = 65_535;
-  private static final String PORT_FORMS = "a port from 1 to 65535, such as 443, tcp/443 or udp/53";
 
   /** Docker and firewalld put the protocol last. */
   private static final Pattern PORT =
       Pattern.compile("(?:(tcp|udp)/)?([1-9][0-9]{0,4})(?:\\.0+)?(?:/(tcp|udp))?");
+
+  /** A TCP or UDP port. */
+  public record Port(boolean udp, int number) {}
 
   private PortsReader() {}
 
@@ -27,7 +25,7 @@ final class PortsReader {
   static @Nullable List<Integer> probePorts(Value list) {
     Set<Integer> ports = new LinkedHashSet<>();
     for (Value item : list.items()) {
-      for (Balance.Port port :
+      for (Port port :
           port(item, "a TCP port from 1 to 65535, such as 443", "list each port").stream()
               .limit(1)
               .toList()) {
@@ -41,22 +39,13 @@ final class PortsReader {
     return list.isPresent() ? List.copyOf(ports) : null;
   }
 
-  static List<Balance.Port> balanced(Value list) {
-    SortedSet<Balance.Port> ports =
-        new TreeSet<>(
-            Comparator.comparingInt(Balance.Port::number).thenComparing(Balance.Port::udp));
-    for (Value item : list.items()) {
-      List<Balance.Port> named =
-          port(item, PORT_FORMS, "list each port, or leave ports out for all ports");
-      if (named.stream().anyMatch(it -> ports.contains(it))) {
-        item.refuse("is given twice", "keep one of them; a number alone means TCP and UDP");
-      }
-      ports.addAll(named);
-    }
-    return List.copyOf(ports);
-  }
-
-  private static List<Balance.Port> port(Value item, String forms, String forRange) {
+  /**
+   * Reads an element of a list. A number alone gives the TCP port and then the UDP port.
+   *
+   * @param forms what the user may write
+   * @param forRange the remedy for a range of ports
+   */
+  public static List<Port> port(Value item, String forms, String forRange) {
     String word = item.word(forms);
     if (word == null) {
       return List.of();
@@ -73,7 +62,7 @@ final class PortsReader {
     }
     String protocol = form.group(1) != null ? form.group(1) : form.group(3);
     return protocol == null
-        ? List.of(new Balance.Port(false, number), new Balance.Port(true, number))
-        : List.of(new Balance.Port(protocol.equals("udp"), number));
+        ? List.of(new Port(/* udp= */ false, number), new Port(/* udp= */ true, number))
+        : List.of(new Port(protocol.equals("udp"), number));
   }
 }

@@ -154,7 +154,7 @@ public final class RedactedSettings {
   private boolean mayShow(Scalar scalar, Setting setting) {
     return faults.isEmpty()
         || isHarmless(scalar.text())
-        || List.of(setting.kind().words().split(", | or ", -1)).contains(scalar.text())
+        || List.of(setting.form().split(", | or ", -1)).contains(scalar.text())
         || (FREE_TEXT.contains(setting.kind()) && isPlainWord(scalar));
   }
 

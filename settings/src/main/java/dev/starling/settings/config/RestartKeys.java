@@ -32,7 +32,8 @@ public final class RestartKeys {
     if (frrInUse != null && next.bgp().enabled()) {
       found.keys.addAll(frrInUse.restartNeeded(next.frr()));
     }
-    found.compareFeatures();
+    SettingsFeatures.ALL.forEach(feature -> feature.compareForRestart(found));
+    found.compareWatches();
     if (was.detection().observers() == next.detection().observers()) {
       found.compare(Settings.DETECTION_OBSERVERS.key(), it -> it.detection().fewerObservers());
     }
@@ -69,10 +70,7 @@ public final class RestartKeys {
     compareSection(KubernetesSettings.CACHE_FILE, KubernetesSection::cacheFile);
   }
 
-  private void compareFeatures() {
-    compare(Settings.DEAD_NODES.key(), SpeakerSettings::deadNodes);
-    compare(Settings.DEAD_NODES_ALL.key(), SpeakerSettings::deadNodesAllServices);
-    compare(Settings.DEAD_NODES_BACKENDS.key(), SpeakerSettings::deadNodesBackends);
+  private void compareWatches() {
     // These two decide which objects are watched.
     if (was.kubernetes() != null && was.bgp().enabled() != next.bgp().enabled()) {
       keys.add("bgp");
@@ -101,7 +99,8 @@ public final class RestartKeys {
     }
   }
 
-  private void compare(String key, Function<SpeakerSettings, Object> value) {
+  /** Adds {@code key} if its value differs between the old and the new settings. */
+  public void compare(String key, Function<SpeakerSettings, Object> value) {
     if (!value.apply(was).equals(value.apply(next))) {
       keys.add(key);
     }

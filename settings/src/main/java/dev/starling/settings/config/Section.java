@@ -144,7 +144,7 @@ public final class Section {
   public Value get(Setting setting) {
     YamlNode value = raw(setting.name());
     if (value == null && setting.required() && readable()) {
-      String remedy = "give it (" + setting.kind().words() + "): " + firstSentence(setting.doc());
+      String remedy = "give it (" + setting.form() + "): " + firstSentence(setting.doc());
       fault(setting, "is missing", remedy);
     }
     YamlNode given = value == null || isUnset(value, setting) ? null : value;
@@ -153,6 +153,11 @@ public final class Section {
   }
 
   /** The value of a setting, or else that of a variable. An empty variable counts as unset. */
+  public Value get(Setting setting, Variables variables) {
+    return get(setting, variables, Objects.requireNonNull(setting.variable(), setting.key()));
+  }
+
+  /** The same, for a row that does not name its variable. */
   Value get(Setting setting, Variables variables, String variable) {
     Value given = get(setting);
     String text = variables.environment().getOrDefault(variable, "").strip();

@@ -1,10 +1,10 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.core.ownership.placement.Takeover;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.bgp.Announce;
 import dev.starling.settings.config.health.Check;
@@ -25,17 +25,16 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the nodes that may own it; null for any
  * @param unique whether its policy is {@code unique}
  * @param together whether all of its IPs have one owner
- * @param address what applies to it, also if {@code balance} implies it
+ * @param address what applies to it, also if a feature implies it
  * @param hostChoosesAddress whether the file leaves {@code address} open. It is then {@code none}
  *     until {@code DefaultAddresses} has chosen
  * @param ipInterfaces the interfaces of the IPs that name their own
  * @param cardPrefixes with {@code address: link}, the prefix length of each IP
- * @param connections what applies to it, with the inherited keys and the drain of {@code balance}
- * @param gateways the router for the replies of each IP that has one
- * @param routes the kernel routes of its owner
- * @param balance null if only the owner serves
+ * @param connections what applies to it, with the inherited keys and a drain that a feature implies
+ * @param servedByAll whether all nodes serve its IPs at once, and not only the owner
  * @param probePorts null if the file names none
  * @param promotes whether its {@code onClaim} makes a primary
+ * @param features what the optional features have read in it
  */
 public record ServiceSettings(
     String name,
@@ -53,12 +52,11 @@ public record ServiceSettings(
     Map<ServiceIp, SortedSet<String>> ipInterfaces,
     Map<ServiceIp, Integer> cardPrefixes,
     ConnectionSettings connections,
-    Map<ServiceIp, ServiceIp> gateways,
-    List<ServiceRoute> routes,
-    @Nullable BalanceSettings balance,
+    boolean servedByAll,
     @Nullable List<Integer> probePorts,
     boolean promotes,
-    Duration takeoverDelay) {
+    Duration takeoverDelay,
+    FeatureValues features) {
   /** Copies the collections. */
   public ServiceSettings {
     ips = List.copyOf(ips);
@@ -119,7 +117,7 @@ public record ServiceSettings(
 
   /** Whether its server is the same on all nodes. A command may start or rebind it on the owner. */
   public boolean runsAlike() {
-    return balance != null || (hooks.isEmpty() && !hasOwnerChecks());
+    return servedByAll || (hooks.isEmpty() && !hasOwnerChecks());
   }
 
   /** Returns this service with the mode that the host has chosen. */
@@ -133,18 +131,17 @@ public record ServiceSettings(
         together,
         preference,
         mode,
-        false,
+        /* hostChoosesAddress= */ false,
         checks,
         hooks,
         announce,
         ipInterfaces,
         cardPrefixes,
         connections,
-        gateways,
-        routes,
-        balance,
+        servedByAll,
         probePorts,
         promotes,
-        takeoverDelay);
+        takeoverDelay,
+        features);
   }
 }

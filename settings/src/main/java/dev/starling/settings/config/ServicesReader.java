@@ -1,13 +1,14 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.announce.address.AddressMode;
-import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.core.ownership.placement.Preference;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.bgp.Announce;
 import dev.starling.settings.config.bgp.AnnounceReader;
 import dev.starling.settings.config.bgp.AnnounceTable;
 import dev.starling.settings.config.bgp.BgpReader;
 import dev.starling.settings.config.bgp.ReachabilityRules;
+import dev.starling.settings.config.health.Check;
 import dev.starling.settings.config.health.ChecksReader;
 import dev.starling.settings.config.health.CommandReader;
 import dev.starling.settings.config.health.HealthSettings;
@@ -37,7 +38,6 @@ final class ServicesReader {
           Settings.SERVICE_TOGETHER,
           Settings.SERVICE_PREFER,
           Settings.SERVICE_FAILBACK,
-          RoutesReader.ROUTES,
           HealthSettings.ON_CLAIM,
           HealthSettings.ON_RELEASE,
           HealthSettings.TAKEOVER_DELAY,
@@ -56,9 +56,8 @@ final class ServicesReader {
   private final SortedSet<String> linkNames = new TreeSet<>();
 
   private final ChecksReader checks = new ChecksReader();
-  private final RoutesReader kernelRoutes = new RoutesReader();
-  private final GatewayReader gateways = new GatewayReader();
-  private final ProviderRules providerRules = new ProviderRules();
+  private final List<ServiceFeatureReader> features =
+      SettingsFeatures.ALL.stream().map(SettingsFeature::newServiceReader).toList();
   private final AnnounceReader announcements;
   private final ReachabilityRules routes;
   private final ConnectionSettings connections;
@@ -100,26 +99,29 @@ final class ServicesReader {
     Ips ips = ips(section.get(Settings.SERVICE_IPS));
     SortedSet<String> interfaces = interfaces(section.get(Settings.SERVICE_INTERFACES));
     SortedSet<String> nodes = NodeNames.read(section.get(Settings.SERVICE_NODES), knownNodes);
-    boolean unique = isUnique(section.get(Settings.SERVICE_POLICY));
-    Announce announce = announcements.read(section);
-    if (announce == null) {
-      announce = Announce.L2;
-    } else {
+    boolean unique = readUnique(section.get(Settings.SERVICE_POLICY));
+    var basics = new ServiceDraft.Basics(name, ips.all, nodes, announcements.read(section));
+    var draft = new ServiceDraft(section, basics, knownNodes, connections);
+    Announce announce = Objects.requireNonNullElse(draft.announce(), Announce.L2);
+    if (draft.announce() != null) {
       routes.check(section, new ReachabilityRules.Service(name, ips.all, nodes), announce);
-      checkAnnounce(section, announce, interfaces);
+      checkAnnounce(draft, announce, interfaces);
     }
-    BalanceSettings balance = balance(section, name, nodes);
-    boolean needsAddress =
-        balance != null || announce.provider() || !section.get(RoutesReader.ROUTES).isEmpty();
-    AddressMode address = address(section.get(Settings.SERVICE_ADDRESS), ips.all, needsAddress);
+    features.forEach(feature -> feature.prepare(draft));
+    AddressMode address =
+        address(section.get(Settings.SERVICE_ADDRESS), ips.all, draft.needsAddress());
     Value prefer = section.get(Settings.SERVICE_PREFER);
     Value failback = section.get(Settings.SERVICE_FAILBACK);
     Hooks hooks = CommandReader.hooks(section);
-    boolean promotes = TakeoverReader.promotes(section, balance != null);
+    boolean promotes = TakeoverReader.readPromotes(section, draft.sharedServing());
     // Otherwise each IP of a database would promote a host of its own.
     boolean together =
         Objects.requireNonNullElse(
             section.get(Settings.SERVICE_TOGETHER).flag(), promotes && ips.all.size() > 1);
+    Preference preference = PreferenceReader.read(prefer, failback, knownNodes, nodes);
+    List<Check> tests = checks.read(section, name, announce.hasOwner(), promotes);
+    var kept = connections(draft, announce, DrainObstacle.of(unique, address, promotes, hooks));
+    features.forEach(feature -> feature.read(draft, address));
     var service =
         new ServiceSettings(
             name,
@@ -128,62 +130,51 @@ final class ServicesReader {
             nodes,
             unique,
             together,
-            PreferenceReader.read(prefer, failback, knownNodes, nodes),
+            preference,
             address,
-            !needsAddress && !section.has(Settings.SERVICE_ADDRESS),
-            checks.read(section, name, announce.hasOwner(), promotes),
+            !draft.needsAddress() && !section.has(Settings.SERVICE_ADDRESS),
+            tests,
             hooks,
             announce,
             ips.interfaces,
             address == AddressMode.LINK ? ips.prefixes : Map.of(),
-            balance != null
-                ? ConnectionsReader.ofBalanced(section, connections)
-                : ConnectionsReader.read(
-                    section,
-                    announce.provider() ? ConnectionSettings.OFF : connections,
-                    DrainObstacle.of(unique, address, promotes, hooks)),
-            gateways.ofService(section.get(Settings.SERVICE_GATEWAY), ips.all),
-            kernelRoutes.read(section, name, ips.all, address),
-            balance,
+            kept,
+            draft.sharedServing() != null,
             PortsReader.probePorts(section.get(Settings.SERVICE_PROBE_PORTS)),
             promotes,
-            TakeoverReader.delay(section, promotes, fenced));
+            TakeoverReader.delay(section, promotes, fenced),
+            draft.features());
     checkConflicts(section, service);
     return service;
   }
 
+  private ConnectionSettings connections(
+      ServiceDraft draft, Announce announce, @Nullable DrainObstacle obstacle) {
+    ServiceDraft.SharedServing shared = draft.sharedServing();
+    if (shared != null) {
+      return ConnectionsReader.ofShared(draft.section(), connections, shared);
+    }
+    ConnectionSettings inherited = announce.isDelivered() ? ConnectionSettings.OFF : connections;
+    return ConnectionsReader.read(draft.section(), inherited, obstacle);
+  }
+
   private void checkConflicts(Section section, ServiceSettings service) {
     List<Integer> probed = service.probePorts();
-    if (probed != null
-        && !probed.isEmpty()
-        && (service.announce().provider() || !service.runsAlike())) {
+    ExternalDelivery delivery = service.announce().delivery();
+    if (probed != null && !probed.isEmpty() && (delivery != null || !service.runsAlike())) {
       section.fault(
           Settings.SERVICE_PROBE_PORTS,
           "cannot apply, because "
-              + (service.announce().provider()
-                  ? "a probe cannot reach an IP that a provider routes"
+              + (delivery != null
+                  ? delivery.whyUnprobed()
                   : "with onClaim, onRelease or 'when: owner' the nodes may differ on purpose"),
           "remove probePorts");
     }
-    if (service.announce().provider()) {
-      providerRules.check(section, service);
-      return;
+    // The feature of an external delivery has its own rules for cards.
+    if (delivery == null) {
+      checkCards(section, service);
     }
-    checkCards(section, service);
-    if (service.balance() != null) {
-      BalanceReader.checkConflicts(section, service);
-    }
-  }
-
-  private @Nullable BalanceSettings balance(
-      Section section, String name, @Nullable Set<String> nodes) {
-    Balance.Group group = BalanceReader.read(section, name, knownNodes, nodes);
-    return group == null
-        ? null
-        : new BalanceSettings(
-            group,
-            !section.has(Settings.SERVICE_ADDRESS),
-            !connections.drains() && !ConnectionsReader.hasOwnDrain(section));
+    features.forEach(feature -> feature.check(section, service));
   }
 
   private static void checkCards(Section fields, ServiceSettings service) {
@@ -223,33 +214,16 @@ final class ServicesReader {
     }
   }
 
-  private static void checkAnnounce(Section section, Announce announce, Set<String> interfaces) {
-    if (!announce.provider() && section.has(HealthSettings.ROUTE_COMMAND)) {
-      section.fault(
-          HealthSettings.ROUTE_COMMAND,
-          "has no effect without announce: [provider]",
-          "add that, or remove it");
+  private static void checkAnnounce(ServiceDraft draft, Announce announce, Set<String> interfaces) {
+    if (!announce.l2() && !announce.isDelivered() && !interfaces.isEmpty()) {
+      draft
+          .section()
+          .fault(
+              Settings.SERVICE_INTERFACES,
+              "has no effect, because the service is not announced on layer 2",
+              "remove it, or add l2 to announce; bgp.peers of the service selects its routers");
     }
-    if (!announce.l2() && !announce.provider() && !interfaces.isEmpty()) {
-      section.fault(
-          Settings.SERVICE_INTERFACES,
-          "has no effect, because the service is not announced on layer 2",
-          "remove it, or add l2 to announce; bgp.peers of the service selects its routers");
-    }
-    for (Setting setting : OWNER_SETTINGS) {
-      if (!announce.hasOwner() && asksForAnOwner(section.get(setting))) {
-        section.fault(
-            setting,
-            "needs an owner, but every healthy node announces this service",
-            "remove it, or give the service bgp: {ownerOnly: true}");
-      }
-    }
-  }
-
-  private static boolean asksForAnOwner(Value value) {
-    return value.setting().kind() == Setting.Kind.FLAG
-        ? Boolean.TRUE.equals(value.quietly().flag())
-        : !value.isEmpty();
+    OWNER_SETTINGS.forEach(draft::refuseWithoutOwner);
   }
 
   private AddressMode address(Value value, List<ServiceIp> ips, boolean needed) {
@@ -257,7 +231,7 @@ final class ServicesReader {
       checkManaged(value, ips, AddressMode.OWNER, needed);
       return AddressMode.OWNER;
     }
-    String wanted = value.setting().kind().words();
+    String wanted = value.setting().form();
     String word = value.word(wanted);
     if (word == null) {
       return AddressMode.NONE;
@@ -360,7 +334,7 @@ final class ServicesReader {
     return names;
   }
 
-  static boolean isUnique(Value policy) {
+  static boolean readUnique(Value policy) {
     return "unique".equals(policy.choice("available", "unique"));
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.step.time.Durations;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param min the least number, milliseconds, length in bytes or count
  * @param max the greatest of the same
  * @param live whether a changed file is applied without a restart
+ * @param words the values of a {@link Kind#CHOICE}; for another kind, the words that its reader
+ *     takes in the place of its form
+ * @param variable the environment variable that overrides the default, or null
  * @param doc what it does, and what a larger value costs
  */
 public record Setting(
@@ -24,6 +28,8 @@ public record Setting(
     long min,
     long max,
     boolean live,
+    List<String> words,
+    @Nullable String variable,
     String doc) {
 
   /** The forms of a value. */
@@ -40,12 +46,8 @@ public record Setting(
     DURATION("duration"),
     /** {@code true} or {@code false}. */
     FLAG("true or false"),
-    /** One of a few words. */
-    CHOICE("available or unique"),
-    /** One of the words of the setting {@code address}. */
-    ADDRESS_MODE("none, owner, healthy or link"),
-    /** What a failed health check does to its node. */
-    FAILURE_ACTION("demote or exclude"),
+    /** One of the row's words. */
+    CHOICE("word"),
     /** The autonomous system of a BGP peer. */
     REMOTE_AS("number, internal or external"),
     /** Whether a session has BFD, and with which profile. */
@@ -62,33 +64,33 @@ public record Setting(
     SECTIONS("list of sections"),
     /** Keys of Kubernetes labels, each with a value. */
     LABELS("map of labels"),
-    /** What to do about the Pods on a dead node. */
-    DEAD_NODE_MODE("ignore, log or mark"),
-    /** How the IPs are divided among the nodes. */
-    SPREAD("hash or even"),
-    /** Which nodes run a health check. */
-    CHECK_SCOPE("always, owner or standby"),
-    /** What speaks BGP for a node. */
-    BGP_BACKEND("frr or frr-k8s"),
     /** A flag, or a section of options that also means {@code true}. */
     FLAG_OR_SECTION("true, false or a section"),
-    /** What selects the node of a balanced flow. */
-    BALANCE_HASH("flow or client"),
     /** Names of nodes, each with a number within the limits. */
     WEIGHTS("map of nodes to numbers"),
     /** TCP and UDP ports. */
     PORTS("list of ports");
 
-    private final String words;
+    private final String form;
 
-    Kind(String words) {
-      this.words = words;
+    Kind(String form) {
+      this.form = form;
     }
+  }
 
-    /** The form, in words. */
-    public String words() {
-      return words;
-    }
+  /** The form of its value, in words. */
+  public String form() {
+    return kind == Kind.CHOICE ? alternatives(words) : kind.form;
+  }
+
+  /** Returns a text such as "a, b or c". */
+  public static String alternatives(List<String> words) {
+    String others = String.join(", ", words.subList(0, words.size() - 1));
+    return others.isEmpty() ? words.getLast() : others + " or " + words.getLast();
+  }
+
+  Setting withWording(String fallback, String doc) {
+    return new Setting(key, kind, defaultText, fallback, min, max, live, words, variable, doc);
   }
 
   /** Whether the file must have it. */
@@ -109,20 +111,7 @@ public record Setting(
       case NAME, TEXT -> "at most " + max + " bytes";
       case NAMES, ADDRESSES, SECTIONS, LABELS, ARGUMENTS, STATUS_CODES, PORTS ->
           min + " to " + max + " elements";
-      case ADDRESS,
-          FLAG,
-          CHOICE,
-          FAILURE_ACTION,
-          ADDRESS_MODE,
-          REMOTE_AS,
-          BFD,
-          BGP_BACKEND,
-          DEAD_NODE_MODE,
-          SPREAD,
-          CHECK_SCOPE,
-          FLAG_OR_SECTION,
-          BALANCE_HASH ->
-          "";
+      case ADDRESS, FLAG, CHOICE, REMOTE_AS, BFD, FLAG_OR_SECTION -> "";
     };
   }
 }

@@ -1,8 +1,6 @@
 package dev.starling.settings.config;
 
-import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
-import dev.starling.core.step.time.Durations;
 import dev.starling.settings.config.Setting.Kind;
 import dev.starling.settings.config.assign.AssignTable;
 import dev.starling.settings.config.bgp.AnnounceTable;
@@ -14,7 +12,8 @@ import java.util.List;
 
 /**
  * The table of settings: defaults, limits, the check for unknown keys and the table of {@code
- * docs/reference/settings.md} all come from here.
+ * docs/reference/settings.md} all come from here. The optional features add their rows through
+ * {@link SettingsFeature#editTable}.
  */
 public final class Settings {
   /** The largest file that is read. */
@@ -31,7 +30,7 @@ public final class Settings {
   private static final int PREFER_MAX = 250;
   private static final SettingsTable ROWS = new SettingsTable("");
 
-  static final Setting NODE =
+  public static final Setting NODE =
       ROWS.row("node", Kind.NAME, 1, 253)
           .otherwise("`STARLING_NODE`, then the host name")
           .needsRestart()
@@ -86,7 +85,7 @@ public final class Settings {
       ROWS.row("services[].name", Kind.NAME, 1, 253)
           .required()
           .doc("Name of the service, for people. It may have spaces.");
-  static final Setting SERVICE_IPS =
+  public static final Setting SERVICE_IPS =
       ROWS.row("services[].ips", Kind.ADDRESSES, 1, MAX_IPS)
           .required()
           .doc("Its IPs, of either family. At most 20000 in all services.");
@@ -103,15 +102,9 @@ public final class Settings {
       ROWS.row("services[].interfaces", Kind.NAMES, 1, 16)
           .otherwise("the link that has `bind`")
           .doc("Links to answer on. An owner needs a usable one.");
-  static final Setting SERVICE_GATEWAY =
-      ROWS.row("services[].gateway", Kind.ADDRESSES, 1, 2)
-          .otherwise("the host's routes")
-          .doc(
-              "The [router for replies](../guides/second-network.md), one for each IP family. Needs"
-                  + " CAP_NET_ADMIN.");
   static final Setting SERVICE_PROBE_PORTS =
       ROWS.row("services[].probePorts", Kind.PORTS, 0, ServiceProbePlan.PORTS_MAX)
-          .otherwise("those of `balance` or of the checks")
+          .otherwise("those of the checks")
           .doc(
               "The TCP ports that clients use, for the [service probes](../explanation/service-probes.md). With `[]`, none is probed.");
   static final Setting SERVICE_NODES =
@@ -119,18 +112,18 @@ public final class Settings {
           .otherwise("any node")
           .doc("Nodes that may own or announce the IPs.");
   static final Setting SERVICE_POLICY =
-      ROWS.row("services[].policy", Kind.CHOICE)
+      ROWS.choice("services[].policy", "available", "unique")
           .byDefault("available")
           .doc(
               "In a partition, each side serves an `available` IP, and only a quorum a"
                   + " `unique` one.");
-  static final Setting SERVICE_ADDRESS =
-      ROWS.row("services[].address", Kind.ADDRESS_MODE)
+  public static final Setting SERVICE_ADDRESS =
+      ROWS.choice("services[].address", "none", "owner", "healthy", "link")
           .otherwise("`owner`, [unless the host has the IPs](../guides/addresses.md#the-default)")
           .doc(
               "Where the speaker [adds the IPs](../guides/addresses.md). All modes but"
                   + " `none` need CAP_NET_ADMIN.");
-  static final Setting SERVICE_TOGETHER =
+  public static final Setting SERVICE_TOGETHER =
       ROWS.row("services[].together", Kind.FLAG)
           .byDefault("false", "`true` with `promotes`, else `false`")
           .doc("Gives all IPs of the service one owner.");
@@ -147,18 +140,13 @@ public final class Settings {
 
   static {
     ROWS.row("services[].connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
-        .otherwise(
-            "`connections.drain`; `0s` with `onClaim` or `onRelease`. With `balance`, `connections.drain`"
-                + " if that is on, or else `"
-                + Durations.text(Balance.DRAIN.toMillis())
-                + "`")
+        .otherwise("`connections.drain`; `0s` with `onClaim` or `onRelease`")
         .doc(
             "The service's drain time. Never with `promotes`, `policy: unique` or `address: link`.");
     ROWS.row("services[].connections.reset", Kind.FLAG)
         .otherwise("`connections.reset`")
         .doc("Whether its connections are reset.");
-    ROWS.include(BalanceReader.ALL);
-    ROWS.include(RoutesReader.ALL);
+
     ROWS.include(HealthSettings.ALL);
     ROWS.include(AnnounceTable.SERVICES.all());
     ROWS.include(BgpTable.ALL);
@@ -183,11 +171,6 @@ public final class Settings {
       ROWS.row("serviceProbes", Kind.FLAG)
           .byDefault("true")
           .doc("Lets the peers [probe this node's services](../explanation/service-probes.md).");
-  static final Setting SPREAD =
-      ROWS.row("spread", Kind.SPREAD)
-          .byDefault("hash")
-          .doc(
-              "`even` gives the nodes [equal numbers of IPs](../guides/placement.md#spread-the-ips-evenly).");
   static final Setting CONNECTIONS_DRAIN =
       ROWS.row("connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
           .fromVariable(Variables.CONNECTIONS_DRAIN, "0s")
@@ -284,28 +267,6 @@ public final class Settings {
     ROWS.include(AssignTable.ALL);
   }
 
-  static final Setting DEAD_NODES =
-      ROWS.row("kubernetes.deadNodes", Kind.DEAD_NODE_MODE)
-          .fromVariable(Variables.DEAD_NODES, "ignore")
-          .needsRestart()
-          .doc(
-              "`mark` sets a [dead node's](../guides/dead-nodes.md) Pods to not ready, for"
-                  + " Services that opt in. `log` only names them.");
-  static final Setting DEAD_NODES_ALL =
-      ROWS.row("kubernetes.deadNodesAllServices", Kind.FLAG)
-          .fromVariable(Variables.DEAD_NODES_ALL, "false")
-          .needsRestart()
-          .doc(
-              "Applies `deadNodes` to every served Service, unless it [opts"
-                  + " out](../guides/dead-nodes.md#leave-out-a-service).");
-
-  static final Setting DEAD_NODES_BACKENDS =
-      ROWS.row("kubernetes.deadNodesBackends", Kind.FLAG)
-          .fromVariable(Variables.DEAD_NODES_BACKENDS, "false")
-          .needsRestart()
-          .doc(
-              "Also applies `deadNodes` to the [backends](../guides/dead-nodes.md#turn-marks-on) of"
-                  + " ingress controllers and gateways. Needs `deadNodesAllServices`.");
   static final Setting AVOID_DEAD_PODS =
       ROWS.row("kubernetes.avoidDeadPods", Kind.FLAG)
           .byDefault("true")
@@ -320,15 +281,8 @@ public final class Settings {
               "The service IPs [answer ping](kubernetes.md#ping). Needs CAP_NET_ADMIN."
                   + " The chart and the manifests turn it on.");
 
-  static final Setting BALANCE_LOCAL =
-      ROWS.row("kubernetes.balance", Kind.FLAG)
-          .fromVariable(Variables.BALANCE, "false")
-          .doc(
-              "[Balances](../guides/balance.md) every Service with `externalTrafficPolicy: Local`,"
-                  + " unless its annotation turns that off. Needs CAP_NET_ADMIN.");
-
   /** Every setting, in the order of the page's table. */
-  public static final List<Setting> ALL = ROWS.all();
+  public static final List<Setting> ALL = SettingsFeatures.tableEdits().applyTo(ROWS.all());
 
   /**
    * {@link #DETECTION_OBSERVERS} on Kubernetes while the view has a speaker without quorum leases,

@@ -143,7 +143,7 @@ public final class SettingsSchema {
     String text =
         setting.doc()
             + "\n\nValue: "
-            + setting.kind().words()
+            + setting.form()
             + limits
             + (setting.required() ? ". Required." : ". Default: " + setting.fallback() + ".")
             + (setting.live() ? "" : " A change needs a restart.");

@@ -30,6 +30,11 @@ public final class SettingsTable {
     return row(key, Kind.FLAG).byDefault("false");
   }
 
+  /** Begins the row of a setting whose value is one of {@code words}. */
+  public Row choice(String key, String... words) {
+    return row(key, Kind.CHOICE).takes(words);
+  }
+
   void include(List<Setting> others) {
     rows.addAll(others);
   }
@@ -47,6 +52,8 @@ public final class SettingsTable {
     private @Nullable String defaultText;
     private String fallback = "none";
     private boolean live = true;
+    private List<String> words = List.of();
+    private @Nullable String variable;
 
     private Row(String key, Kind kind, long min, long max) {
       this.key = key;
@@ -69,12 +76,19 @@ public final class SettingsTable {
 
     /** Sets a default that an environment variable overrides. */
     public Row fromVariable(String variable, String text) {
+      this.variable = variable;
       return byDefault(text, "`" + variable + "`, then `" + text + "`");
     }
 
     /** Describes a default that the reader supplies. */
     public Row otherwise(String words) {
       return byDefault(null, words);
+    }
+
+    /** Names words that the reader takes beside the kind's form, so that the schema admits them. */
+    public Row takes(String... words) {
+      this.words = List.of(words);
+      return this;
     }
 
     public Row required() {
@@ -88,7 +102,7 @@ public final class SettingsTable {
 
     /** Adds the row to the table, with its description for the manual. */
     public Setting doc(String doc) {
-      rows.add(new Setting(key, kind, defaultText, fallback, min, max, live, doc));
+      rows.add(new Setting(key, kind, defaultText, fallback, min, max, live, words, variable, doc));
       return rows.getLast();
     }
   }

@@ -1,6 +1,7 @@
 package dev.starling.settings.config;
 
 import dev.starling.core.ownership.placement.Preference;
+import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpSettings;
 import dev.starling.core.step.bgpplan.ClusterSettings;
 import dev.starling.core.step.bgpplan.PeerMerge;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param connections the section at the top of the file; each service has what applies to it
  * @param witness empty for the default gateway of each link
  * @param restartGrace zero if a restart hands the IPs over
+ * @param features what the optional features have read at the top of the file
  */
 public record SpeakerSettings(
     String node,
@@ -47,7 +49,6 @@ public record SpeakerSettings(
     Preference defaults,
     boolean failbackDamping,
     boolean serviceProbes,
-    boolean evenSpread,
     ConnectionSettings connections,
     BgpSection bgpSection,
     List<InetAddress> witness,
@@ -56,7 +57,8 @@ public record SpeakerSettings(
     Duration settle,
     Duration restartGrace,
     boolean realtime,
-    Http http) {
+    Http http,
+    FeatureValues features) {
   /** The default of {@code detection.stallGrace}. */
   public static final Duration STALL_GRACE = Duration.ofSeconds(3);
 
@@ -107,36 +109,17 @@ public record SpeakerSettings(
     return kubernetes != null && kubernetes.generateKey();
   }
 
-  /** Returns what happens to the Pods on a dead node. */
-  public DeadNodeMode deadNodes() {
-    return kubernetes == null ? DeadNodeMode.IGNORE : kubernetes.deadNodes();
-  }
-
-  /** Whether {@link #deadNodes} covers the Services without an annotation too. */
-  public boolean deadNodesAllServices() {
-    return kubernetes != null && kubernetes.deadNodesAllServices();
-  }
-
-  public boolean deadNodesBackends() {
-    return kubernetes != null && kubernetes.deadNodesBackends();
-  }
-
-  /** Whether a Service with {@code externalTrafficPolicy: Local} is balanced by default. */
-  public boolean balancesLocalServices() {
-    return kubernetes != null && kubernetes.balance();
-  }
-
   /** Whether these settings give any service a drain. An annotation may do so too. */
   public boolean drainsConnections() {
     return kubernetes != null
-        ? connections.drains() || kubernetes.balance()
+        ? connections.drains() || kubernetes.featureImpliesDrain()
         : services.stream().anyMatch(it -> it.connections().drains());
   }
 
   /** Whether these settings give any service a drain or a reset. */
   public boolean keepsConnections() {
     return kubernetes != null
-        ? connections.isOn() || kubernetes.balance()
+        ? connections.isOn() || kubernetes.featureImpliesDrain()
         : services.stream().anyMatch(it -> it.connections().isOn());
   }
 
@@ -192,7 +175,6 @@ public record SpeakerSettings(
         defaults,
         failbackDamping,
         serviceProbes,
-        evenSpread,
         connections,
         bgpSection,
         witness,
@@ -201,6 +183,7 @@ public record SpeakerSettings(
         settle,
         restartGrace,
         realtime,
-        http);
+        http,
+        features);
   }
 }

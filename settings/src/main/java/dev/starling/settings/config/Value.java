@@ -83,7 +83,7 @@ public final class Value {
     return place.path;
   }
 
-  int line() {
+  public int line() {
     return place.node.line();
   }
 
@@ -126,7 +126,7 @@ public final class Value {
   }
 
   /** Adds {@code key} to those that were read, by line. Notes a fault if it is a repeat. */
-  <K> boolean addUnique(K key, Map<K, Integer> lines) {
+  public <K> boolean addUnique(K key, Map<K, Integer> lines) {
     Integer first = lines.putIfAbsent(key, line());
     if (first != null) {
       refuseRepeat(first);
@@ -178,7 +178,7 @@ public final class Value {
   }
 
   /** The name of a network interface, by the kernel's rule (dev_valid_name). */
-  @Nullable String linkName() {
+  public @Nullable String linkName() {
     String text = name(Integer.MAX_VALUE);
     if (text == null) {
       return null;
@@ -453,7 +453,7 @@ public final class Value {
         return parts(scalar);
       }
     }
-    fault("is " + what(), "give a " + setting.kind().words());
+    fault("is " + what(), "give a " + setting.form());
     return null;
   }
 

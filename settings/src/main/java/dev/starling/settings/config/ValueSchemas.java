@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.starling.core.step.time.Durations;
 import dev.starling.settings.config.Setting.Kind;
+import dev.starling.settings.config.bgp.AnnounceReader;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -34,15 +35,7 @@ final class ValueSchemas {
       case INTEGER, REMOTE_AS -> integer(setting);
       case DURATION -> duration(setting);
       case FLAG, FLAG_OR_SECTION -> flag();
-      case CHOICE,
-          ADDRESS_MODE,
-          FAILURE_ACTION,
-          DEAD_NODE_MODE,
-          SPREAD,
-          CHECK_SCOPE,
-          BGP_BACKEND,
-          BALANCE_HASH ->
-          choice(choices(setting));
+      case CHOICE -> choice(setting.words());
       case NAMES -> names(setting);
       case ADDRESSES -> addresses(setting);
       case PORTS, STATUS_CODES ->
@@ -91,15 +84,14 @@ final class ValueSchemas {
       case "drain", "stallGrace", "restartGrace" -> ConfigReader.OFF;
       case "failback" -> List.of("never");
       case "autoRotate" -> List.of("");
-      case "gateway" -> List.of("none");
-      case "table" -> List.of("main");
+
       case "source" -> setting.key().startsWith("bgp.") ? List.of("bind") : List.of();
-      default -> setting.equals(Settings.HTTP_ADDRESS) ? List.of("localhost") : List.of();
+      default -> setting.equals(Settings.HTTP_ADDRESS) ? List.of("localhost") : setting.words();
     };
   }
 
   private static List<String> choices(Setting setting) {
-    return List.of(setting.kind().words().split(", | or ", -1));
+    return List.of(setting.form().split(", | or ", -1));
   }
 
   private static Map<String, Object> text(Setting setting, String form) {
@@ -153,7 +145,7 @@ final class ValueSchemas {
 
   private static Map<String, Object> names(Setting setting) {
     if (setting.name().equals("announce")) {
-      return list(setting, List.of("string"), choice(List.of("l2", "bgp", "static", "provider")));
+      return list(setting, List.of("string"), choice(AnnounceReader.WAYS));
     }
     Map<String, Object> schema = list(setting, SCALAR, schema("type", SCALAR));
     return setting.name().equals("nodeSelector") ? alsoOfType("object", schema) : schema;

@@ -3,6 +3,8 @@ package dev.starling.settings.config;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Environment variables that are each the default of one setting. With them a kustomize component
@@ -16,20 +18,15 @@ public record Variables(Map<String, String> environment) {
 
   public static final String RESTART_GRACE = "STARLING_RESTART_GRACE";
   public static final String FAILBACK_DAMPING = "STARLING_FAILBACK_DAMPING";
-  public static final String DEAD_NODES = "STARLING_DEAD_NODES";
-  public static final String DEAD_NODES_ALL = "STARLING_DEAD_NODES_ALL_SERVICES";
-  public static final String DEAD_NODES_BACKENDS = "STARLING_DEAD_NODES_BACKENDS";
   public static final String CONNECTIONS_DRAIN = "STARLING_CONNECTIONS_DRAIN";
   public static final String CONNECTIONS_RESET = "STARLING_CONNECTIONS_RESET";
-  public static final String BALANCE = "STARLING_BALANCE";
   public static final String PING = "STARLING_PING";
   public static final String HTTP_METRICS_ONLY = "STARLING_HTTP_METRICS_ONLY";
 
   /** Lists the features that are on where they work, on Kubernetes: connections and ping. */
   public static final String BEST_EFFORT = "STARLING_BEST_EFFORT";
 
-  /** All variables above, which a support bundle may show. */
-  public static final Set<String> DEFAULTS =
+  private static final Set<String> SHARED =
       Set.of(
           ASSIGN,
           GENERATE_KEY,
@@ -37,15 +34,20 @@ public record Variables(Map<String, String> environment) {
           HTTP_ADDRESS,
           RESTART_GRACE,
           FAILBACK_DAMPING,
-          DEAD_NODES,
-          DEAD_NODES_ALL,
-          DEAD_NODES_BACKENDS,
           CONNECTIONS_DRAIN,
           CONNECTIONS_RESET,
-          BALANCE,
           PING,
           HTTP_METRICS_ONLY,
           BEST_EFFORT);
+
+  /** The variables above and those of the optional features, which a support bundle may show. */
+  public static final Set<String> DEFAULTS =
+      Stream.concat(
+              SHARED.stream(),
+              SettingsFeatures.tableEdits()
+                  .addedRows()
+                  .flatMap(row -> Stream.ofNullable(row.variable())))
+          .collect(Collectors.toUnmodifiableSet());
 
   public static final Variables NONE = new Variables(Map.of());
 

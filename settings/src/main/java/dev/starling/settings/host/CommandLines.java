@@ -61,7 +61,7 @@ public final class CommandLines {
   }
 
   /** Returns the executable file of an absolute path, or of a name on {@code PATH}. */
-  static Path find(String name) throws IOException {
+  public static Path find(String name) throws IOException {
     try {
       Path file = name.startsWith("/") ? executable(Path.of(name)) : search(name);
       requireInterpreter(file);

@@ -1,7 +1,5 @@
 package dev.starling.settings.host;
 
-import dev.starling.core.step.problems.Problem;
-import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Check;
@@ -12,10 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Tests the programs that a settings file names, without running them. */
@@ -72,26 +68,6 @@ public final class ProgramAudit {
     return warnings;
   }
 
-  /** A standby does not run its {@code routeCommand}, so only this test finds a broken one. */
-  public static List<Problem> unusableRouteCommands(SpeakerSettings config) {
-    Set<Problem> problems = new LinkedHashSet<>();
-    for (ServiceSettings service : config.services()) {
-      Program route = service.hooks().route();
-      var nodes = service.nodes();
-      if (route != null && (nodes == null || nodes.contains(config.node()))) {
-        try {
-          var _ = CommandLines.find(route.file());
-        } catch (IOException e) {
-          problems.add(
-              ProblemCode.ROUTE_COMMAND_UNUSABLE.of(
-                  "This node cannot start routeCommand: " + e.getMessage() + ".",
-                  "Repair the file before this node has to take over."));
-        }
-      }
-    }
-    return List.copyOf(problems);
-  }
-
   /** Returns each distinct program, with the first setting that names it. */
   static Map<Program, String> programs(SpeakerSettings config) {
     Map<Program, String> programs = new LinkedHashMap<>();
@@ -116,10 +92,7 @@ public final class ProgramAudit {
       if (onStateChange != null) {
         programs.putIfAbsent(onStateChange, path + "onStateChange");
       }
-      Program route = service.hooks().route();
-      if (route != null) {
-        programs.putIfAbsent(route, path + "routeCommand");
-      }
+      service.hooks().ofFeatures().forEach((name, it) -> programs.putIfAbsent(it, path + name));
     }
     Fence fence = config.fence();
     if (fence != null) {

@@ -2,19 +2,20 @@ package dev.starling.settings.host;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.HostRouting;
-import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.settings.config.RouteLookup;
 import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SettingsFeature;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.SpeakerSettings;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the addresses and routes of other programs that a speaker's changes would affect. */
 public final class SideEffects {
@@ -29,9 +30,10 @@ public final class SideEffects {
     List<String> found = new ArrayList<>();
     if (!now.of(new ServiceIp(config.bind())).isEmpty()) {
       found.addAll(ofArp(config, now, new ArpRules(host.arpOfAll())));
+      var routes = new KernelLookup(now, routing);
       for (ServiceSettings service : config.ownServices()) {
-        for (ServiceRoute route : service.routes()) {
-          ofRoute(route, now, routing).ifPresent(found::add);
+        for (SettingsFeature feature : SettingsFeatures.ALL) {
+          found.addAll(feature.sideEffects(service, routes));
         }
       }
     }
@@ -70,38 +72,18 @@ public final class SideEffects {
     return found;
   }
 
-  /** Finds a route that takes its destination from another link, such as a tunnel. */
-  private static Optional<String> ofRoute(ServiceRoute route, HostSnapshot now, HostRouting routing)
-      throws IOException {
-    Subnet to = route.key().to();
-    if (route.key().table() != ServiceRoute.MAIN_TABLE || to.length() == 0) {
-      return Optional.empty();
+  private record KernelLookup(HostSnapshot now, HostRouting routing) implements RouteLookup {
+    @Override
+    public @Nullable Outlet toward(ServiceIp ip) throws IOException {
+      HostNetwork.Device link = now.devices().get(routing.route(ip.address(), null, 0).egress());
+      return link == null
+          ? null
+          : new Outlet(link.name(), link.index() == HostNetwork.LOOPBACK, link.resolves());
     }
-    byte[] bytes = to.first().toBytes();
-    // The first address of a subnet may be a broadcast or anycast address.
-    bytes[bytes.length - 1] |= (byte) (to.length() < Byte.SIZE * bytes.length ? 1 : 0);
-    InetAddress sample = ServiceIp.ofBytes(bytes).address();
-    HostNetwork.Device used = now.devices().get(routing.route(sample, null, 0).egress());
-    ServiceIp via = route.via();
-    HostNetwork.Device next =
-        via == null ? null : now.devices().get(routing.route(via.address(), null, 0).egress());
-    String link = route.link() != null || next == null ? route.link() : next.name();
-    if (used == null
-        || link == null
-        || used.name().equals(link)
-        || used.index() == HostNetwork.LOOPBACK) {
-      return Optional.empty();
+
+    @Override
+    public @Nullable Outlet towardRemoteClient(boolean ipv6) throws IOException {
+      return toward(new ServiceIp(ReplyRoutes.remoteClient(ipv6)));
     }
-    // To take a destination from the default route is the purpose of any route.
-    boolean byDefault =
-        used.resolves()
-            && used.index()
-                == routing.route(ReplyRoutes.remoteClient(to.first().isIpv6()), null, 0).egress();
-    return byDefault
-        ? Optional.empty()
-        : Optional.of(
-            ("routes: this host reaches %s by %s, and the owner of %s may use %s instead."
-                    + " If that would bypass a tunnel, remove the route.")
-                .formatted(to, used.name(), route.service(), link));
   }
 }

@@ -26,12 +26,18 @@ import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ConnectionSettings;
+import dev.starling.settings.config.ExternalDelivery;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.balance.BalanceSettings;
 import dev.starling.settings.config.bgp.Announce;
+import dev.starling.settings.config.gateway.GatewaySettings;
 import dev.starling.settings.config.health.Check;
 import dev.starling.settings.config.health.Fence;
 import dev.starling.settings.config.health.Program;
+import dev.starling.settings.config.provider.ProviderSettings;
+import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
+import dev.starling.settings.config.spread.SpreadSettings;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -78,7 +84,7 @@ public final class FilePlan {
         service.ips().forEach(ip -> ipLinks.put(ip, links(service, ip)));
       }
       cardPrefixes.putAll(service.cardPrefixes());
-      gateways.putAll(service.gateways());
+      gateways.putAll(GatewaySettings.of(service));
     }
     var policy =
         new LinkPolicy(
@@ -113,7 +119,9 @@ public final class FilePlan {
 
   private static List<ServiceRoute> routes(SpeakerSettings config) {
     List<ServiceRoute> given =
-        config.services().stream().flatMap(service -> service.routes().stream()).toList();
+        config.services().stream()
+            .flatMap(service -> ServiceRouteSettings.of(service).stream())
+            .toList();
     Set<ServiceRoute.Key> keys = given.stream().map(ServiceRoute::key).collect(Collectors.toSet());
     return given.stream()
         .flatMap(
@@ -126,7 +134,7 @@ public final class FilePlan {
   public static ProviderConfigured routeCommands(SpeakerSettings config) {
     Map<ServiceIp, RouteCommand> commands = new HashMap<>();
     for (ServiceSettings service : config.services()) {
-      Program program = service.hooks().route();
+      Program program = ProviderSettings.command(service);
       if (program != null) {
         var command =
             new RouteCommand(
@@ -150,8 +158,8 @@ public final class FilePlan {
     for (ServiceSettings service : config.services()) {
       ConnectionSettings kept = service.connections();
       if (kept.isOn()) {
-        Balance balance =
-            service.balance() == null ? null : new Balance(List.of(service.balance().group()));
+        BalanceSettings shares = BalanceSettings.of(service);
+        Balance balance = shares == null ? null : new Balance(List.of(shares.group()));
         var rule =
             new ConnectionRule(
                 service.name(), kept.drain(), kept.reset(), /* hasBackend= */ true, balance);
@@ -212,7 +220,7 @@ public final class FilePlan {
         rules.put(service.name(), rule);
       }
     }
-    return new PlacementRules(config.defaults(), rules, config.evenSpread());
+    return new PlacementRules(config.defaults(), rules, SpreadSettings.isEven(config));
   }
 
   /** A node that cannot test its application must not take the IPs from one that works. */
@@ -230,7 +238,7 @@ public final class FilePlan {
 
   private static SortedSet<String> links(ServiceSettings service, ServiceIp ip) {
     SortedSet<String> named = service.interfacesOf(ip);
-    boolean onLink = service.announce().l2() || service.announce().provider();
+    boolean onLink = service.announce().l2() || service.announce().isDelivered();
     String link = onLink ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
     return named.isEmpty() ? new TreeSet<>(List.of(link)) : named;
   }
@@ -238,8 +246,9 @@ public final class FilePlan {
   private static ServicePlan service(ServiceSettings service) {
     SortedSet<String> links = new TreeSet<>();
     service.ips().forEach(ip -> links.addAll(links(service, ip)));
-    if (service.announce().provider()) {
-      links.add(ServicePlan.PROVIDED);
+    ExternalDelivery delivery = service.announce().delivery();
+    if (delivery != null) {
+      links.add(delivery.link());
     }
     return ServicePlan.alike(
         service.name(), new TreeSet<>(service.ips()), links, service.nodes(), service.unique());

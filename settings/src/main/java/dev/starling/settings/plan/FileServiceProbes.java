@@ -1,11 +1,11 @@
 package dev.starling.settings.plan;
 
-import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.health.serviceprobe.ServicePort;
 import dev.starling.core.health.serviceprobe.ServiceProbePlan;
 import dev.starling.core.ownership.placement.ServiceHealth;
 import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Check;
 import dev.starling.settings.config.health.CheckProbe;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the TCP ports of a file's services: those of {@code probePorts} or {@code balance}, or else
+ * Finds the TCP ports of a file's services: those of {@code probePorts} or of a feature, or else
  * those that the checks connect to on this host.
  */
 final class FileServiceProbes {
@@ -38,7 +38,7 @@ final class FileServiceProbes {
       Map<Boolean, ServiceIp> ips = new LinkedHashMap<>();
       service.ips().forEach(ip -> ips.putIfAbsent(ip.isIpv6(), ip));
       // A peer's probe needs a shared segment.
-      if (!service.announce().provider()
+      if (!service.announce().isDelivered()
           && (service.runsAlike() || service.connections().drains())) {
         (named == null ? ofChecks(service, config) : named.stream())
             .distinct()
@@ -53,11 +53,13 @@ final class FileServiceProbes {
   }
 
   private static @Nullable List<Integer> named(ServiceSettings service) {
-    List<Balance.Port> balanced =
-        service.balance() == null ? List.of() : service.balance().group().ports();
-    return service.probePorts() != null || balanced.isEmpty()
-        ? service.probePorts()
-        : balanced.stream().filter(it -> !it.udp()).map(Balance.Port::number).toList();
+    if (service.probePorts() != null) {
+      return service.probePorts();
+    }
+    return SettingsFeatures.ALL.stream()
+        .flatMap(feature -> Stream.ofNullable(feature.clientPorts(service)))
+        .findFirst()
+        .orElse(null);
   }
 
   private static Stream<Integer> ofChecks(ServiceSettings service, SpeakerSettings config) {

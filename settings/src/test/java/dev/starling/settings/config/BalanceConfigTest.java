@@ -6,6 +6,7 @@ import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.requests.ConnectionRule;
 import dev.starling.settings.Configs;
+import dev.starling.settings.config.balance.BalanceSettings;
 import dev.starling.settings.plan.FilePlan;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -98,7 +99,7 @@ class BalanceConfigTest {
           """)
   void portsAreReadAsUsersSpellThem(String ports, String read) {
     var service = Configs.extended(file("balance.ports: " + ports)).services().getFirst();
-    assertThat(Objects.requireNonNull(service.balance()).group().ports())
+    assertThat(Objects.requireNonNull(BalanceSettings.of(service)).group().ports())
         .map(Balance.Port::text)
         .containsExactly(read.split(" ", -1));
   }
@@ -118,22 +119,22 @@ class BalanceConfigTest {
     String plain = "keyFile: key\nkubernetes: {}\n";
     SpeakerSettings on = AssignConfigTest.good(plain, variable);
 
-    assertThat(on.balancesLocalServices()).isTrue();
+    assertThat(BalanceSettings.coversLocalServices(on.kubernetes())).isTrue();
     assertThat(on.drainsConnections()).isTrue();
     assertThat(on.connections()).isEqualTo(ConnectionSettings.OFF);
     assertThat(AssignConfigTest.good(plain, Map.of()).keepsConnections()).isFalse();
     assertThat(AssignConfigTest.good(KUBERNETES.replace("true", "no"), variable))
-        .returns(false, SpeakerSettings::balancesLocalServices);
+        .returns(false, it -> BalanceSettings.coversLocalServices(it.kubernetes()));
   }
 
   @Test
   void annotationsAreReadLikeTheFile() {
     List<String> refusals = new ArrayList<>();
 
-    assertThat(CommandValues.balance(" Yes", refusals::add)).isTrue();
-    assertThat(CommandValues.hashesClient("Client", refusals::add)).isTrue();
-    assertThat(CommandValues.hashesClient("flow", refusals::add)).isFalse();
-    assertThat(CommandValues.hashesClient("rr", refusals::add)).isNull();
+    assertThat(BalanceSettings.parseFlag(" Yes", refusals::add)).isTrue();
+    assertThat(BalanceSettings.parseHashesClient("Client", refusals::add)).isTrue();
+    assertThat(BalanceSettings.parseHashesClient("flow", refusals::add)).isFalse();
+    assertThat(BalanceSettings.parseHashesClient("rr", refusals::add)).isNull();
     assertThat(refusals).containsExactly("\"rr\" is unknown; give flow or client");
   }
 

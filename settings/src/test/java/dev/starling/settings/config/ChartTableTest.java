@@ -61,7 +61,7 @@ class ChartTableTest {
 
   private static String row(Setting setting) {
     String key = setting.key();
-    String form = setting.kind().words();
+    String form = setting.form();
     String wanted = ", wanted: '" + form + "'";
     String range = ", min: " + setting.min() + ", max: " + setting.max();
     return switch (setting.kind()) {
@@ -76,8 +76,7 @@ class ChartTableTest {
           "DURATION, wanted: " + setting.limits() + " with a unit" + range + wordsOf(key);
       case FLAG ->
           "WORD" + wanted + list("words", Stream.concat(Value.TRUE.stream(), Value.FALSE.stream()));
-      case CHOICE, DEAD_NODE_MODE, SPREAD, BGP_BACKEND ->
-          "WORD" + wanted + list("words", choices(form));
+      case CHOICE -> "WORD" + wanted + list("words", choices(form));
       case SECTIONS -> "SECTIONS" + wanted + list("required", requiredIn(key + "[]."));
       default -> "ANY";
     };

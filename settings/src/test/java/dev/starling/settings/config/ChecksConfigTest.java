@@ -14,6 +14,7 @@ import dev.starling.settings.config.health.Hooks;
 import dev.starling.settings.config.health.Program;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -157,7 +158,7 @@ class ChecksConfigTest {
                 new Program(claim, "postgres:adm"),
                 new Program(List.of("/etc/starling/demote"), "postgres:adm"),
                 new Program(List.of("/etc/starling/report"), "postgres:adm"),
-                null,
+                Collections.emptySortedMap(),
                 Duration.ofMinutes(1),
                 "/etc/starling/webhook"));
   }

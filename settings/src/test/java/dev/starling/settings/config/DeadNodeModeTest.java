@@ -2,6 +2,8 @@ package dev.starling.settings.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.settings.config.marks.DeadNodeMode;
+import dev.starling.settings.config.marks.MarkSettings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -15,20 +17,23 @@ class DeadNodeModeTest {
   void theFileOverridesTheVariableWhichOverridesTheDefault() {
     Map<String, String> mark = Map.of("STARLING_DEAD_NODES", "mark");
 
-    assertThat(AssignConfigTest.good(file(""), Map.of()).deadNodes())
+    assertThat(MarkSettings.of(AssignConfigTest.good(file(""), Map.of())).mode())
         .isEqualTo(DeadNodeMode.IGNORE);
-    assertThat(AssignConfigTest.good(file(""), mark).deadNodes()).isEqualTo(DeadNodeMode.MARK);
-    assertThat(AssignConfigTest.good(FULL, mark).deadNodes()).isEqualTo(DeadNodeMode.LOG);
+    assertThat(MarkSettings.of(AssignConfigTest.good(file(""), mark)).mode())
+        .isEqualTo(DeadNodeMode.MARK);
+    assertThat(MarkSettings.of(AssignConfigTest.good(FULL, mark)).mode())
+        .isEqualTo(DeadNodeMode.LOG);
   }
 
   @Test
   void onlyAnnotatedServicesAreCoveredUnlessTheVariableOrTheFileSaysAll() {
     Map<String, String> all = Map.of("STARLING_DEAD_NODES_ALL_SERVICES", "true");
 
-    assertThat(AssignConfigTest.good(file("deadNodes: mark"), Map.of()).deadNodesAllServices())
+    assertThat(
+            MarkSettings.of(AssignConfigTest.good(file("deadNodes: mark"), Map.of())).allServices())
         .isFalse();
-    assertThat(AssignConfigTest.good(file(""), all).deadNodesAllServices()).isTrue();
-    assertThat(AssignConfigTest.good(FULL, all).deadNodesAllServices()).isFalse();
+    assertThat(MarkSettings.of(AssignConfigTest.good(file(""), all)).allServices()).isTrue();
+    assertThat(MarkSettings.of(AssignConfigTest.good(FULL, all)).allServices()).isFalse();
   }
 
   @Test
@@ -36,7 +41,8 @@ class DeadNodeModeTest {
     Map<String, String> backends = Map.of("STARLING_DEAD_NODES_BACKENDS", "true");
 
     assertThat(
-            AssignConfigTest.good(file("deadNodesAllServices: true"), backends).deadNodesBackends())
+            MarkSettings.of(AssignConfigTest.good(file("deadNodesAllServices: true"), backends))
+                .backends())
         .isTrue();
     assertThat(AssignConfigTest.faults(file(""), backends).toString())
         .contains("needs kubernetes.deadNodesAllServices");

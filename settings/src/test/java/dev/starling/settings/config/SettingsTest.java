@@ -44,7 +44,7 @@ class SettingsTest {
     String limits = setting.limits();
     boolean plain = limits.isEmpty() || limits.endsWith(" bytes") || limits.endsWith(" elements");
     String form =
-        (setting.kind().words() + (plain ? "" : ", " + limits))
+        (setting.form() + (plain ? "" : ", " + limits))
             .replace("true or false", "Boolean")
             // A range shows the form by its units.
             .replaceFirst("^(number|duration), (?=\\d)", "");

@@ -5,6 +5,9 @@ import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Needs;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.balance.BalanceSettings;
+import dev.starling.settings.config.gateway.GatewaySettings;
+import dev.starling.settings.config.provider.ProviderSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -150,18 +153,18 @@ public final class CapabilityCheck {
             .toList();
     if (config.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
       needed.put(Capability.NET_RAW, "ARP and NDP");
-    } else if (services.stream().anyMatch(each -> each.announce().provider())) {
+    } else if (services.stream().anyMatch(each -> ProviderSettings.isRouted(each))) {
       needed.put(Capability.NET_RAW, "probes of the witness and the peers");
     }
-    if (config.balancesLocalServices()
-        || services.stream().anyMatch(each -> each.balance() != null)) {
+    if (BalanceSettings.coversLocalServices(config.kubernetes())
+        || services.stream().anyMatch(each -> BalanceSettings.of(each) != null)) {
       needed.put(Capability.NET_ADMIN, "the setting balance");
     }
     if (services.stream().anyMatch(each -> each.address() != AddressMode.NONE)) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting address");
     }
-    if (services.stream().anyMatch(each -> !each.gateways().isEmpty())
-        || config.pools().stream().anyMatch(each -> !each.gateways().isEmpty())) {
+    if (services.stream().anyMatch(each -> !GatewaySettings.of(each).isEmpty())
+        || config.pools().stream().anyMatch(each -> !GatewaySettings.of(each).isEmpty())) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting gateway");
     }
     if (ConnectionCheck.applies(config)) {

@@ -1,8 +1,9 @@
 package dev.starling.cli.doctor.rules;
 
-import dev.starling.settings.config.DeadNodeMode;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.marks.DeadNodeMode;
+import dev.starling.settings.config.marks.MarkSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -76,7 +77,7 @@ public record Right(
     String frrK8s = config.frr().frrK8sNamespace();
     rights.addAll(frrK8s == null ? List.of() : frrK8s(frrK8s));
     rights.addAll(config.assigns() ? assignment(home, metallb) : List.of());
-    if (kube.deadNodes() == DeadNodeMode.MARK && kube.deadNodesAllServices()) {
+    if (MarkSettings.of(kube).mode() == DeadNodeMode.MARK && MarkSettings.of(kube).allServices()) {
       rights.add(toMarkPods(""));
     }
     return rights;

@@ -10,6 +10,8 @@ import dev.starling.cli.doctor.rules.Topic;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.gateway.GatewaySettings;
+import dev.starling.settings.config.serviceroute.ServiceRouteSettings;
 import dev.starling.settings.host.ReplyRoutes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ import java.util.Set;
 record ReplyRouteSurvey(SpeakerSettings config, HostFacts host, HostRouting routing) {
   /** Whether a service of the settings file names a gateway for the IP. */
   boolean isInFile(ServiceIp ip) {
-    return config.services().stream().anyMatch(it -> it.gateways().containsKey(ip));
+    return config.services().stream().anyMatch(it -> GatewaySettings.of(it).containsKey(ip));
   }
 
   /** Returns at most one finding for each subnet. */
@@ -58,7 +60,7 @@ record ReplyRouteSurvey(SpeakerSettings config, HostFacts host, HostRouting rout
   /** A service with a card for each IP, or with its own routes, makes this host the router. */
   private boolean isOfRouter(ServiceIp ip) {
     return config.services().stream()
-        .filter(it -> !it.ipInterfaces().isEmpty() || !it.routes().isEmpty())
+        .filter(it -> !it.ipInterfaces().isEmpty() || !ServiceRouteSettings.of(it).isEmpty())
         .anyMatch(it -> it.ips().contains(ip));
   }
 

@@ -12,10 +12,11 @@ import dev.starling.kube.client.ApiRequests;
 import dev.starling.kube.client.KubeAccess;
 import dev.starling.kube.client.KubeTimes;
 import dev.starling.kube.deadnode.PodRequests;
-import dev.starling.settings.config.DeadNodeMode;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.Variables;
+import dev.starling.settings.config.marks.DeadNodeMode;
+import dev.starling.settings.config.marks.MarkSettings;
 import dev.starling.status.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -91,9 +92,11 @@ final class RightsSurvey {
       for (Right right : Right.neededBy(config, kube, daemonSet)) {
         denied.put(right, probe.deniedVerbs(right));
       }
-      boolean byOptIn = config.deadNodes() != DeadNodeMode.IGNORE && !kube.deadNodesAllServices();
+      boolean byOptIn =
+          MarkSettings.of(config).mode() != DeadNodeMode.IGNORE
+              && !MarkSettings.of(kube).allServices();
       Set<String> optedIn = byOptIn ? optedInNamespaces(api, config) : null;
-      if (optedIn != null && config.deadNodes() == DeadNodeMode.MARK) {
+      if (optedIn != null && MarkSettings.of(config).mode() == DeadNodeMode.MARK) {
         for (String namespace : optedIn) {
           Right right = Right.toMarkPods(namespace);
           denied.put(right, probe.deniedVerbs(right));

@@ -9,6 +9,7 @@ import dev.starling.kube.model.OwnPool;
 import dev.starling.kube.plan.ClusterRules;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.gateway.GatewaySettings;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,10 +28,10 @@ public final class BgpInputs {
     var own = new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique());
     AddressPool object = own.object(ModelRules.DEFAULTS.policyAnnotation());
     SortedMap<String, String> annotations = new TreeMap<>(object.annotations());
-    if (!pool.gateways().isEmpty()) {
+    if (!GatewaySettings.of(pool).isEmpty()) {
       annotations.put(
           ModelRules.GATEWAY_ANNOTATION,
-          pool.gateways().stream().map(ServiceIp::text).collect(Collectors.joining(",")));
+          GatewaySettings.of(pool).stream().map(ServiceIp::text).collect(Collectors.joining(",")));
     }
     ClusterSettings.Pool routes = pool.routes();
     if (routes != null) {

@@ -10,6 +10,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.config.health.Program;
+import dev.starling.settings.config.provider.ProviderSettings;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.status.node.ApplicationStatus;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class RouteRunner {
   public void configure(SpeakerSettings config) {
     List<String> names =
         config.services().stream()
-            .filter(it -> it.announce().provider())
+            .filter(it -> ProviderSettings.isRouted(it))
             .map(ServiceSettings::name)
             .toList();
     status.keySet().retainAll(names);

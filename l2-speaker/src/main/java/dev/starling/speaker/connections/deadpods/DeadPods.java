@@ -19,9 +19,10 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.probe.HalfOpenProbe;
-import dev.starling.settings.config.DeadNodeMode;
 import dev.starling.settings.config.KubernetesSection;
 import dev.starling.settings.config.SpeakerSettings;
+import dev.starling.settings.config.marks.DeadNodeMode;
+import dev.starling.settings.config.marks.MarkSettings;
 import dev.starling.speaker.connections.kernel.Upkeep;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -114,8 +115,8 @@ public final class DeadPods implements Membership.Listener {
     KubernetesSection kubernetes = config.kubernetes();
     refuses =
         kubernetes != null
-            && kubernetes.deadNodesBackends()
-            && config.deadNodes() == DeadNodeMode.MARK;
+            && MarkSettings.of(kubernetes).backends()
+            && MarkSettings.of(config).mode() == DeadNodeMode.MARK;
     enable(
         kubernetes != null
             && kubernetes.avoidDeadPods()

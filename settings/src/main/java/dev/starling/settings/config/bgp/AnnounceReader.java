@@ -5,9 +5,11 @@ import dev.starling.core.step.bgpplan.ClusterSettings;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Community;
 import dev.starling.frr.model.Export;
+import dev.starling.settings.config.ExternalDelivery;
 import dev.starling.settings.config.Nearest;
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.Setting;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.Value;
 import dev.starling.settings.config.yaml.YamlNode;
 import java.util.HashSet;
@@ -17,11 +19,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code announce} and {@code bgp} of a service or a pool. */
 public final class AnnounceReader {
-  private static final List<String> WAYS = List.of("l2", "bgp", "static", "provider");
+  /** The values of {@code announce}. */
+  public static final List<String> WAYS =
+      Stream.concat(
+              Stream.of("l2", "bgp", "static"),
+              SettingsFeatures.deliveries().stream().map(ExternalDelivery::word))
+          .toList();
+
   private static final Map<String, String> OTHER_WORDS =
       Map.of(
           "layer2",
@@ -62,10 +71,10 @@ public final class AnnounceReader {
   public static ClusterSettings.@Nullable Pool ofPool(
       Section pool, Setting interfaces, boolean bgpEnabled) {
     Announce announce = new AnnounceReader(ClusterTable.POOLS, null).read(pool);
-    if (announce != null && announce.provider()) {
+    if (announce != null && announce.delivery() != null) {
       pool.fault(
           ClusterTable.POOLS.announce(),
-          "has provider, which works only on hosts",
+          "has " + announce.delivery().word() + ", which works only on hosts",
           "give l2 or bgp");
     }
     if (announce == null || !announce.isRouted()) {
@@ -98,6 +107,7 @@ public final class AnnounceReader {
     if (fields == null) {
       return null;
     }
+    ExternalDelivery delivery = deliveryAmong(ways);
     Advertisement advertisement = null;
     if (ways.contains("bgp") || !known) {
       advertisement = advertisement(fields);
@@ -112,8 +122,7 @@ public final class AnnounceReader {
     } else if (node != null && !node.isNothing()) {
       service.fault(
           "bgp",
-          "has no effect, because announce has only "
-              + (ways.contains("provider") ? "provider" : "l2"),
+          "has no effect, because announce has only " + (delivery != null ? delivery.word() : "l2"),
           "add announce: [bgp] or [l2, bgp], or remove it");
     }
     var announce =
@@ -122,30 +131,38 @@ public final class AnnounceReader {
             advertisement,
             ways.contains("static"),
             fields.isSet(table.ownerOnly()),
-            ways.contains("provider"));
+            delivery);
     return service.faultCount() == before ? announce : null;
   }
 
   private static Set<String> ways(Value list) {
     Set<String> ways = new HashSet<>();
     for (Value item : list.items()) {
-      String word = item.word("l2, bgp, static or provider");
+      String word = item.word(Setting.alternatives(WAYS));
       String way = word == null ? null : word.toLowerCase(Locale.ROOT);
       if (way != null && !WAYS.contains(way)) {
         String meant = OTHER_WORDS.getOrDefault(way, Nearest.to(way, WAYS));
         item.refuse(
             "is unknown",
-            meant == null ? "give l2, bgp, static or provider" : "did you mean " + meant + "?");
+            meant == null ? "give " + Setting.alternatives(WAYS) : "did you mean " + meant + "?");
       } else if (way != null && !ways.add(way)) {
         item.refuseRepeat();
       }
     }
-    if (ways.contains("provider") && ways.size() > 1) {
+    ExternalDelivery delivery = deliveryAmong(ways);
+    if (delivery != null && ways.size() > 1) {
       list.fault(
-          "combines provider with another method, but the provider's API alone decides where such an IP goes",
-          "give only provider, or remove it");
+          "combines " + delivery.word() + " with another method, but " + delivery.whyAlone(),
+          "give only " + delivery.word() + ", or remove it");
     }
     return list.isPresent() ? ways : Set.of("l2");
+  }
+
+  private static @Nullable ExternalDelivery deliveryAmong(Set<String> ways) {
+    return SettingsFeatures.deliveries().stream()
+        .filter(it -> ways.contains(it.word()))
+        .findFirst()
+        .orElse(null);
   }
 
   private Advertisement advertisement(Section options) {

@@ -24,11 +24,7 @@ public record AnnounceTable(
     return new AnnounceTable(
         rows.row("announce", Kind.NAMES, 1, 3)
             .byDefault("l2")
-            .doc(
-                "Any of `l2` (ARP and NDP), `bgp` and `static` (with `bgp.staticBfd`)."
-                    + (prefix.startsWith("services")
-                        ? " Or only `provider`: the owner runs `routeCommand`."
-                        : "")),
+            .doc("Any of `l2` (ARP and NDP), `bgp` and `static` (with `bgp.staticBfd`)."),
         rows.flag("bgp.ownerOnly")
             .doc("Only the owner announces an IP to routers, not every healthy node."),
         rows.row("bgp.peers", Kind.NAMES, 0, 1_024)

@@ -154,7 +154,7 @@ public final class BgpTable {
           .doc("The profile of the session. `true` takes a profile's defaults.");
 
   static final Setting BACKEND =
-      ROWS.row("backend", Kind.BGP_BACKEND)
+      ROWS.choice("backend", "frr", "frr-k8s")
           .byDefault("frr")
           .needsRestart()
           .doc("Kubernetes only: `frr-k8s` announces [through frr-k8s](../guides/frr-k8s.md).");

@@ -2,6 +2,8 @@ package dev.starling.settings.config.bgp;
 
 import dev.starling.settings.config.Advice;
 import dev.starling.settings.config.Nearest;
+import dev.starling.settings.config.SettingsFeature;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.yaml.Faults;
 import java.util.HashMap;
 import java.util.List;
@@ -22,11 +24,14 @@ public final class ForeignKeys {
           "a password does not belong in this file",
           "put it in a file of its own, and name that in the peer's passwordFile");
 
-  /** For each section: the key or the advice, by the foreign key in lower-case letters. */
-  private static final Map<String, Map<String, String>> MEANT =
+  /**
+   * The lines for each section. A line has the key that is meant, or else a piece of advice, then
+   * {@code =} and the foreign keys in lower-case letters.
+   */
+  private static final Map<String, List<String>> LINES =
       Map.of(
           "bgp.",
-          table(
+          List.of(
               "localAs = as asn myasn myas localasn nodeasn bgpas routerbgp",
               "peers = neighbor neighbors neighbours bgppeers routers",
               "routerId = id bgprouterid",
@@ -38,7 +43,7 @@ public final class ForeignKeys {
               "give it under bgp of a service = communities localpref aggregationlength owneronly",
               "list the IPs under services, with announce: [bgp] = network networks prefixes advertisements bgpadvertisements"),
           "bgp.peers[].",
-          table(
+          List.of(
               "as = asn peerasn peeras remoteas remoteasn dynamicasn",
               "localAs = myasn myas localasn nodeasn",
               "address = peeraddress peerip neighbor neighbour ip host peer",
@@ -55,7 +60,7 @@ public final class ForeignKeys {
               "remove it: a session carries only its own family unless dualStack is true = disablemp",
               "give it under bgp of a service = communities localpref aggregationlength"),
           "bgp.bfdProfiles[].",
-          table(
+          List.of(
               "multiplier = detectmultiplier",
               "receiveInterval = minrx minrxinterval rx",
               "transmitInterval = mintx mintxinterval tx",
@@ -63,30 +68,22 @@ public final class ForeignKeys {
               "passive = passivemode",
               "give receiveInterval and transmitInterval = interval"),
           "bgp.staticBfd[].",
-          table(
+          List.of(
               "address = peer peeraddress neighbor",
               "source = localaddress sourceaddress",
               "bfd = profile bfdprofile"),
-          "",
-          table(
-              "give it in each entry of services, or on Kubernetes in the section kubernetes = balance"),
-          "services[].balance.",
-          table(
-              "remove it: the section turns balance on, and balance: false turns it off = enable enabled",
-              "hash = algorithm algo lbalgo scheduler method mode",
-              "give hash: client = affinity sessionaffinity sticky persistence persistencetimeout",
-              "give it in each entry of ports, as in udp/53 = protocol",
-              "give the service nodes, or weights here = nodes servers backends realservers"),
           "kubernetes.",
-          table("pools = ipaddresspools addresspools ippools", "assign = ipam allocate controller"),
+          List.of(
+              "pools = ipaddresspools addresspools ippools", "assign = ipam allocate controller"),
           "kubernetes.pools[].",
-          table("addresses = cidr cidrs range ranges blocks ips", "announce = protocol"),
+          List.of("addresses = cidr cidrs range ranges blocks ips", "announce = protocol"),
           "services[].",
-          table(
-              "announce = protocol mode advertise advertisement",
-              "balance = balanced balancing loadbalance loadbalancing lb"),
+          List.of("announce = protocol mode advertise advertisement"),
           "options",
-          table("localPref = localpreference", "communities = community largecommunities"));
+          List.of("localPref = localpreference", "communities = community largecommunities"));
+
+  /** For each section: the key or the advice, by the foreign key. */
+  private static final Map<String, Map<String, String>> MEANT = meant();
 
   private ForeignKeys() {}
 
@@ -113,12 +110,21 @@ public final class ForeignKeys {
     return new Advice(problem, meant.contains(" ") ? meant : "did you mean " + meant + "?");
   }
 
-  private static Map<String, String> table(String... rows) {
-    Map<String, String> table = new HashMap<>();
-    for (String row : rows) {
-      String[] sides = row.split(" = ", 2);
+  private static Map<String, Map<String, String>> meant() {
+    Map<String, Map<String, String>> meant = new HashMap<>();
+    LINES.forEach((section, lines) -> add(section, lines, meant));
+    for (SettingsFeature feature : SettingsFeatures.ALL) {
+      feature.foreignKeys().forEach((section, lines) -> add(section, lines, meant));
+    }
+    return meant;
+  }
+
+  private static void add(
+      String section, List<String> lines, Map<String, Map<String, String>> meant) {
+    Map<String, String> table = meant.computeIfAbsent(section, _ -> new HashMap<>());
+    for (String line : lines) {
+      String[] sides = line.split(" = ", 2);
       Stream.of(sides[1].split(" ", -1)).forEach(foreign -> table.put(foreign, sides[0]));
     }
-    return Map.copyOf(table);
   }
 }

@@ -48,7 +48,7 @@ public final class ReachabilityRules {
             "ips",
             Faults.shown(ip.text()) + " is the address of a router in the section bgp",
             "give one that no host has");
-      } else if ((announce.isRouted() || announce.provider())
+      } else if ((announce.isRouted() || announce.isDelivered())
           && ip.address().isLinkLocalAddress()) {
         fields.fault(
             "ips",

@@ -2,12 +2,16 @@ package dev.starling.settings.config.health;
 
 import dev.starling.settings.config.Section;
 import dev.starling.settings.config.Setting;
+import dev.starling.settings.config.SettingsFeatures;
 import dev.starling.settings.config.Value;
 import dev.starling.settings.config.yaml.YamlNode.Items;
 import dev.starling.settings.config.yaml.YamlNode.Scalar;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -26,24 +30,48 @@ public final class CommandReader {
 
   /** Returns the commands of a service. */
   public static Hooks hooks(Section fields) {
-    if (!fields.has(HealthSettings.ON_CLAIM)
-        && !fields.has(HealthSettings.ON_RELEASE)
-        && !fields.has(HealthSettings.ON_STATE_CHANGE)
-        && !fields.has(HealthSettings.ROUTE_COMMAND)) {
+    List<Setting> added =
+        SettingsFeatures.ALL.stream().flatMap(it -> it.commands().stream()).toList();
+    List<Setting> commands =
+        new ArrayList<>(
+            List.of(
+                HealthSettings.ON_CLAIM,
+                HealthSettings.ON_RELEASE,
+                HealthSettings.ON_STATE_CHANGE));
+    commands.addAll(added);
+    if (commands.stream().noneMatch(fields::has)) {
       fields.refuseWithout(
-          "onClaim, onRelease, onStateChange or routeCommand",
+          Setting.alternatives(commands.stream().map(Setting::name).toList()),
           HealthSettings.COMMAND_TIMEOUT,
           HealthSettings.COMMAND_USER);
-      return new Hooks(null, null, null, null, TIMEOUT, webhookFile(fields));
+      return new Hooks(
+          /* onClaim= */ null,
+          /* onRelease= */ null,
+          /* onStateChange= */ null,
+          Collections.emptySortedMap(),
+          TIMEOUT,
+          webhookFile(fields));
     }
     String user = user(fields.get(HealthSettings.COMMAND_USER));
     return new Hooks(
         program(fields, HealthSettings.ON_CLAIM, user),
         program(fields, HealthSettings.ON_RELEASE, user),
         program(fields, HealthSettings.ON_STATE_CHANGE, user),
-        program(fields, HealthSettings.ROUTE_COMMAND, user),
+        programs(fields, added, user),
         fields.duration(HealthSettings.COMMAND_TIMEOUT),
         webhookFile(fields));
+  }
+
+  private static SortedMap<String, Program> programs(
+      Section fields, List<Setting> settings, @Nullable String user) {
+    SortedMap<String, Program> programs = new TreeMap<>();
+    for (Setting setting : settings) {
+      Program program = program(fields, setting, user);
+      if (program != null) {
+        programs.put(setting.name(), program);
+      }
+    }
+    return Collections.unmodifiableSortedMap(programs);
   }
 
   /** Returns the fence of a file, or null if it has none. */

@@ -14,8 +14,11 @@ public final class HealthSettings {
   /** The most checks of one service. */
   public static final int CHECKS_MAX = 16;
 
+  /** The most elements of a command: its program and the arguments. */
+  public static final int ARGUMENTS_MAX = 64;
+
   private static final int PATH_MAX = 4_096;
-  private static final int ARGUMENTS_MAX = 64;
+
   private static final int COUNT_MAX = 1_000;
   private static final long HOUR_MILLIS = 3_600_000;
   private static final long TIMEOUT_MILLIS_MAX = 600_000;
@@ -65,7 +68,7 @@ public final class HealthSettings {
           .otherwise("`1` for a refused connection or an exit code, else `3`")
           .doc("Consecutive failures that make a passing check fail.");
   static final Setting ON_FAILURE =
-      ROWS.row("checks[].onFailure", Kind.FAILURE_ACTION)
+      ROWS.choice("checks[].onFailure", "demote", "exclude")
           .otherwise("`demote`")
           .doc(
               "`demote` ranks the node after all healthy nodes. `exclude` never lets it own the"
@@ -77,7 +80,7 @@ public final class HealthSettings {
               "For `demote`: the node whose failing checks [weigh"
                   + " least](../guides/health-checks.md#weights) comes first.");
   static final Setting WHEN =
-      ROWS.row("checks[].when", Kind.CHECK_SCOPE)
+      ROWS.choice("checks[].when", "always", "owner", "standby")
           .otherwise("`always`")
           .doc(
               "`owner` runs the check [only on the"
@@ -146,7 +149,7 @@ public final class HealthSettings {
           .doc("Command that runs after a release, or a start as a standby.");
   public static final Setting PROMOTES =
       ROWS.row("promotes", Kind.FLAG)
-          .otherwise("`true` with `onClaim` and without `balance`")
+          .otherwise("`true` with `onClaim`")
           .doc(
               "`onClaim` makes [the one primary](../guides/commands.md#one-primary): it follows the"
                   + " old one's `onRelease`, and needs a quorum.");
@@ -167,10 +170,6 @@ public final class HealthSettings {
           .doc(
               "Absolute path of a file with the URL of a"
                   + " [webhook](../guides/commands.md#call-a-webhook), which gets each change of state.");
-  public static final Setting ROUTE_COMMAND =
-      ROWS.row("routeCommand", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
-          .doc(
-              "For `announce: [provider]`: command that has [the provider](../guides/provider.md) route an IP to this node.");
   static final Setting COMMAND_TIMEOUT =
       ROWS.row("commandTimeout", Kind.DURATION, 100, TIMEOUT_MILLIS_MAX)
           .byDefault("30s")

@@ -1,14 +1,19 @@
 package dev.starling.settings.config.health;
 
 import java.time.Duration;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The commands and the webhook of a service. */
+/**
+ * The commands and the webhook of a service.
+ *
+ * @param ofFeatures the commands of optional features, by the name of their setting
+ */
 public record Hooks(
     @Nullable Program onClaim,
     @Nullable Program onRelease,
     @Nullable Program onStateChange,
-    @Nullable Program route,
+    SortedMap<String, Program> ofFeatures,
     Duration timeout,
     @Nullable String webhookFile) {
 

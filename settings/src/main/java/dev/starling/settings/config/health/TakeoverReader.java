@@ -1,7 +1,9 @@
 package dev.starling.settings.config.health;
 
 import dev.starling.settings.config.Section;
+import dev.starling.settings.config.ServiceDraft;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Reads {@code promotes} and {@code takeoverDelay}. */
 public final class TakeoverReader {
@@ -12,17 +14,23 @@ public final class TakeoverReader {
 
   private TakeoverReader() {}
 
-  /** Returns whether the service's {@code onClaim} makes a primary. */
-  public static boolean promotes(Section fields, boolean balanced) {
+  /**
+   * Reads whether the service's {@code onClaim} makes a primary.
+   *
+   * @param shared null unless all nodes serve its IPs
+   */
+  public static boolean readPromotes(Section fields, ServiceDraft.@Nullable SharedServing shared) {
     boolean claims = fields.has(HealthSettings.ON_CLAIM);
     Boolean given = fields.get(HealthSettings.PROMOTES).flag();
-    if (Boolean.TRUE.equals(given) && (!claims || balanced)) {
+    if (Boolean.TRUE.equals(given) && shared != null) {
       fields.fault(
           HealthSettings.PROMOTES,
-          balanced ? "cannot apply, because all nodes serve a balanced IP" : "needs onClaim",
-          balanced ? "remove one of the two" : "add onClaim, or remove promotes");
+          "cannot apply, because " + shared.cause(),
+          "remove one of the two");
+    } else if (Boolean.TRUE.equals(given) && !claims) {
+      fields.fault(HealthSettings.PROMOTES, "needs onClaim", "add onClaim, or remove promotes");
     }
-    return claims && !balanced && !Boolean.FALSE.equals(given);
+    return claims && shared == null && !Boolean.FALSE.equals(given);
   }
 
   /**

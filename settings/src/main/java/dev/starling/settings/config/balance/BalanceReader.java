@@ -1,20 +1,47 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.balance;
 
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.connections.balance.buckets.Balance;
+import dev.starling.settings.config.Advice;
+import dev.starling.settings.config.ConnectionsReader;
+import dev.starling.settings.config.DrainObstacle;
+import dev.starling.settings.config.ExternalDelivery;
+import dev.starling.settings.config.NodeNames;
+import dev.starling.settings.config.PortsReader;
+import dev.starling.settings.config.Section;
+import dev.starling.settings.config.ServiceDraft;
+import dev.starling.settings.config.ServiceFeatureReader;
+import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
+import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SettingsTable;
+import dev.starling.settings.config.Value;
 import dev.starling.settings.config.yaml.YamlNode;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code balance} of a service. */
-final class BalanceReader {
+final class BalanceReader implements ServiceFeatureReader {
   private static final int PORTS_MAX = 64;
+  private static final String PORT_FORMS = "a port from 1 to 65535, such as 443, tcp/443 or udp/53";
+
+  private static final ServiceDraft.SharedServing SERVING =
+      new ServiceDraft.SharedServing(
+          "all nodes serve a balanced IP",
+          Balance.DRAIN,
+          new Advice(
+              "turns the drain off, but balance needs it to keep open connections when the shares"
+                  + " change",
+              "give a drain time such as {drain: 5m}, or remove balance"));
 
   private static final SettingsTable ROWS = new SettingsTable("services[].");
 
@@ -25,7 +52,7 @@ final class BalanceReader {
               "[Divides new flows](../guides/balance.md) among all healthy nodes. Never with"
                   + " `policy: unique`, `address: link` or `when: owner`. Needs CAP_NET_ADMIN.");
   static final Setting HASH =
-      ROWS.row("balance.hash", Kind.BALANCE_HASH)
+      ROWS.choice("balance.hash", "flow", "client")
           .byDefault("flow")
           .doc("`client` sends all flows of an address to one node.");
   private static final Setting WEIGHTS =
@@ -41,7 +68,20 @@ final class BalanceReader {
 
   static final List<Setting> ALL = ROWS.all();
 
-  private BalanceReader() {}
+  @Override
+  public void prepare(ServiceDraft service) {
+    Section section = service.section();
+    Balance.Group group = group(section, service.name(), service.knownNodes(), service.nodes());
+    if (group == null) {
+      return;
+    }
+    service.requireAddress();
+    service.serveOnAllNodes(SERVING);
+    boolean impliesAddress = !section.has(Settings.SERVICE_ADDRESS);
+    boolean impliesDrain =
+        !service.fileConnections().drains() && !ConnectionsReader.readHasDrain(section);
+    service.add(new BalanceSettings(group, impliesAddress, impliesDrain));
+  }
 
   /**
    * Returns how the service's flows are divided; null if it is off.
@@ -49,22 +89,40 @@ final class BalanceReader {
    * @param known null where the names of the nodes are not known
    * @param allowed the service's {@code nodes}, or null for any node
    */
-  static Balance.@Nullable Group read(
+  private static Balance.@Nullable Group group(
       Section service, String name, @Nullable Set<String> known, @Nullable Set<String> allowed) {
     Value value = service.get(BALANCE);
     if (!(value.node() instanceof YamlNode.Entries)) {
-      return isOn(value) ? Balance.even(name).groups().getFirst() : null;
+      return readFlag(value) ? Balance.even(name).groups().getFirst() : null;
     }
     Section section = service.subsection(BALANCE.name());
     return new Balance.Group(
         name,
-        PortsReader.balanced(section.get(PORTS)),
+        ports(section.get(PORTS)),
         Boolean.TRUE.equals(byClient(section.get(HASH))),
         1,
         weights(section.get(WEIGHTS), known, allowed));
   }
 
-  private static boolean isOn(Value value) {
+  private static List<Balance.Port> ports(Value list) {
+    SortedSet<Balance.Port> ports =
+        new TreeSet<>(
+            Comparator.comparingInt(Balance.Port::number).thenComparing(Balance.Port::udp));
+    for (Value item : list.items()) {
+      List<Balance.Port> named =
+          PortsReader.port(item, PORT_FORMS, "list each port, or leave ports out for all ports")
+              .stream()
+              .map(it -> new Balance.Port(it.udp(), it.number()))
+              .toList();
+      if (named.stream().anyMatch(it -> ports.contains(it))) {
+        item.refuse("is given twice", "keep one of them; a number alone means TCP and UDP");
+      }
+      ports.addAll(named);
+    }
+    return List.copyOf(ports);
+  }
+
+  private static boolean readFlag(Value value) {
     String wanted = "true, false, or a section such as {hash: client, ports: [443]}";
     if (value.word(wanted) == null) {
       return false;
@@ -121,8 +179,17 @@ final class BalanceReader {
     return name != null && NodeNames.checkAllowed(key, name, known, allowed) ? name : null;
   }
 
-  /** Notes a fault for each setting of a balanced service that rules balance out. */
-  static void checkConflicts(Section section, ServiceSettings service) {
+  @Override
+  public void check(Section section, ServiceSettings service) {
+    if (BalanceSettings.of(service) == null) {
+      return;
+    }
+    ExternalDelivery delivery = service.announce().delivery();
+    if (delivery != null) {
+      section.fault(
+          BALANCE, "cannot apply, because " + delivery.drainObstacle().cause(), "remove it");
+      return;
+    }
     if (service.unique()) {
       refuse(section, DrainObstacle.UNIQUE.cause(), "give policy: available");
     }

@@ -1,40 +1,44 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.gateway;
 
+import dev.starling.core.announce.address.AddressMode;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.syntax.AddressRange;
+import dev.starling.settings.config.AddressReader;
+import dev.starling.settings.config.ServiceDraft;
+import dev.starling.settings.config.ServiceFeatureReader;
+import dev.starling.settings.config.Value;
 import dev.starling.settings.config.yaml.Faults;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Reads the setting {@code gateway} of services and pools. */
-final class GatewayReader {
+final class GatewayReader implements ServiceFeatureReader {
   /** Each IP takes routing rules, which the kernel tries in turn. */
   private static final int IPS_MAX = 128;
 
   private int ipCount;
 
-  /** Returns the gateway of each IP whose family has one. */
-  Map<ServiceIp, ServiceIp> ofService(Value list, List<ServiceIp> ips) {
-    Map<ServiceIp, ServiceIp> byIp = new HashMap<>();
-    for (ServiceIp gateway : read(list)) {
+  @Override
+  public void read(ServiceDraft service, AddressMode address) {
+    Value list = service.section().get(GatewaySettingsFeature.SERVICE_GATEWAY);
+    List<ServiceIp> ips = service.ips();
+    var settings = new GatewaySettings(routers(list));
+    for (ServiceIp gateway : settings.routers()) {
       check(list, gateway, "service", ips, ips.contains(gateway));
-      ips.stream()
-          .filter(ip -> ip.isIpv6() == gateway.isIpv6())
-          .forEach(ip -> byIp.put(ip, gateway));
     }
-    if (ipCount <= IPS_MAX && ipCount + byIp.size() > IPS_MAX) {
+    int added = settings.byIp(ips).size();
+    if (ipCount <= IPS_MAX && ipCount + added > IPS_MAX) {
       list.fault(
           "at most " + IPS_MAX + " IPs can have a gateway",
           "remove it, and add a routing rule for their subnet");
     }
-    ipCount += byIp.size();
-    return Map.copyOf(byIp);
+    ipCount += added;
+    service.add(settings);
   }
 
   static List<ServiceIp> ofPool(Value list, List<String> addresses) {
-    List<ServiceIp> gateways = read(list);
+    List<ServiceIp> gateways = routers(list);
     for (ServiceIp gateway : gateways) {
       List<AddressRange> ranges =
           addresses.stream()
@@ -63,7 +67,7 @@ final class GatewayReader {
   }
 
   /** Returns at most one address of each family, IPv4 first. */
-  static List<ServiceIp> read(Value list) {
+  static List<ServiceIp> routers(Value list) {
     if (list.isEmpty() || list.raw().equalsIgnoreCase("none")) {
       return List.of();
     }

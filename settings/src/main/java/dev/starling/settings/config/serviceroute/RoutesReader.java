@@ -1,10 +1,18 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.serviceroute;
 
 import dev.starling.core.announce.address.AddressMode;
 import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.settings.config.AddressReader;
+import dev.starling.settings.config.Section;
+import dev.starling.settings.config.ServiceDraft;
+import dev.starling.settings.config.ServiceFeatureReader;
+import dev.starling.settings.config.Setting;
 import dev.starling.settings.config.Setting.Kind;
+import dev.starling.settings.config.Settings;
+import dev.starling.settings.config.SettingsTable;
+import dev.starling.settings.config.Value;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,14 +20,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the kernel routes of all services of one file. */
-final class RoutesReader {
+final class RoutesReader implements ServiceFeatureReader {
   private static final int ROUTES_MAX = 256;
   private static final long U32_MAX = 0xffff_ffffL;
   private static final long LOCAL_TABLE = 255;
   private static final String DESTINATION = "a network such as 198.51.100.0/24, or default";
   private static final SettingsTable ROWS = new SettingsTable("services[].");
 
-  static final Setting ROUTES =
+  private static final Setting ROUTES =
       ROWS.row("routes", Kind.SECTIONS, 0, ROUTES_MAX)
           .doc(
               "[Kernel routes](../guides/addresses.md#routes) that only the owner has. At"
@@ -44,6 +52,7 @@ final class RoutesReader {
           .doc("The lowest metric wins. The default precedes the host's own routes.");
   private static final Setting TABLE =
       ROWS.row("routes[].table", Kind.INTEGER, 1, U32_MAX)
+          .takes("main")
           .otherwise("`254`, the main table")
           .doc("The routing table.");
   private static final Setting ON_LINK =
@@ -56,8 +65,23 @@ final class RoutesReader {
   private final Map<ServiceRoute.Key, Use> lastUses = new HashMap<>();
   private int count;
 
-  /** Returns the routes of a service. */
-  List<ServiceRoute> read(Section service, String name, List<ServiceIp> ips, AddressMode address) {
+  @Override
+  public void prepare(ServiceDraft service) {
+    service.refuseWithoutOwner(ROUTES);
+    if (!service.section().get(ROUTES).isEmpty()) {
+      service.requireAddress();
+    }
+  }
+
+  @Override
+  public void read(ServiceDraft service, AddressMode address) {
+    service.add(
+        new ServiceRouteSettings(
+            routes(service.section(), service.name(), service.ips(), address)));
+  }
+
+  private List<ServiceRoute> routes(
+      Section service, String name, List<ServiceIp> ips, AddressMode address) {
     Value list = service.get(ROUTES);
     if (list.isEmpty() || ips.isEmpty()) {
       return List.of();

@@ -1,4 +1,4 @@
-package dev.starling.settings.config;
+package dev.starling.settings.config.marks;
 
 /** The setting {@code kubernetes.deadNodes}. */
 public enum DeadNodeMode {

@@ -1,0 +1,64 @@
+package dev.starling.settings.config.serviceroute;
+
+import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.settings.config.RouteLookup;
+import dev.starling.settings.config.ServiceFeatureReader;
+import dev.starling.settings.config.ServiceSettings;
+import dev.starling.settings.config.SettingsFeature;
+import dev.starling.settings.config.TableEdits;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Adds {@code routes} to the services of plain hosts. */
+public final class ServiceRouteSettingsFeature implements SettingsFeature {
+  @Override
+  public void editTable(TableEdits table) {
+    table.addAfter("services[].connections.reset", RoutesReader.ALL);
+  }
+
+  @Override
+  public ServiceFeatureReader newServiceReader() {
+    return new RoutesReader();
+  }
+
+  @Override
+  public List<String> sideEffects(ServiceSettings service, RouteLookup routes) throws IOException {
+    List<String> warnings = new ArrayList<>();
+    for (ServiceRoute route : ServiceRouteSettings.of(service)) {
+      diversion(route, routes).ifPresent(warnings::add);
+    }
+    return warnings;
+  }
+
+  /** Finds a route that takes its destination from another link, such as a tunnel. */
+  private static Optional<String> diversion(ServiceRoute route, RouteLookup routes)
+      throws IOException {
+    Subnet to = route.key().to();
+    if (route.key().table() != ServiceRoute.MAIN_TABLE || to.length() == 0) {
+      return Optional.empty();
+    }
+    byte[] bytes = to.first().toBytes();
+    // The first address of a subnet may be a broadcast or anycast address.
+    bytes[bytes.length - 1] |= (byte) (to.length() < Byte.SIZE * bytes.length ? 1 : 0);
+    RouteLookup.Outlet used = routes.toward(ServiceIp.ofBytes(bytes));
+    ServiceIp via = route.via();
+    RouteLookup.Outlet next = via == null ? null : routes.toward(via);
+    String link = route.link() != null || next == null ? route.link() : next.name();
+    if (used == null || link == null || used.name().equals(link) || used.loopback()) {
+      return Optional.empty();
+    }
+    // To take a destination from the default route is the purpose of any route.
+    boolean byDefault =
+        used.resolves() && used.equals(routes.towardRemoteClient(to.first().isIpv6()));
+    return byDefault
+        ? Optional.empty()
+        : Optional.of(
+            ("routes: this host reaches %s by %s, and the owner of %s may use %s instead."
+                    + " If that would bypass a tunnel, remove the route.")
+                .formatted(to, used.name(), route.service(), link));
+  }
+}
