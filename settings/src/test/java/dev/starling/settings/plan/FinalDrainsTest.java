@@ -36,7 +36,9 @@ class FinalDrainsTest {
 
   @Test
   void theImpliedDrainOutlastsBalanceByItsOwnTime() {
-    assertThat(ruleAt(0, "ips: [10.0.0.80], balance: true")).extracting("balance").isNotNull();
+    assertThat(ruleAt(0, "ips: [10.0.0.80], balance: true"))
+        .extracting(ConnectionRule::activeActive)
+        .isNotNull();
     var drain = ConnectionRule.of("web", Duration.ofMinutes(5));
     assertThat(ruleAt(10, "ips: [10.0.0.80]")).isEqualTo(drain);
     assertThat(ruleAt(14, "ips: [10.0.0.80]")).isEqualTo(drain);

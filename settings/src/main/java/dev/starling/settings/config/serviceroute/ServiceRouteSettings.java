@@ -1,6 +1,6 @@
 package dev.starling.settings.config.serviceroute;
 
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.settings.config.ServiceSettings;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.starling.settings.config.serviceroute;
 
-import dev.starling.core.announce.address.ServiceRoute;
+import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.config.RouteLookup;
