@@ -113,7 +113,7 @@ public final class Election {
     }
     for (String link : terms.links()) {
       if (facts.usableLinks().contains(link)) {
-        return demand.touches(facts.lostSubnets()) ? Exclusion.SUBNET_LOST : null;
+        return demand.touches(facts.lastResortFor()) ? Exclusion.SUBNET_LOST : null;
       }
     }
     return Exclusion.NO_USABLE_LINK;

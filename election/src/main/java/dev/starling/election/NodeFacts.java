@@ -13,7 +13,8 @@ import java.util.TreeSet;
  * @param settled whether its speaker has settled
  * @param draining whether its speaker hands over, in order to leave
  * @param usableLinks the names of its links on which it could answer
- * @param lostSubnets the subnets that it is cut off from, whatever other links it has
+ * @param lastResortFor prefixes of the IPs that it should own only if no other node can: it is cut
+ *     off from their subnet, lacks their card, or fails their link check
  * @param voteOnly whether it only counts for the quorum. Such a node also has no usable link, so a
  *     speaker that does not know of voters elects the same owners
  */
@@ -23,7 +24,7 @@ public record NodeFacts(
     boolean settled,
     boolean draining,
     SortedSet<String> usableLinks,
-    SortedSet<Subnet> lostSubnets,
+    SortedSet<Subnet> lastResortFor,
     boolean voteOnly) {
   /** The facts of a node that may own IPs. */
   public NodeFacts(
@@ -32,13 +33,13 @@ public record NodeFacts(
       boolean settled,
       boolean draining,
       SortedSet<String> usableLinks,
-      SortedSet<Subnet> lostSubnets) {
-    this(node, member, settled, draining, usableLinks, lostSubnets, /* voteOnly= */ false);
+      SortedSet<Subnet> lastResortFor) {
+    this(node, member, settled, draining, usableLinks, lastResortFor, /* voteOnly= */ false);
   }
 
   /** Copies the sets. */
   public NodeFacts {
     usableLinks = Collections.unmodifiableSortedSet(new TreeSet<>(usableLinks));
-    lostSubnets = Collections.unmodifiableSortedSet(new TreeSet<>(lostSubnets));
+    lastResortFor = Collections.unmodifiableSortedSet(new TreeSet<>(lastResortFor));
   }
 }

@@ -127,7 +127,7 @@ class ParsersTest {
           Map.entry("dev.starling.core.absence.restart.RestartField", "RestartFieldFuzzTest"),
           Map.entry("dev.starling.core.ownership.damping.DampingField", "DampingFieldFuzzTest"),
           Map.entry("dev.starling.core.step.wire.ExtensionFields", "PeerMessageFuzzTest"),
-          Map.entry("dev.starling.core.PeerMessage", "PeerMessageFuzzTest"),
+          Map.entry("dev.starling.core.step.wire.PeerMessageCodec", "PeerMessageFuzzTest"),
           Map.entry("dev.starling.core.step.wire.FieldCodec", "LinkReportFuzzTest"),
           Map.entry("dev.starling.core.health.linkcheck.LinkReport", "LinkReportFuzzTest"),
           Map.entry("dev.starling.core.ownership.servicelist.ServiceList", "ServiceListFuzzTest"),

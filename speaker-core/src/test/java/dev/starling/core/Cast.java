@@ -5,7 +5,6 @@ import dev.starling.arpndp.responder.Announcements;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.wire.FieldCodec;
-import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
@@ -127,8 +126,7 @@ public final class Cast {
 
   static PeerMessage.Described said(
       long sequence, View view, Description description, boolean established) {
-    return new PeerMessage.Described(
-        sequence, view.id(), description, established, Protocol.CURRENT.addTo(MACS));
+    return PeerMessage.Described.ofThisRelease(sequence, view.id(), description, established, MACS);
   }
 
   /** Adds the one field that every speaker sends: a report of no links. */

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.core.step.links.Impairments;
 import dev.starling.core.step.wire.ExtensionFields;
+import dev.starling.core.step.wire.PeerMessageCodec;
+import dev.starling.core.step.wire.ProtocolBits;
+import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
@@ -48,14 +52,14 @@ class PeerMessageTest {
   @Test
   void confirmationHasTheseBytes() {
     var message = new PeerMessage.Applied(0x0102030405060708L);
-    assertThat(PeerMessage.encode(message)).isEqualTo(bytes(APPLIED));
-    assertThat(PeerMessage.parse(bytes(APPLIED))).isEqualTo(message);
+    assertThat(PeerMessageCodec.encode(message)).isEqualTo(bytes(APPLIED));
+    assertThat(PeerMessageCodec.parse(bytes(APPLIED))).isEqualTo(message);
   }
 
   @Test
   void descriptionHasTheseBytes() {
-    assertThat(PeerMessage.encode(MESSAGE)).isEqualTo(bytes(DESCRIBED));
-    assertThat(PeerMessage.parse(bytes(DESCRIBED))).isEqualTo(MESSAGE);
+    assertThat(PeerMessageCodec.encode(MESSAGE)).isEqualTo(bytes(DESCRIBED));
+    assertThat(PeerMessageCodec.parse(bytes(DESCRIBED))).isEqualTo(MESSAGE);
   }
 
   @ParameterizedTest
@@ -70,9 +74,14 @@ class PeerMessageTest {
     var of = new Description(settled, draining, new TreeSet<>());
     var message =
         new PeerMessage.Described(
-            MESSAGE.sequence(), MESSAGE.view(), of, established, new TreeSet<>());
-    assertThat(PeerMessage.encode(message)).isEqualTo(bytes(HEAD + flags + "0000"));
-    assertThat(PeerMessage.parse(bytes(HEAD + flags + "0000"))).isEqualTo(message);
+            MESSAGE.sequence(),
+            MESSAGE.view(),
+            of,
+            established,
+            new TreeSet<>(),
+            ProtocolBits.NONE);
+    assertThat(PeerMessageCodec.encode(message)).isEqualTo(bytes(HEAD + flags + "0000"));
+    assertThat(PeerMessageCodec.parse(bytes(HEAD + flags + "0000"))).isEqualTo(message);
   }
 
   @RepeatedTest(200)
@@ -85,6 +94,8 @@ class PeerMessageTest {
       links.add(random.nextInt(10) == 0 ? "näm" + i : "eth" + random.nextInt(1_000_000_000));
     }
     var id = new MemberId(random.nextLong(), random.nextLong());
+    var protocol =
+        new ProtocolBits(random.longs(random.nextInt(3), 0, 1L << 40).sorted().boxed().toList());
     var description = new Description(random.nextBoolean(), random.nextBoolean(), links);
     for (PeerMessage message :
         List.of(
@@ -94,8 +105,9 @@ class PeerMessageTest {
                 new ViewId(id, random.nextLong()),
                 description,
                 random.nextBoolean(),
-                macs(random.nextInt(PeerMessage.LINKS_MAX + 1), random)))) {
-      assertThat(PeerMessage.parse(PeerMessage.encode(message)))
+                macs(random.nextInt(PeerMessage.LINKS_MAX + 1 - protocol.words().size()), random),
+                protocol))) {
+      assertThat(PeerMessageCodec.parse(PeerMessageCodec.encode(message)))
           .as("replay with -Dseed=%d", seed)
           .isEqualTo(message);
     }
@@ -115,7 +127,9 @@ class PeerMessageTest {
   void prefixIsNoMessage(String text) {
     byte[] whole = bytes(text);
     for (int length = 0; length < whole.length; length++) {
-      assertThat(PeerMessage.parse(Arrays.copyOf(whole, length))).as("%d bytes", length).isNull();
+      assertThat(PeerMessageCodec.parse(Arrays.copyOf(whole, length)))
+          .as("%d bytes", length)
+          .isNull();
     }
   }
 
@@ -131,7 +145,7 @@ class PeerMessageTest {
         RELAYED + EXTENDED
       })
   void trailingByteIsNoMessage(String text) {
-    assertThat(PeerMessage.parse(bytes(text + "00"))).isNull();
+    assertThat(PeerMessageCodec.parse(bytes(text + "00"))).isNull();
   }
 
   @ParameterizedTest
@@ -146,11 +160,11 @@ class PeerMessageTest {
         RELAYED + EXTENDED
       })
   void flippedBitGivesAnotherMessageOrNone(String text) {
-    PeerMessage unchanged = PeerMessage.parse(bytes(text));
+    PeerMessage unchanged = PeerMessageCodec.parse(bytes(text));
     for (int bit = 0; bit < bytes(text).length * 8; bit++) {
       byte[] flipped = bytes(text);
       flipped[bit / 8] ^= (byte) (1 << bit % 8);
-      assertThat(PeerMessage.parse(flipped)).as("bit %d", bit).isNotEqualTo(unchanged);
+      assertThat(PeerMessageCodec.parse(flipped)).as("bit %d", bit).isNotEqualTo(unchanged);
     }
   }
 
@@ -195,7 +209,7 @@ class PeerMessageTest {
         HEAD + "01 01 02 30"
       })
   void whatBreaksTheFormatIsNoMessage(String text) {
-    assertThat(PeerMessage.parse(bytes(text))).isNull();
+    assertThat(PeerMessageCodec.parse(bytes(text))).isNull();
   }
 
   @Test
@@ -206,7 +220,7 @@ class PeerMessageTest {
     }
     assertThat(links).allSatisfy(link -> assertThat(link).hasSize(PeerMessage.LINK_NAME_MAX));
     var message = described(new Description(true, false, links));
-    assertThat(PeerMessage.parse(PeerMessage.encode(message))).isEqualTo(message);
+    assertThat(PeerMessageCodec.parse(PeerMessageCodec.encode(message))).isEqualTo(message);
   }
 
   @Test
@@ -218,9 +232,9 @@ class PeerMessageTest {
       links.add(link);
       text.append("02").append(HexFormat.of().formatHex(link.getBytes(StandardCharsets.US_ASCII)));
     }
-    assertThat(PeerMessage.parse(bytes(text + "00"))).isNull();
+    assertThat(PeerMessageCodec.parse(bytes(text + "00"))).isNull();
     var message = described(new Description(false, false, links));
-    assertThatThrownBy(() -> PeerMessage.encode(message))
+    assertThatThrownBy(() -> PeerMessageCodec.encode(message))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("65 links");
   }
@@ -230,10 +244,10 @@ class PeerMessageTest {
     SortedSet<MacAddress> macs = macs(PeerMessage.LINKS_MAX + 1, new SplittableRandom(1));
     StringBuilder text = new StringBuilder(HEAD + "00 00 41");
     macs.forEach(mac -> text.append(mac.toString().replace(":", "")));
-    assertThat(PeerMessage.parse(bytes(text.toString()))).isNull();
+    assertThat(PeerMessageCodec.parse(bytes(text.toString()))).isNull();
     var of = new Description(false, false, new TreeSet<>());
-    var message = new PeerMessage.Described(1, MESSAGE.view(), of, false, macs);
-    assertThatThrownBy(() -> PeerMessage.encode(message))
+    var message = new PeerMessage.Described(1, MESSAGE.view(), of, false, macs, ProtocolBits.NONE);
+    assertThatThrownBy(() -> PeerMessageCodec.encode(message))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("65 hardware addresses");
   }
@@ -244,16 +258,16 @@ class PeerMessageTest {
     var message = new PeerMessage.Extended(MESSAGE, new TreeMap<>(fields));
     var relayed = new PeerMessage.Relayed(new MemberId(1, 2), new MemberId(3, 4), message);
 
-    assertThat(PeerMessage.encode(message)).isEqualTo(bytes(EXTENDED));
-    assertThat(PeerMessage.parse(bytes(EXTENDED))).isEqualTo(message);
-    assertThat(PeerMessage.parse(bytes(RELAYED + EXTENDED))).isEqualTo(relayed);
+    assertThat(PeerMessageCodec.encode(message)).isEqualTo(bytes(EXTENDED));
+    assertThat(PeerMessageCodec.parse(bytes(EXTENDED))).isEqualTo(message);
+    assertThat(PeerMessageCodec.parse(bytes(RELAYED + EXTENDED))).isEqualTo(relayed);
   }
 
   @Test
   void oneFieldByteTooManyIsNeitherWrittenNorRead() {
     String most = "00".repeat(ExtensionFields.BYTES_MAX);
-    assertThat(PeerMessage.parse(bytes("01 04 01 01 4000" + most + DESCRIBED))).isNotNull();
-    assertThat(PeerMessage.parse(bytes("01 04 02 01 4000" + most + "02 0001 00" + DESCRIBED)))
+    assertThat(PeerMessageCodec.parse(bytes("01 04 01 01 4000" + most + DESCRIBED))).isNotNull();
+    assertThat(PeerMessageCodec.parse(bytes("01 04 02 01 4000" + most + "02 0001 00" + DESCRIBED)))
         .isNull();
 
     List<Byte> value = Collections.nCopies(ExtensionFields.BYTES_MAX + 1, (byte) 0);
@@ -264,8 +278,8 @@ class PeerMessageTest {
   @Test
   void relayedMessageHasTheseBytes() {
     var message = new PeerMessage.Relayed(new MemberId(1, 2), new MemberId(3, 4), MESSAGE);
-    assertThat(PeerMessage.encode(message)).isEqualTo(bytes(RELAYED + DESCRIBED));
-    assertThat(PeerMessage.parse(bytes(RELAYED + DESCRIBED))).isEqualTo(message);
+    assertThat(PeerMessageCodec.encode(message)).isEqualTo(bytes(RELAYED + DESCRIBED));
+    assertThat(PeerMessageCodec.parse(bytes(RELAYED + DESCRIBED))).isEqualTo(message);
   }
 
   @Test
@@ -273,10 +287,30 @@ class PeerMessageTest {
     var lost = new TreeSet<>(List.of(Cast.LAN, Subnet.ALL_IPV6));
     var of = new Description(true, false, new TreeSet<>(), lost);
     var message =
-        new PeerMessage.Described(MESSAGE.sequence(), MESSAGE.view(), of, false, new TreeSet<>());
+        new PeerMessage.Described(
+            MESSAGE.sequence(), MESSAGE.view(), of, false, new TreeSet<>(), ProtocolBits.NONE);
     byte[] bytes = bytes(CUT_OFF + "10" + "00".repeat(16) + "00");
-    assertThat(PeerMessage.encode(message)).isEqualTo(bytes);
-    assertThat(PeerMessage.parse(bytes)).isEqualTo(message);
+    assertThat(PeerMessageCodec.encode(message)).isEqualTo(bytes);
+    assertThat(PeerMessageCodec.parse(bytes)).isEqualTo(message);
+  }
+
+  @Test
+  void everyKindOfImpairmentBecomesAPrefixAndLinkChecksGiveWayFirst() {
+    var first = ServiceIp.of("192.0.2.1");
+    SortedSet<ServiceIp> service = new TreeSet<>(List.of(first, ServiceIp.of("198.51.100.1")));
+    SortedSet<Subnet> failing = new TreeSet<>(List.of(Subnet.ALL_IPV6));
+    SortedSet<Subnet> lost = new TreeSet<>(List.of(Cast.LAN));
+
+    assertThat(PeerMessageCodec.prefixesOf(new Impairments(lost, List.of(service), failing)))
+        .containsExactly(Cast.LAN, new Subnet(first, 32), Subnet.ALL_IPV6);
+
+    while (lost.size() < PeerMessage.SUBNETS_MAX - 1) {
+      lost.add(new Subnet(ServiceIp.of("172.16." + lost.size() + ".0"), 24));
+    }
+    assertThat(PeerMessageCodec.prefixesOf(new Impairments(lost, List.of(service), failing)))
+        .hasSize(PeerMessage.SUBNETS_MAX)
+        .contains(new Subnet(first, 32))
+        .doesNotContain(Subnet.ALL_IPV6);
   }
 
   private static PeerMessage.Described described(Description description) {
@@ -286,13 +320,17 @@ class PeerMessageTest {
         new ViewId(creator, 0x3132333435363738L),
         description,
         true,
-        new TreeSet<>(List.of(new MacAddress(0xfeffffffffffL), new MacAddress(0x020000000001L))));
+        new TreeSet<>(List.of(new MacAddress(0xfeffffffffffL), new MacAddress(0x020000000001L))),
+        ProtocolBits.NONE);
   }
 
   private static SortedSet<MacAddress> macs(int count, SplittableRandom random) {
     SortedSet<MacAddress> macs = new TreeSet<>();
     while (macs.size() < count) {
-      macs.add(new MacAddress(random.nextLong() >>> 16));
+      var mac = new MacAddress(random.nextLong() >>> 16);
+      if (!mac.toString().startsWith("53")) {
+        macs.add(mac);
+      }
     }
     return macs;
   }

@@ -11,11 +11,15 @@ import dev.starling.core.cluster.DescriptionExchange;
 import dev.starling.core.cluster.LocalMemberState;
 import dev.starling.core.cluster.MemberTable;
 import dev.starling.core.step.StepEffects;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.core.step.wire.Protocol;
+import dev.starling.core.step.wire.ProtocolBits;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,10 +37,10 @@ class ProtocolTest {
 
   @Test
   void theProtocolOfThisBuildIsOneMulticastAddress() {
-    assertThat(Protocol.CURRENT.addTo(MACS))
-        .extracting(MacAddress::toString)
-        .containsExactly(Cast.MEMBERS_MAC, "53:00:38:f1:65:bf");
-    assertThat(Protocol.CURRENT.addTo(MACS).last().isUnicast()).isFalse();
+    assertThat(
+            HexFormat.ofDelimiter(":").formatHex(PeerMessageCodec.encode(Cast.said(1, VIEW, GOOD))))
+        .endsWith("02:" + Cast.MEMBERS_MAC + ":53:00:38:f1:65:bf");
+    assertThat(MacAddress.parse("53:00:38:f1:65:bf").orElseThrow().isUnicast()).isFalse();
   }
 
   @Test
@@ -46,10 +50,10 @@ class ProtocolTest {
       full.add(new MacAddress(0xfe00_0000_0000L + i));
     }
 
-    var message = described(1, Protocol.CURRENT.addTo(full));
+    var message = PeerMessage.Described.ofThisRelease(1, VIEW.id(), GOOD, true, full);
 
-    assertThat(PeerMessage.parse(PeerMessage.encode(message))).isEqualTo(message);
-    assertThat(Protocol.of(message)).isEqualTo(Protocol.CURRENT);
+    assertThat(PeerMessageCodec.parse(PeerMessageCodec.encode(message))).isEqualTo(message);
+    assertThat(Protocol.of(message.protocol())).isEqualTo(Protocol.CURRENT);
   }
 
   @ParameterizedTest
@@ -62,9 +66,14 @@ class ProtocolTest {
     "52:00:18:f1:65:bf, EARLIER"
   })
   void aReleaseHasAllOfItsBits(String mac, Protocol expected) {
-    var macs = new TreeSet<>(List.of(MacAddress.parse(mac).orElseThrow()));
+    byte[] bytes = PeerMessageCodec.encode(Cast.said(1, VIEW, GOOD));
+    byte[] last = HexFormat.ofDelimiter(":").parseHex(mac);
+    System.arraycopy(last, 0, bytes, bytes.length - last.length, last.length);
 
-    assertThat(Protocol.of(described(1, macs))).isEqualTo(expected);
+    var message = (PeerMessage.Described) Objects.requireNonNull(PeerMessageCodec.parse(bytes));
+
+    assertThat(Protocol.of(message.protocol())).isEqualTo(expected);
+    assertThat(PeerMessageCodec.encode(message)).as("what a relay passes on").isEqualTo(bytes);
   }
 
   @Test
@@ -86,11 +95,11 @@ class ProtocolTest {
     members.expect(setOf("a", "b", "c"));
     members.install(VIEW);
     var exchange = new DescriptionExchange(member("a"), members, new LocalMemberState());
-    exchange.received(member("b"), described(1, Protocol.V0_5.addTo(MACS)), 0, new StepEffects());
+    exchange.received(member("b"), described(1, Protocol.V0_5.bits()), 0, new StepEffects());
     assertThat(members.allSpeak(Protocol.V0_4)).as("c is unknown").isFalse();
     assertThat(members.nodesBelow(Protocol.V0_5)).isEmpty();
 
-    exchange.received(member("c"), described(1, Protocol.V0_4.addTo(MACS)), 0, new StepEffects());
+    exchange.received(member("c"), described(1, Protocol.V0_4.bits()), 0, new StepEffects());
     members.install(
         Cast.viewOf(2, VIEW.members(), List.of(Cast.members("a", "b"), Cast.members("c"))));
 
@@ -108,7 +117,7 @@ class ProtocolTest {
         Hand.settled(Cast.plan(setOf("a", "b", "c"), Cast.service(false, own)), "a", "b", "c");
     assertThat(owner.answered()).containsExactly(own);
 
-    owner.receive(member("b"), described(9, MACS));
+    owner.receive(member("b"), described(9, ProtocolBits.NONE));
 
     assertThat(owner.answered()).isEmpty();
     assertThat(owner.described().draining()).isTrue();
@@ -121,7 +130,7 @@ class ProtocolTest {
         .allMatch(it -> it.message() instanceof PeerMessage.Described, "has no fields");
   }
 
-  private static PeerMessage.Described described(long sequence, SortedSet<MacAddress> macs) {
-    return new PeerMessage.Described(sequence, VIEW.id(), GOOD, true, macs);
+  private static PeerMessage.Described described(long sequence, ProtocolBits protocol) {
+    return new PeerMessage.Described(sequence, VIEW.id(), GOOD, true, MACS, protocol);
   }
 }

@@ -162,7 +162,7 @@ class SpeakerAddressTest {
 
   private void step(Event event) {
     hand.step(event);
-    lost = hand.described().lostSubnets();
+    lost = hand.described().lastResortFor();
   }
 
   private List<ServiceIp> demoted() {

@@ -6,6 +6,7 @@ import dev.starling.core.LinkState;
 import dev.starling.core.Note;
 import dev.starling.core.PeerMessage;
 import dev.starling.core.RestartState;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -400,7 +401,7 @@ final class Cluster {
       return;
     }
     PeerMessage sent = from.protocol == Protocol.CURRENT ? message : from.declared(message);
-    PeerMessage copy = PeerMessage.parse(PeerMessage.encode(sent));
+    PeerMessage copy = PeerMessageCodec.parse(PeerMessageCodec.encode(sent));
     wires.reliably(from, target, () -> arrive(from, target, copy, LOOKS_MAX));
   }
 

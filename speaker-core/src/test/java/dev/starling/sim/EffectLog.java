@@ -7,6 +7,7 @@ import dev.starling.core.PeerMessage;
 import dev.starling.core.Speaker;
 import dev.starling.core.pipeline.explain.Diagnosis;
 import dev.starling.core.step.FeatureValues;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -112,8 +113,8 @@ final class EffectLog {
       case null -> 0;
       case Long number -> number;
       case Integer number -> number;
-      case PeerMessage message -> Arrays.hashCode(PeerMessage.encode(message));
       case FeatureValues values -> values.all().stream().mapToLong(EffectLog::hash).sum();
+      case PeerMessage message -> Arrays.hashCode(PeerMessageCodec.encode(message));
       case Set<?> set -> set.stream().mapToLong(it -> combine(1, hash(it))).sum();
       case Map<?, ?> map -> hash(map.entrySet());
       case Map.Entry<?, ?> entry -> combine(hash(entry.getKey()), hash(entry.getValue()));

@@ -245,6 +245,7 @@ final class SimNode {
         said.view(),
         said.description(),
         said.established(),
-        protocol.addTo(Protocol.linksIn(said)));
+        said.macs(),
+        protocol.bits());
   }
 }

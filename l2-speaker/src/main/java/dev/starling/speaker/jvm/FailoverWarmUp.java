@@ -35,7 +35,7 @@ import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.links.LinkAddress;
 import dev.starling.core.step.links.LinkPolicy;
 import dev.starling.core.step.time.Delays;
-import dev.starling.core.step.wire.Protocol;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
@@ -345,10 +345,10 @@ final class FailoverWarmUp {
     for (MemberId member : present.subList(1, present.size())) {
       Set<MacAddress> macs = member.equals(members.get(1)) ? Set.of(PEER_MAC) : Set.of();
       var plain =
-          new PeerMessage.Described(
-              descriptions, id, description, true, Protocol.CURRENT.addTo(new TreeSet<>(macs)));
+          PeerMessage.Described.ofThisRelease(
+              descriptions, id, description, true, new TreeSet<>(macs));
       PeerMessage said = new PeerMessage.Extended(plain, membership.lastFields());
-      events.messageReceived(member, PeerMessage.encode(said), now);
+      events.messageReceived(member, PeerMessageCodec.encode(said), now);
     }
     confirm(present);
   }
@@ -360,7 +360,7 @@ final class FailoverWarmUp {
 
   private void confirm(List<MemberId> present) throws InterruptedException {
     for (MemberId member : present.subList(1, present.size())) {
-      byte[] applied = PeerMessage.encode(new PeerMessage.Applied(membership.lastSequence()));
+      byte[] applied = PeerMessageCodec.encode(new PeerMessage.Applied(membership.lastSequence()));
       events.messageReceived(member, applied, now);
     }
     turnAll();

@@ -1,6 +1,7 @@
 package dev.starling.speaker.jvm;
 
 import dev.starling.core.PeerMessage;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -51,7 +52,7 @@ final class NoOpMembership implements Membership {
 
   @Override
   public void broadcast(byte[] payload) {
-    switch (PeerMessage.parse(payload)) {
+    switch (PeerMessageCodec.parse(payload)) {
       case PeerMessage.Described described -> lastSequence = described.sequence();
       case PeerMessage.Extended extended -> {
         lastSequence = extended.described().sequence();

@@ -8,6 +8,7 @@ import dev.starling.core.RestartState;
 import dev.starling.core.absence.primary.edge.PrimaryRequest;
 import dev.starling.core.connections.requests.KernelRequest;
 import dev.starling.core.health.serviceprobe.ServiceProbeRound;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import java.util.HashMap;
@@ -145,8 +146,9 @@ public final class EffectExecutor {
         case Effect.ServePrimaries(PrimaryRequest request) -> servePrimaries.accept(request);
         case Effect.Announce announce -> announce(announce);
         case Effect.Broadcast(PeerMessage message) ->
-            membership.broadcast(PeerMessage.encode(message));
-        case Effect.Send send -> membership.send(send.to(), PeerMessage.encode(send.message()));
+            membership.broadcast(PeerMessageCodec.encode(message));
+        case Effect.Send send ->
+            membership.send(send.to(), PeerMessageCodec.encode(send.message()));
         case Effect.AskWitness(String link) -> ports.askWitness(link);
         case Effect.Ask ask -> ports.ask(ask.link(), ask.ips());
         case Effect.Survey survey -> ports.survey(survey);

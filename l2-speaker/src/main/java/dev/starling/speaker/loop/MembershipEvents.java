@@ -1,7 +1,7 @@
 package dev.starling.speaker.loop;
 
 import dev.starling.core.Event;
-import dev.starling.core.PeerMessage;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Stall;
@@ -51,7 +51,7 @@ public final class MembershipEvents implements Membership.Listener {
   @Override
   public void messageReceived(MemberId from, byte[] payload, long nanos) {
     if (!diverted.test(from, payload)) {
-      queue.post(new Event.MessageReceived(from, PeerMessage.parse(payload)));
+      queue.post(new Event.MessageReceived(from, PeerMessageCodec.parse(payload)));
     }
   }
 

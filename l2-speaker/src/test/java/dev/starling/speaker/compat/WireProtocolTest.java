@@ -6,6 +6,8 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.core.Description;
 import dev.starling.core.PeerMessage;
 import dev.starling.core.step.wire.FieldCodec;
+import dev.starling.core.step.wire.PeerMessageCodec;
+import dev.starling.core.step.wire.ProtocolBits;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
@@ -34,7 +36,8 @@ class WireProtocolTest {
             new ViewId(n1, 9),
             new Description(true, true, Examples.set("eth0", "eth1"), new TreeSet<>(lost)),
             true,
-            new TreeSet<>(List.of(new MacAddress(0x020000000001L))));
+            new TreeSet<>(List.of(new MacAddress(0x020000000001L))),
+            ProtocolBits.NONE);
     Map<String, PeerMessage> messages =
         Map.of(
             "described", described,
@@ -51,11 +54,13 @@ class WireProtocolTest {
                 each ->
                     each.getKey()
                         + " "
-                        + HexFormat.of().formatHex(PeerMessage.encode(each.getValue())))
+                        + HexFormat.of().formatHex(PeerMessageCodec.encode(each.getValue())))
             .toList());
     messages.forEach(
         (name, message) ->
-            assertThat(PeerMessage.parse(PeerMessage.encode(message))).as(name).isEqualTo(message));
+            assertThat(PeerMessageCodec.parse(PeerMessageCodec.encode(message)))
+                .as(name)
+                .isEqualTo(message));
   }
 
   @Test

@@ -16,7 +16,7 @@ import dev.starling.core.Speaker;
 import dev.starling.core.SpeakerState;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.step.wire.FieldCodec;
-import dev.starling.core.step.wire.Protocol;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
@@ -194,7 +194,7 @@ class LoopTest {
     joinTwo();
     var draining = new Description(true, true, new TreeSet<>(List.of("eth0")));
     var said = described(2, draining);
-    membership.receive(other, PeerMessage.encode(said), now);
+    membership.receive(other, PeerMessageCodec.encode(said), now);
     turns(queue.depth());
     notifications.close();
 
@@ -271,7 +271,7 @@ class LoopTest {
     beforeSend = () -> now += 20 * MILLI_NANOS;
     var draining = new Description(true, true, new TreeSet<>(List.of("eth0")));
     var said = described(2, draining);
-    membership.receive(other, PeerMessage.encode(said), now);
+    membership.receive(other, PeerMessageCodec.encode(said), now);
     turns(1);
     assertThat(link.takeSent()).isEmpty();
 
@@ -386,7 +386,7 @@ class LoopTest {
     membership.install(new View(first, List.of(self, other), List.of()), now);
     turns(queue.depth());
     Description description = new Description(true, false, new TreeSet<>(List.of("eth0")));
-    membership.receive(other, PeerMessage.encode(described(1, description)), now);
+    membership.receive(other, PeerMessageCodec.encode(described(1, description)), now);
     for (int i = 0; i < 30; i++) {
       now += 50 * MILLI_NANOS;
       confirmAll();
@@ -401,12 +401,8 @@ class LoopTest {
   /** Returns a description in the first view, with the one field that every speaker sends. */
   private PeerMessage described(long sequence, Description description) {
     var said =
-        new PeerMessage.Described(
-            sequence,
-            new ViewId(self, 1),
-            description,
-            true,
-            Protocol.CURRENT.addTo(new TreeSet<>()));
+        PeerMessage.Described.ofThisRelease(
+            sequence, new ViewId(self, 1), description, true, new TreeSet<>());
     return new PeerMessage.Extended(
         said, new TreeMap<>(Map.of(FieldCodec.LINK_REPORTS, List.of((byte) 0))));
   }
@@ -420,7 +416,7 @@ class LoopTest {
         last = extended.described().sequence();
       }
     }
-    membership.receive(other, PeerMessage.encode(new PeerMessage.Applied(last)), now);
+    membership.receive(other, PeerMessageCodec.encode(new PeerMessage.Applied(last)), now);
   }
 
   private SpeakerStatus status() throws InterruptedException {

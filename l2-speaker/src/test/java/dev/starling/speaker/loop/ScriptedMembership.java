@@ -1,6 +1,7 @@
 package dev.starling.speaker.loop;
 
 import dev.starling.core.PeerMessage;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -118,12 +119,12 @@ public final class ScriptedMembership implements Membership {
 
   @Override
   public void broadcast(byte[] payload) {
-    sent.add(new Sent(self, PeerMessage.parse(payload)));
+    sent.add(new Sent(self, PeerMessageCodec.parse(payload)));
   }
 
   @Override
   public void send(MemberId to, byte[] payload) {
-    sent.add(new Sent(to, PeerMessage.parse(payload)));
+    sent.add(new Sent(to, PeerMessageCodec.parse(payload)));
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Event;
 import dev.starling.core.PeerMessage;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
@@ -33,7 +34,7 @@ class ScriptedMembershipTest {
 
   @Test
   void whatIsSentIsRemembered() {
-    membership.broadcast(PeerMessage.encode(new PeerMessage.Applied(3)));
+    membership.broadcast(PeerMessageCodec.encode(new PeerMessage.Applied(3)));
     membership.send(other, new byte[] {2});
 
     assertThat(membership.sent())

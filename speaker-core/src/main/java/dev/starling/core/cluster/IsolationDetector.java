@@ -7,6 +7,7 @@ import dev.starling.core.Event;
 import dev.starling.core.LinkState;
 import dev.starling.core.Plan;
 import dev.starling.core.step.links.LinkPolicy;
+import dev.starling.core.step.links.Uplinks;
 import dev.starling.core.step.time.Instants;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -199,7 +200,8 @@ public final class IsolationDetector {
    * @param answered tests whether another neighbour's reply proves a link, such as a peer's host
    */
   public List<Effect> update(
-      GroupState group, Collection<LinkState> links, Predicate<String> answered, long nowNanos) {
+      GroupState group, Uplinks uplinks, Predicate<String> answered, long nowNanos) {
+    Collection<LinkState> links = uplinks.links();
     if (Instants.hasCome(suspicionUntilNanos, nowNanos)) {
       suspicionUntilNanos = NEVER;
     }
@@ -216,11 +218,11 @@ public final class IsolationDetector {
       provenByLeave.clear();
     }
     Predicate<LinkState> proven = link -> answered.test(link.name()) || isProvenByLeave(link);
-    List<String> probed = witness.update(needed, links, proven, nowNanos);
+    List<String> probed = witness.update(needed, uplinks, proven, nowNanos);
     probed.forEach(link -> effects.add(new Effect.AskWitness(link)));
     updateCutOff((group.alone() || !group.leased()) && !witness.answers(), nowNanos);
     // A lost carrier needs no wait for a reply.
-    cutOff |= group.alone() && !links.isEmpty() && links.stream().noneMatch(LinkState::usable);
+    cutOff |= group.alone() && uplinks.areAllDown();
     hasUnverifiedLinks = group.alone() && witness.verdict() == WitnessMonitor.Verdict.UNWITNESSED;
     lacksWitness =
         group.alone()

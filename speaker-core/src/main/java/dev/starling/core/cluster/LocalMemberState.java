@@ -7,7 +7,6 @@ import dev.starling.core.Description;
 import dev.starling.core.PeerMessage;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
-import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
@@ -128,8 +127,8 @@ public final class LocalMemberState {
     wanted = next;
     SortedSet<String> kept = new TreeSet<>(effective.usableLinks());
     kept.retainAll(next.usableLinks());
-    SortedSet<Subnet> lost = new TreeSet<>(effective.lostSubnets());
-    lost.addAll(next.lostSubnets());
+    SortedSet<Subnet> lost = new TreeSet<>(effective.lastResortFor());
+    lost.addAll(next.lastResortFor());
     effective =
         new Description(
             effective.settled() && next.settled(), effective.draining() || cancelled, kept, lost);
@@ -140,17 +139,13 @@ public final class LocalMemberState {
   /** Puts a drain into effect at once, without a wait for the successors. */
   public void skipHandover() {
     if (isHandingOver()) {
-      effective =
-          new Description(
-              effective.settled(), true, effective.usableLinks(), effective.lostSubnets());
+      effective = effective.withDraining(true);
     }
   }
 
   /** Makes this speaker unsettled in its own election until its description takes effect again. */
   public void startOver() {
-    effective =
-        new Description(
-            false, effective.draining(), effective.usableLinks(), effective.lostSubnets());
+    effective = effective.withSettled(false);
   }
 
   /**
@@ -175,8 +170,7 @@ public final class LocalMemberState {
       ViewId view, boolean established, SortedSet<MacAddress> macs) {
     sentEstablished = established;
     sentMacs = macs;
-    return new PeerMessage.Described(
-        sequence, view, wanted, established, Protocol.CURRENT.addTo(macs));
+    return PeerMessage.Described.ofThisRelease(sequence, view, wanted, established, macs);
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -305,7 +306,7 @@ public final class MemberTable {
     descriptions.put(member, message);
     revision++;
     if (nodeOf(member) != null) {
-      declared.put(member.node(), new Declared(member, Protocol.of(message)));
+      declared.put(member.node(), new Declared(member, Protocol.of(message.protocol())));
     }
     return true;
   }
@@ -386,7 +387,9 @@ public final class MemberTable {
     for (MemberId member : others()) {
       PeerMessage.Described last = descriptions.get(member);
       if (last != null) {
-        macs.put(nameOf(member), Protocol.linksIn(last));
+        SortedSet<MacAddress> links = new TreeSet<>(last.macs());
+        links.removeIf(mac -> !mac.isUnicast());
+        macs.put(nameOf(member), links);
       }
     }
     return macs;
@@ -450,7 +453,7 @@ public final class MemberTable {
   private @Nullable Protocol protocolOf(MemberId member) {
     PeerMessage.Described last = descriptions.get(member);
     if (last != null) {
-      return Protocol.of(last);
+      return Protocol.of(last.protocol());
     }
     Declared earlier = declared.get(member.node());
     return earlier != null && earlier.member.equals(member) ? earlier.protocol : null;
@@ -544,7 +547,7 @@ public final class MemberTable {
                 of.settled(),
                 of.draining(),
                 of.usableLinks(),
-                of.lostSubnets(),
+                of.lastResortFor(),
                 votesOnly(member)));
       }
     }

@@ -1,6 +1,7 @@
 package dev.starling.core.cluster;
 
 import dev.starling.core.LinkState;
+import dev.starling.core.step.links.Uplinks;
 import dev.starling.core.step.time.Instants;
 import java.util.Collection;
 import java.util.List;
@@ -106,8 +107,7 @@ final class WitnessMonitor {
    * @param needed false to stop probing and discard the last reply
    * @param proven tests for the links that are known to work without their witness
    */
-  List<String> update(
-      boolean needed, Collection<LinkState> links, Predicate<LinkState> proven, long nowNanos) {
+  List<String> update(boolean needed, Uplinks uplinks, Predicate<LinkState> proven, long nowNanos) {
     if (behind && wasFresh) {
       extensionNanos = Math.min(nowNanos - heardNanos, EXTENSION_MAX_NANOS);
     } else if (wasFresh && Instants.hasCome(nextProbeNanos, nowNanos)) {
@@ -128,12 +128,15 @@ final class WitnessMonitor {
       probingSinceNanos = nowNanos;
       nextProbeNanos = nowNanos;
     }
-    verdict = judge(links, proven, nowNanos);
+    verdict = judge(uplinks, proven, nowNanos);
     if (!Instants.hasCome(nextProbeNanos, nowNanos)) {
       return List.of();
     }
     nextProbeNanos = nowNanos + PROBE_INTERVAL_NANOS;
-    return links.stream().filter(l -> l.usable() && l.witness()).map(LinkState::name).toList();
+    return uplinks.links().stream()
+        .filter(l -> l.usable() && l.witness())
+        .map(LinkState::name)
+        .toList();
   }
 
   long deadlineNanos() {
@@ -141,9 +144,11 @@ final class WitnessMonitor {
   }
 
   /* One reply counts for all links, because configured witnesses are probed on each link. */
-  private Verdict judge(Collection<LinkState> links, Predicate<LinkState> proven, long nowNanos) {
+  private Verdict judge(Uplinks uplinks, Predicate<LinkState> proven, long nowNanos) {
+    Collection<LinkState> links = uplinks.links();
     boolean unwitnessed =
-        links.stream().anyMatch(l -> l.usable() && (!l.witness() || proven.test(l)));
+        uplinks.router()
+            || links.stream().anyMatch(l -> l.usable() && (!l.witness() || proven.test(l)));
     boolean witnessed = links.stream().anyMatch(l -> l.usable() && l.witness() && !proven.test(l));
     if (witnessed ? isFresh(nowNanos) : unwitnessed) {
       return Verdict.ALL;

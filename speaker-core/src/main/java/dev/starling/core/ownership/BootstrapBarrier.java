@@ -88,7 +88,7 @@ public final class BootstrapBarrier {
                   true,
                   member.draining(),
                   links,
-                  member.lostSubnets(),
+                  member.lastResortFor(),
                   member.voteOnly()));
         });
     return expectedFacts;

@@ -80,7 +80,7 @@ public final class MergeCarryOver {
     Description self = own.effective();
     candidates =
         members.facts(
-            new Description(true, self.draining(), self.usableLinks(), self.lostSubnets()));
+            new Description(true, self.draining(), self.usableLinks(), self.lastResortFor()));
     for (MemberId member : members.others()) {
       // Skip a member until it has sent its health and preferences, which its first description in
       // a view may lack.

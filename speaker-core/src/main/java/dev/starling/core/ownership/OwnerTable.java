@@ -311,7 +311,7 @@ public final class OwnerTable {
    */
   boolean hasLostSubnet(NodeFacts node, ServiceIp ip) {
     IpRanking ranking = rankings.get(ip);
-    return ranking != null && ranking.demand().touches(node.lostSubnets());
+    return ranking != null && ranking.demand().touches(node.lastResortFor());
   }
 
   /** Returns how many IPs have no owner. */

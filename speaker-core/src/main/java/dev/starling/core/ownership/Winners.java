@@ -25,7 +25,7 @@ final class Winners {
   Winners(SortedMap<String, NodeFacts> facts) {
     this.facts = facts;
     facts.values().stream()
-        .filter(it -> !it.lostSubnets().isEmpty())
+        .filter(it -> !it.lastResortFor().isEmpty())
         .forEach(it -> impaired.add(it.node()));
   }
 

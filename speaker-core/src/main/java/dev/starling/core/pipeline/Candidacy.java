@@ -20,6 +20,7 @@ import dev.starling.core.step.Subscriptions;
 import dev.starling.core.step.ViewChange;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.core.step.wire.PeerMessageCodec;
 import dev.starling.core.step.wire.Protocol;
 import java.util.Collections;
 import java.util.HashSet;
@@ -134,7 +135,7 @@ final class Candidacy implements Part {
             settling.isSettled() && !waits,
             local.drain().isDraining(),
             usableLinks(),
-            links.lostSubnets());
+            PeerMessageCodec.prefixesOf(links.impairments()));
     boolean mayClaim = quorum.silence(false) == null;
     damping.describe(wanted, mayClaim, nowNanos, out);
     placement.describe(wanted, mayClaim, nowNanos);

@@ -176,7 +176,7 @@ final class Connectivity implements RoutinePart, FieldSource {
             members.isAnyPeerDraining() || restarts.isAnyPeerRestarting(),
             step.hasLease());
     isolation
-        .update(state, links.isolationLinks(), linkChecks::isProven, step.listening().at(nowNanos))
+        .update(state, links.uplinks(), linkChecks::isProven, step.listening().at(nowNanos))
         .forEach(out::send);
     links.suppress(isolation.unverifiedLinks());
   }

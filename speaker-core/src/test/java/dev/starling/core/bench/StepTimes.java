@@ -16,7 +16,6 @@ import dev.starling.core.ownership.placement.Preference;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.BgpPlan;
 import dev.starling.core.step.wire.FieldCodec;
-import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
@@ -182,8 +181,8 @@ public final class StepTimes {
 
   private void describe(String peer, boolean stable) {
     var said =
-        new PeerMessage.Described(
-            ++sequence, view.id(), Cast.GOOD, true, Protocol.CURRENT.addTo(new TreeSet<>()));
+        PeerMessage.Described.ofThisRelease(
+            ++sequence, view.id(), Cast.GOOD, true, new TreeSet<>());
     List<Byte> standing =
         PeerStandings.field(stable, held(peer), even ? new Allotment(allotmentOf(peer)) : null);
     var fields = Map.of(FieldCodec.LINK_REPORTS, List.of((byte) 0), FieldCodec.STANDING, standing);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Effect;
 import dev.starling.core.LinkState;
+import dev.starling.core.step.links.Uplinks;
 import dev.starling.core.step.time.Delays;
 import dev.starling.core.step.time.Instants;
 import java.util.List;
@@ -40,7 +41,7 @@ class IsolationDetectorTest {
       isolation.suspected(0);
     }
     var group = new IsolationDetector.GroupState(alone, pair, drains, held);
-    List<Effect> effects = isolation.update(group, WITNESSED, _ -> false, 0);
+    List<Effect> effects = isolation.update(group, withoutRouter(WITNESSED), _ -> false, 0);
     assertThat(effects).isEqualTo(asks ? List.of(ASK) : List.of());
   }
 
@@ -54,19 +55,19 @@ class IsolationDetectorTest {
   void aBacklogExcusesASilentWitnessForABoundedTime(int begins, int ends, int last) {
     var alone = new IsolationDetector.GroupState(true, false, false, true);
     isolation.witnessHeard(0);
-    isolation.update(alone, WITNESSED, _ -> false, 0);
+    isolation.update(alone, withoutRouter(WITNESSED), _ -> false, 0);
     for (int millis = 30; millis < 2_000; millis++) {
       if (millis >= begins && millis <= ends) {
         isolation.fellBehind();
       }
-      isolation.update(alone, WITNESSED, _ -> false, millis * MILLI_NANOS);
+      isolation.update(alone, withoutRouter(WITNESSED), _ -> false, millis * MILLI_NANOS);
       assertThat(isolation.mayClaimAlone()).as("at %d ms", millis).isEqualTo(millis <= last);
     }
   }
 
   @Test
   void aLoneSpeakerWithoutACarrierIsCutOffAtOnce() {
-    isolation.update(alone(), List.of(link("eth0", false, true)), _ -> false, 0);
+    isolation.update(alone(), withoutRouter(List.of(link("eth0", false, true))), _ -> false, 0);
     assertThat(isolation.isCutOff()).isTrue();
   }
 
@@ -74,9 +75,10 @@ class IsolationDetectorTest {
   void foresightEndsASecondAfterTheSuspicion() {
     var pair = new IsolationDetector.GroupState(false, true, false, true);
     isolation.suspected(0);
-    assertThat(isolation.update(pair, WITNESSED, _ -> false, 999 * MILLI_NANOS))
+    assertThat(isolation.update(pair, withoutRouter(WITNESSED), _ -> false, 999 * MILLI_NANOS))
         .containsExactly(ASK);
-    assertThat(isolation.update(pair, WITNESSED, _ -> false, 1100 * MILLI_NANOS)).isEmpty();
+    assertThat(isolation.update(pair, withoutRouter(WITNESSED), _ -> false, 1100 * MILLI_NANOS))
+        .isEmpty();
     assertThat(isolation.deadlineNanos()).isEqualTo(Instants.NEVER);
   }
 
@@ -84,14 +86,17 @@ class IsolationDetectorTest {
   @ValueSource(longs = {0, -10_000_000, Long.MAX_VALUE - 20_000_000})
   void oneWhoIsAloneHailsAndWaitsALastCall(long start) {
     isolation.viewInstalled(false);
-    assertThat(isolation.update(alone(), WITNESSED, _ -> false, start)).containsExactly(ASK);
+    assertThat(isolation.update(alone(), withoutRouter(WITNESSED), _ -> false, start))
+        .containsExactly(ASK);
     isolation.witnessHeard(start + MILLI_NANOS);
-    assertThat(isolation.update(alone(), WITNESSED, _ -> false, start + MILLI_NANOS))
+    assertThat(isolation.update(alone(), withoutRouter(WITNESSED), _ -> false, start + MILLI_NANOS))
         .containsExactly(HAIL);
     assertThat(isolation.witnessAnswers()).isTrue();
     assertThat(isolation.mayClaimAlone()).isFalse();
     assertThat(isolation.deadlineNanos()).isEqualTo(start + 31 * MILLI_NANOS);
-    assertThat(isolation.update(alone(), WITNESSED, _ -> false, start + 31 * MILLI_NANOS))
+    assertThat(
+            isolation.update(
+                alone(), withoutRouter(WITNESSED), _ -> false, start + 31 * MILLI_NANOS))
         .isEmpty();
     assertThat(isolation.mayClaimAlone()).isTrue();
     assertThat(isolation.deadlineNanos()).isEqualTo(start + 100 * MILLI_NANOS);
@@ -100,36 +105,42 @@ class IsolationDetectorTest {
   @Test
   void afterAFarewellThereIsNobodyToCall() {
     isolation.viewInstalled(true);
-    assertThat(isolation.update(alone(), BARE, _ -> false, 0)).containsExactly(HAIL);
+    assertThat(isolation.update(alone(), withoutRouter(BARE), _ -> false, 0)).containsExactly(HAIL);
     assertThat(isolation.mayClaimAlone()).isTrue();
   }
 
   @Test
   void newViewNeedsACallOfItsOwn() {
     isolation.viewInstalled(true);
-    isolation.update(alone(), BARE, _ -> false, 0);
+    isolation.update(alone(), withoutRouter(BARE), _ -> false, 0);
     isolation.viewInstalled(false);
     assertThat(isolation.mayClaimAlone()).isFalse();
-    assertThat(isolation.update(alone(), BARE, _ -> false, MILLI_NANOS)).containsExactly(HAIL);
+    assertThat(isolation.update(alone(), withoutRouter(BARE), _ -> false, MILLI_NANOS))
+        .containsExactly(HAIL);
     assertThat(isolation.mayClaimAlone()).isFalse();
   }
 
   @Test
   void silentWitnessTakesTheAssuranceAway() {
     isolation.viewInstalled(true);
-    isolation.update(alone(), WITNESSED, _ -> false, 0);
+    isolation.update(alone(), withoutRouter(WITNESSED), _ -> false, 0);
     isolation.witnessHeard(MILLI_NANOS);
-    isolation.update(alone(), WITNESSED, _ -> false, MILLI_NANOS);
+    isolation.update(alone(), withoutRouter(WITNESSED), _ -> false, MILLI_NANOS);
     assertThat(isolation.mayClaimAlone()).isTrue();
     for (int millis = 100; millis <= 400; millis += 100) {
-      isolation.update(alone(), WITNESSED, _ -> false, millis * MILLI_NANOS);
+      isolation.update(alone(), withoutRouter(WITNESSED), _ -> false, millis * MILLI_NANOS);
     }
     assertThat(isolation.mayClaimAlone()).isFalse();
     isolation.witnessHeard(500 * MILLI_NANOS);
-    assertThat(isolation.update(alone(), WITNESSED, _ -> false, 500 * MILLI_NANOS)).contains(HAIL);
+    assertThat(isolation.update(alone(), withoutRouter(WITNESSED), _ -> false, 500 * MILLI_NANOS))
+        .contains(HAIL);
   }
 
   private static IsolationDetector.GroupState alone() {
     return new IsolationDetector.GroupState(true, false, false, true);
+  }
+
+  private static Uplinks withoutRouter(List<LinkState> links) {
+    return new Uplinks(links, /* router= */ false);
   }
 }

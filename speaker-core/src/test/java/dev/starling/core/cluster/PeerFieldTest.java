@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.PeerMessage;
 import dev.starling.core.step.wire.FieldCodec;
-import dev.starling.core.step.wire.Protocol;
 import dev.starling.membership.View;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +85,7 @@ class PeerFieldTest {
 
   private void send(String node, Map<Integer, List<Byte>> fields) {
     var described =
-        new PeerMessage.Described(
-            ++sequence, VIEW.id(), GOOD, true, Protocol.CURRENT.addTo(new TreeSet<>()));
+        PeerMessage.Described.ofThisRelease(++sequence, VIEW.id(), GOOD, true, new TreeSet<>());
     members.describe(member(node), new PeerMessage.Extended(described, new TreeMap<>(fields)));
   }
 }

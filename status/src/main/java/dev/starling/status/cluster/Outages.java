@@ -65,7 +65,7 @@ final class Outages {
       return true;
     }
     if (!wanted.candidates(state.election().facts()).candidates().contains(node)
-        || wanted.demand().touches(facts.lostSubnets())) {
+        || wanted.demand().touches(facts.lastResortFor())) {
       return false;
     }
     Standings standings = state.election().outcome().standings();

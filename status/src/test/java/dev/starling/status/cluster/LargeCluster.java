@@ -12,7 +12,6 @@ import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.FeatureValues;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.core.step.links.LinkPolicy;
-import dev.starling.core.step.wire.Protocol;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
@@ -88,12 +87,8 @@ public final class LargeCluster {
       core.step(new Event.ViewInstalled(new View(view, members.subList(0, up), List.of())), now);
     }
     var described =
-        new PeerMessage.Described(
-            1,
-            view,
-            new Description(true, false, links),
-            true,
-            Protocol.CURRENT.addTo(new TreeSet<>()));
+        PeerMessage.Described.ofThisRelease(
+            1, view, new Description(true, false, links), true, new TreeSet<>());
     members.stream()
         .skip(1)
         .forEach(member -> core.step(new Event.MessageReceived(member, described), now));

@@ -114,7 +114,7 @@ record Elections(
         !dead.isEmpty()
             && links.resolve(service.linksOf(node)).values().stream().allMatch(dead::containsAll);
     return hasLink(service, self)
-        && !ranking.demand().touches(self.lostSubnets())
+        && !ranking.demand().touches(self.lastResortFor())
         && !silent
         && replica.ips().stream().noneMatch(links::isStranded);
   }

@@ -160,7 +160,8 @@ final class StallProxies {
   /* An eviction helps no IP if this node cannot serve it, and may be the one that is deaf. */
   private boolean isCutOffWith(IpRanking ranking, @Nullable NodeFacts self) {
     return self != null
-        && (ranking.demand().touches(self.lostSubnets()) || (self.draining() && silent.size() > 1))
+        && (ranking.demand().touches(self.lastResortFor())
+            || (self.draining() && silent.size() > 1))
         && silent.size() >= members.others().size();
   }
 

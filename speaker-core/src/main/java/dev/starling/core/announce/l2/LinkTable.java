@@ -7,7 +7,9 @@ import dev.starling.core.Plan;
 import dev.starling.core.ServicePlan;
 import dev.starling.core.health.linkcheck.Demotion;
 import dev.starling.core.ownership.placement.PlacementRules;
+import dev.starling.core.step.links.Impairments;
 import dev.starling.core.step.links.LinkPolicy;
+import dev.starling.core.step.links.Uplinks;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import java.util.ArrayList;
@@ -21,35 +23,61 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The last known state of this node's links. */
+/**
+ * The last known state of this node's links, and what the node can serve with them.
+ *
+ * <p>A service names its links, and the kernel has interfaces. This table maps between the two, so
+ * that the election, the answer tables and the probes agree on what works. A <i>link name</i> is an
+ * interface's name, or one of two words: {@link ServicePlan#ANY_LINK} stands for all <i>general</i>
+ * links, those for the services that name none, and {@link ServicePlan#ROUTED} for a BGP router.
+ *
+ * <p>A link can fail in three ways, which have different sources and effects:
+ *
+ * <ul>
+ *   <li>It is not <i>usable</i>, as without a carrier ({@link #put}). The node stops answering on
+ *       it and stops advertising it, and its subnets may be lost.
+ *   <li>It fails its link check, as behind a dead switch port ({@link #demote}). The node still
+ *       advertises it, but becomes the last resort for its IPs ({@link #impairments}).
+ *   <li>It is <i>suppressed</i>: the speaker is alone, and this link's witness is silent while
+ *       another link works ({@link #suppress}). The node neither answers on it nor advertises it,
+ *       because a peer may serve that segment.
+ * </ul>
+ *
+ * <p>The link thread's reports and the plan arrive as events. The results of the checks arrive in
+ * the derive stage, before the speaker describes itself. All other methods only read, apart from
+ * {@link #pollRestored}. See {@code LinkTableTest}, {@code LostSubnetsTest} and {@code
+ * SpeakerCardsTest}.
+ */
 public final class LinkTable {
-  private static final LinkState ROUTED =
-      new LinkState(
-          ServicePlan.ROUTED, true, true, true, true, null, 0, false, 0, false, List.of());
-
+  /** Each link that the link thread has reported, by name. */
   private final SortedMap<String, LinkState> states = new TreeMap<>();
-  private final LostSubnets lost = new LostSubnets();
-  private StrandedIps stranded = new StrandedIps(List.of(), PlacementRules.NONE);
 
-  private Set<String> unwitnessed = Set.of();
+  private final LostSubnets lost = new LostSubnets();
+  private SortedSet<MacAddress> bondPorts = Collections.emptySortedSet();
+
+  // From the plan.
   private List<ServicePlan> services = List.of();
   private SortedSet<String> named = new TreeSet<>();
-  private final SortedSet<String> restored = new TreeSet<>();
-  private SortedSet<String> suppressed = Collections.emptySortedSet();
-  private Demotion demotion = Demotion.NONE;
+  private boolean hasBgpService;
   private IpCards cards = IpCards.NONE;
-  private SortedSet<MacAddress> bondPorts = Collections.emptySortedSet();
-  private boolean routedIsNamed;
+  private StrandedIps stranded = new StrandedIps(List.of(), PlacementRules.NONE);
+
+  // From the link checks, BGP and the test for isolation.
+  private Demotion demotion = Demotion.NONE;
+  private Set<String> unwitnessed = Set.of();
   private boolean reachesRouter;
+  private SortedSet<String> suppressed = Collections.emptySortedSet();
+
+  /** The link names that are no longer suppressed, until {@link #pollRestored} returns them. */
+  private final SortedSet<String> restored = new TreeSet<>();
 
   /** Takes the services and their link names from the plan. */
   public void plan(Plan plan) {
     named = plan.links();
     services = plan.services();
-    routedIsNamed = services.stream().anyMatch(it -> it.isRouted() && !it.isProvided());
+    hasBgpService = services.stream().anyMatch(it -> it.isRouted() && !it.isProvided());
     lost.update(all(), services);
   }
 
@@ -66,7 +94,7 @@ public final class LinkTable {
 
   /** Whether the service of {@code ip} needs a card that is down or fails its link check. */
   public boolean hasLostCard(ServiceIp ip) {
-    return lacking(LinkState::usable).stream().anyMatch(ips -> ips.contains(ip));
+    return lackingCard(LinkState::usable).stream().anyMatch(ips -> ips.contains(ip));
   }
 
   /**
@@ -74,7 +102,7 @@ public final class LinkTable {
    * excluded by {@link #suppress}.
    */
   List<SortedSet<ServiceIp>> incomplete() {
-    return lacking(this::serves);
+    return lackingCard(this::serves);
   }
 
   /** Whether this node could serve the service only by counting on the links {@code weak}. */
@@ -92,14 +120,14 @@ public final class LinkTable {
         > 1;
   }
 
-  private List<SortedSet<ServiceIp>> lacking(Predicate<LinkState> works) {
+  /** Returns the IPs of each service with an IP none of whose cards is alive and {@code works}. */
+  private List<SortedSet<ServiceIp>> lackingCard(Predicate<LinkState> works) {
+    Predicate<LinkState> alive = link -> !demotion.deadLinks().contains(link.name());
     return cards.lacking(
         name ->
             states.values().stream()
-                .filter(
-                    link ->
-                        name.equals(ServicePlan.ANY_LINK) ? link.general() : hasName(link, name))
-                .anyMatch(link -> works.test(link) && !demotion.deadLinks().contains(link.name())));
+                .filter(link -> standsFor(name, link))
+                .anyMatch(works.and(alive)));
   }
 
   /** Whether any service names this link, on any node. */
@@ -119,28 +147,16 @@ public final class LinkTable {
     return before;
   }
 
-  /**
-   * Returns the subnets with service IPs that this node is cut off from, or should serve only if no
-   * other node can.
-   */
-  public SortedSet<Subnet> lostSubnets() {
-    List<SortedSet<ServiceIp>> cardless = lacking(LinkState::usable);
-    if (demotion.subnets().isEmpty() && cardless.isEmpty()) {
-      return lost.current();
-    }
-    SortedSet<Subnet> all = new TreeSet<>(lost.current());
-    // For a service that lacks a card, report only its first IP as a lost /32 or /128. That ranks
-    // this node last for all IPs of the service.
-    all.addAll(
-        cardless.stream()
-            .map(ips -> new Subnet(ips.first(), ips.first().isIpv6() ? 128 : 32))
-            .limit(PeerMessage.SUBNETS_MAX - all.size())
-            .toList());
-    all.addAll(demotion.subnets().stream().limit(PeerMessage.SUBNETS_MAX - all.size()).toList());
-    return all;
+  /** Returns why this node should be only the last resort for some IPs. */
+  public Impairments impairments() {
+    return new Impairments(lost.current(), lackingCard(LinkState::usable), demotion.subnets());
   }
 
-  /** Stores the result of the link checks. */
+  /**
+   * Stores the result of the link checks.
+   *
+   * @param withoutWitness the links that are up, and on which neither a witness nor a peer answers
+   */
   public void demote(Demotion next, Set<String> withoutWitness) {
     demotion = next;
     unwitnessed = withoutWitness;
@@ -162,7 +178,10 @@ public final class LinkTable {
     return demotion;
   }
 
-  /** Returns the other usable links that share a subnet with {@code link}. */
+  /**
+   * Returns the other usable links that share a subnet with {@code link}. When it fails, its
+   * clients must learn the MAC address of one of these.
+   */
   List<String> siblingsOf(LinkState link) {
     List<Subnet> subnets =
         link.subnets().stream()
@@ -172,7 +191,7 @@ public final class LinkTable {
         .filter(
             other ->
                 other.usable()
-                    && !hasName(other, link.name())
+                    && !other.name().equals(link.name())
                     && !Collections.disjoint(other.subnets(), subnets))
         .map(LinkState::name)
         .toList();
@@ -193,7 +212,8 @@ public final class LinkTable {
 
   /**
    * Returns the links that {@link #suppress} has stopped excluding, each once, as soon as they are
-   * among the names {@code inEffect}.
+   * among the names {@code inEffect}. Another host may have claimed their IPs meanwhile, so the
+   * caller probes for those again.
    */
   public List<String> pollRestored(SortedSet<String> inEffect) {
     List<String> due = new ArrayList<>(restored);
@@ -220,13 +240,15 @@ public final class LinkTable {
     reachesRouter = reaches;
   }
 
-  /** Returns the links that can show that a lone speaker is not cut off. A router counts as one. */
-  public Collection<LinkState> isolationLinks() {
-    return reachesRouter && (routedIsNamed || named.isEmpty())
-        ? Stream.concat(states.values().stream(), Stream.of(ROUTED)).toList()
-        : all();
+  /**
+   * Returns what can show that a lone speaker is not cut off. A router counts if a service is
+   * announced by BGP, or if no service names any link.
+   */
+  public Uplinks uplinks() {
+    return new Uplinks(all(), reachesRouter && (hasBgpService || named.isEmpty()));
   }
 
+  /** Stores the MAC addresses of the ports of this node's bonds, for {@link #macs}. */
   void bondPorts(Set<MacAddress> macs) {
     bondPorts = new TreeSet<>(macs);
   }
@@ -240,14 +262,15 @@ public final class LinkTable {
   public SortedSet<MacAddress> macs() {
     SortedSet<MacAddress> macs = new TreeSet<>();
     for (LinkState link : states.values()) {
-      boolean relevant = !link.general() || link.addressed() || isNamed(link.name());
-      if (link.usable() && relevant && link.mac() != null && macs.size() < PeerMessage.LINKS_MAX) {
+      if (link.usable()
+          && isLasting(link)
+          && link.mac() != null
+          && macs.size() < PeerMessage.LINKS_MAX) {
         MacAddress.parse(link.mac()).ifPresent(mac -> macs.add(mac));
       }
     }
     for (MacAddress port : bondPorts) {
-      // Bond ports fill at most half of the list, which must also carry this speaker's
-      // protocol.
+      // Bond ports fill at most half of the list, which leaves the protocol its place.
       if (macs.size() < PeerMessage.LINKS_MAX / 2) {
         macs.add(port);
       }
@@ -255,6 +278,7 @@ public final class LinkTable {
     return macs;
   }
 
+  /** Returns the number of usable links. */
   public int usable() {
     return (int) states.values().stream().filter(LinkState::usable).count();
   }
@@ -265,40 +289,55 @@ public final class LinkTable {
    *
    * <p>Links that no service names yet are included, so that a service that starts to use one has
    * an owner at once. A general link, which serves the services that name no link, is listed by its
-   * own name only if a service names it, or if it has an address and the names fit the limit. Links
-   * without an address come and go with each Pod.
+   * own name only if a service names it, or if it has an address and the names fit the limit.
    */
   public SortedSet<String> advertisedNames() {
-    SortedSet<String> names = advertisedNames(true);
-    return names.size() <= PeerMessage.LINKS_MAX ? names : advertisedNames(false);
+    boolean routed = hasBgpService && reachesRouter;
+    SortedSet<String> names = servingNames(this::isLasting);
+    if (routed) {
+      names.add(ServicePlan.ROUTED);
+    }
+    if (names.size() <= PeerMessage.LINKS_MAX) {
+      return names;
+    }
+    names = servingNames(link -> !link.general() || isNamed(link.name()));
+    // ROUTED is left out if the list is full, as with 63 named links and ANY_LINK.
+    if (routed && names.size() < PeerMessage.LINKS_MAX) {
+      names.add(ServicePlan.ROUTED);
+    }
+    return names;
   }
 
-  private SortedSet<String> advertisedNames(boolean unnamed) {
+  /** Returns the names of the serving links that are {@code listed}, and ANY_LINK if it serves. */
+  private SortedSet<String> servingNames(Predicate<LinkState> listed) {
     SortedSet<String> names = new TreeSet<>();
     for (LinkState link : states.values()) {
-      boolean relevant = !link.general() || isNamed(link.name()) || (unnamed && link.addressed());
-      if (serves(link) && relevant && PeerMessage.isLinkName(link.name())) {
+      if (serves(link) && listed.test(link) && PeerMessage.isLinkName(link.name())) {
         names.add(link.name());
       }
       if (serves(link) && link.general()) {
         names.add(ServicePlan.ANY_LINK);
       }
     }
-    // ROUTED is left out if the list is full, as with 63 named links and ANY_LINK.
-    if (routedIsNamed && reachesRouter && (unnamed || names.size() < PeerMessage.LINKS_MAX)) {
-      names.add(ServicePlan.ROUTED);
-    }
     return names;
   }
 
-  /** Returns the usable links that each of the names stands for. */
+  /**
+   * Whether the link belongs in the description. A general link without an address, which no
+   * service names, is usually a Pod's. To list it would cost a broadcast for each Pod that starts
+   * or ends.
+   */
+  private boolean isLasting(LinkState link) {
+    return !link.general() || isNamed(link.name()) || link.addressed();
+  }
+
+  /** Returns the links that each of the names stands for, if they are usable and not suppressed. */
   public SortedMap<String, SortedSet<String>> resolve(SortedSet<String> names) {
     SortedMap<String, SortedSet<String>> linksByName = new TreeMap<>();
     for (String name : names) {
       SortedSet<String> links = new TreeSet<>();
       for (LinkState link : states.values()) {
-        boolean relevant = name.equals(ServicePlan.ANY_LINK) ? link.general() : hasName(link, name);
-        if (relevant && serves(link)) {
+        if (standsFor(name, link) && serves(link)) {
           links.add(link.name());
         }
       }
@@ -307,15 +346,18 @@ public final class LinkTable {
     return linksByName;
   }
 
+  private static boolean standsFor(String name, LinkState link) {
+    return name.equals(ServicePlan.ANY_LINK) ? link.general() : link.name().equals(name);
+  }
+
   private boolean serves(LinkState link) {
     return link.usable() && !suppressed.contains(link.name());
   }
 
-  private static boolean hasName(LinkState link, String name) {
-    return link.name().equals(name);
-  }
-
-  /** Whether {@code link} is a known link that recovers while no other is usable. */
+  /**
+   * Whether {@code link} is a known link that recovers while no other is usable. Ask before {@link
+   * #put}.
+   */
   public boolean isFirstToRecover(LinkState link) {
     return link.usable() && states.containsKey(link.name()) && usable() == 0;
   }

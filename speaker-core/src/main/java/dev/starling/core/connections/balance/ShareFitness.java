@@ -73,7 +73,7 @@ record ShareFitness(
     return member.settled()
         && !table.refusing(ip.ip()).contains(member.node())
         && !member.usableLinks().isEmpty()
-        && !ranking.demand().touches(member.lostSubnets());
+        && !ranking.demand().touches(member.lastResortFor());
   }
 
   private @Nullable LeftOut unfitness(String name, KeptIp ip, String service) {

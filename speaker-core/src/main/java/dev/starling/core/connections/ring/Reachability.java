@@ -23,7 +23,7 @@ public record Reachability(
    */
   public boolean isUnreachable(KeptIp ip, boolean tailOfAbsent, boolean separated) {
     NodeFacts self = facts.get(node);
-    if (self == null || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))) {
+    if (self == null || self.lastResortFor().stream().anyMatch(it -> it.contains(ip.ip()))) {
       return true;
     }
     String owner = assignment.owners().get(ip.ip());

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 /**
  * The service IPs that this node should own only if no other node can.
  *
- * @param subnets prefixes that cover those IPs and no other IP that this node may own. They travel
- *     as lost subnets, which every release elects by
+ * @param subnets prefixes that cover those IPs and no other IP that this node may own. They are
+ *     part of the node's {@code Impairments}
  * @param unanswerable those of the IPs for which the host has no address or route to reply by
  * @param addressless the links that lack an address for one of these, with the subnets
  * @param deadLinks the links that have a carrier and do not reach their segment

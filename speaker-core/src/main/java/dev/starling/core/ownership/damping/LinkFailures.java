@@ -39,7 +39,7 @@ final class LinkFailures {
     if (now.equals(was)) {
       return Change.NONE;
     }
-    if (!was.lostSubnets().containsAll(now.lostSubnets())
+    if (!was.lastResortFor().containsAll(now.lastResortFor())
         || was.usableLinks().stream()
             .anyMatch(link -> !now.usableLinks().contains(link) && needed.get().contains(link))) {
       if (!isOpen(nowNanos)) {
@@ -49,7 +49,7 @@ final class LinkFailures {
       return Change.LOST;
     }
     if (was.usableLinks().containsAll(now.usableLinks())
-        && now.lostSubnets().containsAll(was.lostSubnets())) {
+        && now.lastResortFor().containsAll(was.lastResortFor())) {
       return Change.NONE;
     }
     close();

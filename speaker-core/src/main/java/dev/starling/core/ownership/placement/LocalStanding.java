@@ -147,7 +147,7 @@ final class LocalStanding {
     } else if (fitNanos == Instants.NEVER
         || recoveries != rank.recoveries()
         || !last.usableLinks().containsAll(now.usableLinks())
-        || !now.lostSubnets().containsAll(last.lostSubnets())) {
+        || !now.lastResortFor().containsAll(last.lastResortFor())) {
       fitNanos = nowNanos;
     }
     last = now;
@@ -354,7 +354,7 @@ final class LocalStanding {
   SortedSet<ServiceIp> impaired() {
     SortedSet<ServiceIp> ips = new TreeSet<>();
     for (ServicePlan service : ownServices) {
-      if (last.lostSubnets().stream()
+      if (last.lastResortFor().stream()
           .anyMatch(subnet -> service.ips().stream().anyMatch(subnet::contains))) {
         ips.addAll(service.ips());
       }

@@ -51,7 +51,8 @@ final class Distribution {
 
   private Map<ServiceIp, Unit> group(
       Collection<IpRanking> rankings, List<NodeFacts> members, Standings standings) {
-    List<NodeFacts> impaired = members.stream().filter(it -> !it.lostSubnets().isEmpty()).toList();
+    List<NodeFacts> impaired =
+        members.stream().filter(it -> !it.lastResortFor().isEmpty()).toList();
     IdentityHashMap<Eligibility, Map<Object, Candidates>> known = new IdentityHashMap<>();
     Map<ServiceIp, Unit> byIp = HashMap.newHashMap(rankings.size());
     for (IpRanking ranking : rankings) {
@@ -63,7 +64,7 @@ final class Distribution {
         key =
             List.of(
                 key,
-                impaired.stream().map(it -> ranking.demand().touches(it.lostSubnets())).toList());
+                impaired.stream().map(it -> ranking.demand().touches(it.lastResortFor())).toList());
       }
       Map<Object, Candidates> alike =
           known.computeIfAbsent(ranking.demand().eligibility(), _ -> new HashMap<>());

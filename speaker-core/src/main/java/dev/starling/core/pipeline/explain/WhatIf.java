@@ -40,7 +40,7 @@ public final class WhatIf {
 
   private static NodeFacts draining(NodeFacts now) {
     return new NodeFacts(
-        now.node(), true, now.settled(), true, now.usableLinks(), now.lostSubnets());
+        now.node(), true, now.settled(), true, now.usableLinks(), now.lastResortFor());
   }
 
   /** Returns the quorum of the remaining members. */

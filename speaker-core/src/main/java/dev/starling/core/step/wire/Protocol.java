@@ -1,17 +1,14 @@
 package dev.starling.core.step.wire;
 
-import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.core.PeerMessage;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * The release whose protocol a speaker speaks, oldest first.
  *
- * <p>Wire protocol 1 rejects unknown flags and messages, so the release travels in the list of MAC
- * addresses of a description, as one multicast address that no link can have. Its first byte is
- * {@code 0x53}. Each release sets the bits of the one before it, and one more.
+ * <p>Each description declares it, as {@link ProtocolBits}. Each release sets the bits of the one
+ * before it, and one more, so an older speaker takes a newer one for its equal. A feature that
+ * changes the election stays off until all members speak its release. Otherwise an upgraded n1 and
+ * an old n2 would elect different owners.
  */
 public enum Protocol {
   /** Any release that lacks a bit of the next constant. */
@@ -27,8 +24,6 @@ public enum Protocol {
   /** A speaker stands aside while a member speaks an older protocol than this one. */
   public static final Protocol OLDEST = V0_4;
 
-  private static final int BITS = 40;
-  private static final long PREFIX = 0x53;
   private static final List<Protocol> NEWEST_FIRST = List.of(values()).reversed();
 
   private final String release;
@@ -39,11 +34,11 @@ public enum Protocol {
     this.bits = bits;
   }
 
-  /** Returns the newest known protocol that the sender of a description speaks. */
-  public static Protocol of(PeerMessage.Described description) {
+  /** Returns the newest known protocol that has all of its bits among the declared ones. */
+  public static Protocol of(ProtocolBits declared) {
     for (Protocol protocol : NEWEST_FIRST) {
-      for (MacAddress mac : description.macs()) {
-        if (mac.value() >>> BITS == PREFIX && (mac.value() & protocol.bits) == protocol.bits) {
+      for (long word : declared.words()) {
+        if ((word & protocol.bits) == protocol.bits) {
           return protocol;
         }
       }
@@ -60,20 +55,8 @@ public enum Protocol {
     return compareTo(other) >= 0;
   }
 
-  /** Returns the MAC list of a description: the links' addresses and that of this protocol. */
-  public SortedSet<MacAddress> addTo(SortedSet<MacAddress> links) {
-    SortedSet<MacAddress> all = new TreeSet<>(links);
-    while (all.size() >= PeerMessage.LINKS_MAX) {
-      all.removeLast();
-    }
-    all.add(new MacAddress((PREFIX << BITS) | bits));
-    return all;
-  }
-
-  /** Returns the links' addresses in a description, without that of the protocol. */
-  public static SortedSet<MacAddress> linksIn(PeerMessage.Described description) {
-    SortedSet<MacAddress> links = new TreeSet<>(description.macs());
-    links.removeIf(mac -> !mac.isUnicast());
-    return links;
+  /** Returns what a speaker of this release declares. */
+  public ProtocolBits bits() {
+    return new ProtocolBits(List.of(bits));
   }
 }

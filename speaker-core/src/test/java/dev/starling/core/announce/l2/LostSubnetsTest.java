@@ -35,17 +35,17 @@ class LostSubnetsTest {
     links.put(card("eth0", false));
     links.remove("eth0");
     links.plan(planOn(ServicePlan.ANY_LINK, IP));
-    assertThat(links.lostSubnets()).containsExactly(LAN);
+    assertThat(links.impairments().lostSubnets()).containsExactly(LAN);
     links.put(card("bond0", true, LAN));
-    assertThat(links.lostSubnets()).isEmpty();
+    assertThat(links.impairments().lostSubnets()).isEmpty();
   }
 
   @Test
   void aSubnetCountsOnceItHasAServiceIp() {
     links.put(card("eth1", false, STORAGE));
-    assertThat(links.lostSubnets()).isEmpty();
+    assertThat(links.impairments().lostSubnets()).isEmpty();
     links.plan(planOn(ServicePlan.ANY_LINK, ServiceIp.of("172.16.0.9")));
-    assertThat(links.lostSubnets()).containsExactly(STORAGE);
+    assertThat(links.impairments().lostSubnets()).containsExactly(STORAGE);
   }
 
   @Test
@@ -53,15 +53,15 @@ class LostSubnetsTest {
     links.plan(planOn("eth1", IP));
     links.put(card("eth0", false));
     links.put(card("kube-dummy-if", false, new Subnet(IP, 32)));
-    assertThat(links.lostSubnets()).isEmpty();
+    assertThat(links.impairments().lostSubnets()).isEmpty();
   }
 
   @Test
   void aNodeWithoutAnyIpv6AddressHasLostThemAll() {
     links.plan(planOn(ServicePlan.ANY_LINK, ServiceIp.of("fd00::1")));
-    assertThat(links.lostSubnets()).containsExactly(Subnet.ALL_IPV6);
+    assertThat(links.impairments().lostSubnets()).containsExactly(Subnet.ALL_IPV6);
     links.put(card("eth0", true, LAN, new Subnet(ServiceIp.of("fe80::"), 64)));
-    assertThat(links.lostSubnets()).isEmpty();
+    assertThat(links.impairments().lostSubnets()).isEmpty();
   }
 
   @Test
@@ -82,18 +82,18 @@ class LostSubnetsTest {
   void aCardThatIsBackHasLostNothingOnceItHasAnAddressOfThatFamily() {
     links.put(card("eth0", false));
     links.put(card("eth0", true, new Subnet(ServiceIp.of("fd00::"), 64)));
-    assertThat(links.lostSubnets()).containsExactly(LAN);
+    assertThat(links.impairments().lostSubnets()).containsExactly(LAN);
     links.put(card("eth0", true, STORAGE));
-    assertThat(links.lostSubnets()).isEmpty();
+    assertThat(links.impairments().lostSubnets()).isEmpty();
   }
 
   @Test
   void theLongestPrefixCounts() {
     links.put(card("eth1", false, new Subnet(IP, 8)));
-    assertThat(links.lostSubnets()).isEmpty();
+    assertThat(links.impairments().lostSubnets()).isEmpty();
     links.put(card("eth1", true, new Subnet(IP, 8)));
     links.put(card("eth0", false, LAN));
-    assertThat(links.lostSubnets()).containsExactly(LAN);
+    assertThat(links.impairments().lostSubnets()).containsExactly(LAN);
   }
 
   @Test
