@@ -1,9 +1,11 @@
 package dev.starling.cli.drain;
 
 import dev.starling.cli.client.SpeakerClient;
+import dev.starling.status.balance.BalanceFields;
+import dev.starling.status.balance.BalancedIp;
+import dev.starling.status.balance.ShareTable;
 import dev.starling.status.cluster.IpPage;
 import dev.starling.status.json.Json;
-import dev.starling.status.node.BalancedIp;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +58,8 @@ record Announcers(
   }
 
   private static Announcers of(IpPage.Ip ip, String node) {
-    BalancedIp shares = ip.balance() == null ? Json.empty(BalancedIp.class) : ip.balance().shares();
+    ShareTable.Entry entry = BalanceFields.in(ip);
+    BalancedIp shares = entry == null ? Json.empty(BalancedIp.class) : entry.shares();
     return new Announcers(
         ip.ip(),
         ip.service(),

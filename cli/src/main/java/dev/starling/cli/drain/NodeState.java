@@ -4,10 +4,12 @@ import dev.starling.cli.Failure;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
+import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.Drain;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.json.Json;
+import dev.starling.status.spread.SpreadStatusFeature;
 import java.util.List;
 import java.util.Objects;
 
@@ -20,7 +22,7 @@ record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
   static NodeState in(ClusterStatus cluster, SpeakerClient client, String node) {
     return cluster.nodes().stream()
         .filter(each -> each.name().equals(node))
-        .map(each -> new NodeState(each, "even".equals(cluster.spread())))
+        .map(each -> new NodeState(each, SpreadStatusFeature.isEven(cluster)))
         .findFirst()
         .orElseThrow(
             () -> new Failure("the speaker at " + client.address() + " knows no node " + node));
@@ -74,7 +76,7 @@ record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
 
   /** Whether the node gets new flows of a balanced IP, which it need not own. */
   boolean hasShare() {
-    return Objects.requireNonNullElse(entry.balancedIps(), 0) > 0;
+    return Objects.requireNonNullElse(BalanceFields.in(entry), 0) > 0;
   }
 
   /** Whether clients reach the node, so that a drain has something to move. */

@@ -6,9 +6,10 @@ import dev.starling.cli.Failure;
 import dev.starling.cli.client.SpeakerClient;
 import dev.starling.cli.client.SpeakerOption;
 import dev.starling.cli.status.Table;
+import dev.starling.status.balance.BalanceFields;
+import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.cluster.Forecast;
 import dev.starling.status.cluster.Simulation;
-import dev.starling.status.node.BalancedIp;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -139,11 +140,11 @@ public final class SimulateCommand implements Command {
   }
 
   private static void shares(Forecast result, PrintWriter out) {
-    if (result.shares().isEmpty()) {
+    if (BalanceFields.in(result).shares().isEmpty()) {
       return;
     }
     Table table = new Table("BALANCED IP", "SERVICE", "SHARES NOW", "SHARES THEN");
-    for (Forecast.ShareChange ip : result.shares()) {
+    for (BalanceFields.ShareChange ip : BalanceFields.in(result).shares()) {
       for (int i = 0; i < Math.min(ip.before().size(), ip.after().size()); i++) {
         BalancedIp.Group now = ip.before().get(i);
         table.row(ip.ip(), now.service(), now.text(), ip.after().get(i).text());
@@ -151,8 +152,8 @@ public final class SimulateCommand implements Command {
     }
     out.println();
     table.print(out);
-    int listed = result.shares().size();
-    int more = Objects.requireNonNullElse(result.shareCount(), 0) - listed;
+    int listed = BalanceFields.in(result).shares().size();
+    int more = Objects.requireNonNullElse(BalanceFields.in(result).shareCount(), 0) - listed;
     if (more > 0) {
       out.println("and " + more + " more" + (listed <= ROWS_DEFAULT ? "; see --all" : ""));
     }
@@ -169,7 +170,7 @@ public final class SimulateCommand implements Command {
       text += ", " + result.fewerRoutesCount() + " would have fewer routes";
     }
     text += ", " + result.unchangedCount() + " would stay";
-    Integer shares = result.shareCount();
+    Integer shares = BalanceFields.in(result).shareCount();
     if (shares != null) {
       text += "; the shares of " + (shares == 1 ? "1 IP" : shares + " IPs") + " would change";
     }

@@ -1,6 +1,6 @@
 package dev.starling.cli.status;
 
-import dev.starling.status.node.BalancedIp;
+import dev.starling.status.balance.BalancedIp;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package dev.starling.cli.status;
 
+import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.node.NodeStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,7 +67,7 @@ final class Changes {
       String why = it.announced() ? "no session" : "withheld, " + it.reason();
       facts.put("route " + it.ip() + " " + it.service(), it.delivered() ? "announced" : why);
     }
-    for (var it : status.balance()) {
+    for (var it : BalanceFields.in(status)) {
       it.groups()
           .forEach(group -> facts.put("shares " + it.ip() + " " + group.service(), group.text()));
       it.leftOut()

@@ -1,8 +1,9 @@
 package dev.starling.cli.status;
 
 import dev.starling.cli.client.RecordWithJson;
+import dev.starling.status.balance.BalanceFields;
+import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.cluster.ServicePrimary;
-import dev.starling.status.node.BalancedIp;
 import dev.starling.status.node.ConnectionsStatus.Drain;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.node.RoutingStatus.Route;
@@ -45,7 +46,7 @@ public record StatusFilter(String service, String node, boolean problems) {
     keep(
         kept,
         "balance",
-        all.balance(),
+        BalanceFields.in(all),
         it -> concerns(it) && selects(it.services(), it.isReduced()));
     keep(
         kept,

@@ -4,12 +4,14 @@ import dev.starling.core.ServicePlan;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.membership.DropReason;
 import dev.starling.membership.MembershipStatus;
+import dev.starling.status.balance.BalanceFields;
+import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.cluster.ServicePrimary;
 import dev.starling.status.cluster.Verdict;
-import dev.starling.status.node.BalancedIp;
 import dev.starling.status.node.ConnectionsStatus;
 import dev.starling.status.node.GroupStatus;
 import dev.starling.status.node.NodeStatus;
+import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -439,17 +441,17 @@ public final class StatusTable {
   }
 
   private static Set<String> served(NodeStatus status) {
-    return status.balance().stream()
+    return BalanceFields.in(status).stream()
         .filter(it -> it.isServedBy(status.node()))
         .map(BalancedIp::ip)
         .collect(Collectors.toSet());
   }
 
   private void balance(NodeStatus status) {
-    var tables = new BalanceTables(status.balance(), all);
+    var tables = new BalanceTables(BalanceFields.in(status), all);
     section(tables.shares());
     tables.reasons(this::line);
-    if (!status.balance().isEmpty()) {
+    if (!BalanceFields.in(status).isEmpty()) {
       explained("SHARES", "of new flows, as this node sees them; 'starling why' has the owner's");
     }
   }
@@ -514,7 +516,7 @@ public final class StatusTable {
 
   private void serviceRoutes(NodeStatus status) {
     Table table = new Table("KERNEL ROUTE", "SERVICE", "STATE");
-    status.serviceRoutes().forEach(it -> table.row(it.route(), it.service(), it.state()));
+    ServiceRouteFields.in(status).forEach(it -> table.row(it.route(), it.service(), it.state()));
     section(table);
   }
 

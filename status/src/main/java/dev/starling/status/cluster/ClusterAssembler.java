@@ -1,10 +1,8 @@
 package dev.starling.status.cluster;
 
 import dev.starling.core.SpeakerStatus;
-import dev.starling.core.announce.provider.PendingRoute;
-import dev.starling.core.announce.provider.PendingRoutes;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
-import dev.starling.status.node.BalancedIp;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.node.ConnectionsStatus;
 import dev.starling.status.node.GroupStatus;
 import java.time.Instant;
@@ -28,14 +26,24 @@ public final class ClusterAssembler {
   private static final Comparator<String> NATURAL =
       Comparator.comparing(ClusterAssembler::padded).thenComparing(Comparator.naturalOrder());
 
+  private final List<? extends ClusterFeature> features;
   private @Nullable IpTable last;
 
-  /** {@code reports} are by node, and include this one's. */
+  public ClusterAssembler(List<? extends ClusterFeature> features) {
+    this.features = features;
+  }
+
+  /**
+   * Returns the state of the cluster.
+   *
+   * @param own the features' fields of this speaker's status
+   * @param reports by node, this one's included
+   */
   public ClusterState assemble(
       ElectionSnapshot election,
       GroupStatus membership,
       List<ConnectionsStatus.Drain> drains,
-      List<BalancedIp> balance,
+      FeatureFields own,
       Map<String, PeerReport> reports,
       RoutedIps routes,
       List<Failover> failovers,
@@ -47,6 +55,9 @@ public final class ClusterAssembler {
     }
     Map<String, List<String>> drainedBy = new HashMap<>();
     drains.forEach(it -> drainedBy.computeIfAbsent(it.ip(), _ -> new ArrayList<>()).add(it.node()));
+    Map<String, NodeReport> contents = new HashMap<>();
+    reports.forEach((node, peer) -> contents.put(node, peer.sent().report()));
+    var sources = new FeatureOverview.Sources(election, own, contents, last);
     return new ClusterState(
         election,
         membership.cluster(),
@@ -54,11 +65,11 @@ public final class ClusterAssembler {
         nodes(election, membership, reports),
         last,
         drainedBy,
-        new ShareTable(election.status().node(), balance, reports, last),
+        features.stream().map(it -> it.overview(sources)).toList(),
         failovers);
   }
 
-  private static IpTable.Reported reported(
+  private IpTable.Reported reported(
       ElectionSnapshot election, Map<String, PeerReport> reports, RoutedIps routes) {
     SortedMap<String, BitSet> byNode = new TreeMap<>();
     Map<String, Map<String, String>> refusals = new HashMap<>();
@@ -75,9 +86,8 @@ public final class ClusterAssembler {
         byNode,
         byNode.keySet().containsAll(election.facts().keySet()),
         refusals,
-        PendingRoutes.in(election.features()).stream()
-            .filter(PendingRoute::unserved)
-            .map(PendingRoute::ip)
+        features.stream()
+            .flatMap(it -> it.unreachable(election).stream())
             .collect(Collectors.toSet()));
   }
 
@@ -90,7 +100,13 @@ public final class ClusterAssembler {
       members.put(
           status.node(),
           new SpeakerStatus.MemberStatus(
-              status.node(), "", true, true, false, false, Collections.emptySortedSet()));
+              status.node(),
+              "",
+              /* self= */ true,
+              /* known= */ true,
+              /* settled= */ false,
+              /* draining= */ false,
+              Collections.emptySortedSet()));
     } else {
       // Of two members on one node the younger counts, as in the election.
       view.members().forEach(member -> members.put(member.node(), member));

@@ -30,7 +30,7 @@ public record ClusterState(
     List<Node> nodes,
     IpTable ips,
     Map<String, List<String>> drainedBy,
-    ShareTable shares,
+    List<FeatureOverview> features,
     List<Failover> failovers) {
 
   /** Ranking an IP costs time, so {@link #awaitingFailback} examines only this many. */

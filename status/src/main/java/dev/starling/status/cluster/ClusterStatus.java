@@ -3,6 +3,7 @@ package dev.starling.status.cluster;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
 import dev.starling.membership.MembershipStatus;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.AssignmentStatus;
 import dev.starling.status.node.GroupStatus;
@@ -36,7 +37,7 @@ public record ClusterStatus(
     @Json.OmitEmpty boolean awaitsHistory,
     List<AssignmentStatus.Pool> pools,
     long droppedMessages,
-    @Json.OmitNull @Nullable String spread) {
+    FeatureFields features) {
 
   /** The {@code unknown} IPs are those of the unannounced that another host may announce. */
   public record Ips(int total, int announced, int unannounced, int unknown) {}
@@ -45,7 +46,6 @@ public record ClusterStatus(
    * An expected node or a member.
    *
    * @param awaitsFailback whether it would own an IP but for {@code failback} or its damping
-   * @param balancedIps of how many IPs it has a share; null if no IP is balanced
    * @param reports whether its release sends reports
    */
   public record Node(
@@ -61,12 +61,12 @@ public record ClusterStatus(
       String key,
       int owned,
       @Json.OmitEmpty boolean awaitsFailback,
-      @Json.OmitNull @Nullable Integer balancedIps,
       @Json.OmitNull NodeReport.@Nullable Draining connections,
       @Json.OmitNull @Nullable Coverage drainCoverage,
       List<String> usableLinks,
       boolean reports,
-      @Nullable Report report) {
+      @Nullable Report report,
+      FeatureFields features) {
 
     /** Returns its report, or an empty one. */
     public NodeReport reported() {
@@ -114,7 +114,7 @@ public record ClusterStatus(
         awaitsHistory || starting,
         pools(state),
         droppedMessages,
-        state.election().spreadsEvenly() ? "even" : null);
+        FeatureFields.of(state.features(), FeatureOverview::clusterFields));
   }
 
   /** A peer that a starting speaker has not met yet is down only if it stays silent. */
@@ -145,12 +145,12 @@ public record ClusterStatus(
         node.key(),
         state.isOfVoter() ? (int) node.reported().owned() : state.ips().ownedBy(node.name()),
         waiting.contains(node.name()),
-        state.shares().servedBy(node.name()),
         state.draining(node),
         node.reported().drainCoverage(),
         member == null ? List.of() : List.copyOf(member.usableLinks()),
         node.reports(),
-        report == null ? null : report(report, state));
+        report == null ? null : report(report, state),
+        FeatureFields.of(state.features(), it -> it.memberFields(node.name())));
   }
 
   private static Report report(PeerReport peer, ClusterState state) {

@@ -1,8 +1,6 @@
 package dev.starling.status.cluster;
 
 import dev.starling.core.SpeakerStatus;
-import dev.starling.core.announce.provider.PendingRoute;
-import dev.starling.core.announce.provider.PendingRoutes;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.membership.ShellWords;
@@ -55,7 +53,7 @@ final class ClusterVerdict {
       verdict.severalPrimaries = RoleFindings.addTo(verdict.findings, state);
       verdict.judgeIps();
       verdict.judgeServices();
-      verdict.judgeProviderRoutes();
+      verdict.judgeFeatures();
       verdict.judgeMembers();
       verdict.judgeStates();
       verdict.judgeExclusions();
@@ -125,14 +123,11 @@ final class ClusterVerdict {
     return state.lacksQuorum() ? "No node that " + state.status().node() + " reaches" : "No node";
   }
 
-  /** The owner's report has the details, but may arrive after the election. */
-  private void judgeProviderRoutes() {
-    List<String> reporting =
-        named(node -> node.reported().problems().stream().anyMatch(Problem::concernsProvider));
-    for (PendingRoute route : PendingRoutes.in(state.election().features())) {
-      if (!reporting.contains(route.owner())) {
-        Problem problem = route.problem("");
-        findings.add(problem.cause(), List.of(route.owner()), problem.message(), problem.remedy());
+  private void judgeFeatures() {
+    for (FeatureOverview feature : state.features()) {
+      for (FeatureOverview.Unreported each : feature.unreported()) {
+        Problem problem = each.problem();
+        findings.add(problem.cause(), List.of(each.node()), problem.message(), problem.remedy());
       }
     }
   }

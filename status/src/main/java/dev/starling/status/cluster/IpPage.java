@@ -4,6 +4,7 @@ import dev.starling.core.Silence;
 import dev.starling.core.SpeakerStatus;
 import dev.starling.core.step.bgpplan.RoutedService;
 import dev.starling.election.ServiceIp;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
       List<String> routedBy,
       int routedByCount,
       @Json.OmitEmpty List<String> drainedBy,
-      @Json.OmitNull ShareTable.@Nullable Entry balance) {}
+      FeatureFields features) {}
 
   public record Exclusion(String node, String reason) {}
 
@@ -113,7 +114,7 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
         state.drainedBy().getOrDefault(row.ip().text(), List.of()).stream()
             .limit(NODES_MAX)
             .toList(),
-        state.shares().of(row));
+        FeatureFields.of(state.features(), it -> it.ipFields(row)));
   }
 
   private static @Nullable String silence(IpTable.Row row, SpeakerStatus.@Nullable IpStatus ip) {

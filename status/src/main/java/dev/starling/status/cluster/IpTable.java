@@ -30,7 +30,7 @@ public final class IpTable {
    * @param refusal why the winner of the election does not answer; empty if it does
    * @param problem whether it lacks its owner, or has no way to be reached
    */
-  record Row(
+  public record Row(
       ServiceIp ip,
       String service,
       @Nullable IpRanking wanted,
@@ -50,13 +50,13 @@ public final class IpTable {
    * @param routes by node; a member is missing if its routes are not known
    * @param complete whether no member is missing
    * @param refusals by node and IP: why it does not answer for an IP that it has won
-   * @param unrouted the IPs that their provider routes to no member
+   * @param unreachable the IPs whose traffic reaches no node, although they have an owner
    */
   record Reported(
       SortedMap<String, BitSet> routes,
       boolean complete,
       Map<String, Map<String, String>> refusals,
-      Set<ServiceIp> unrouted) {}
+      Set<ServiceIp> unreachable) {}
 
   private static final Comparator<Row> ORDER =
       Comparator.comparing((Row row) -> !row.problem()).thenComparing(Row::ip);
@@ -99,7 +99,7 @@ public final class IpTable {
     int routed = routes.indexOf(wanted.ip());
     boolean problem =
         owner == null
-            || reported.unrouted().contains(wanted.ip())
+            || reported.unreachable().contains(wanted.ip())
             || (wanted.service().isRouted() && routed >= 0 && lacksRoute(routed));
     return new Row(
         wanted.ip(), wanted.service().name(), wanted, index, routed, owner, refusal, problem);
@@ -129,7 +129,7 @@ public final class IpTable {
         && otherReported.equals(reported);
   }
 
-  List<Row> rows() {
+  public List<Row> rows() {
     return rows;
   }
 
@@ -157,7 +157,7 @@ public final class IpTable {
   }
 
   /** Returns the nodes from which a router has a route to the IP. */
-  List<String> routedBy(Row row) {
+  public List<String> routedBy(Row row) {
     return row.routed() < 0
         ? List.of()
         : reported.routes().keySet().stream().filter(node -> isRoutedBy(row, node)).toList();

@@ -3,9 +3,9 @@ package dev.starling.status.cluster;
 import dev.starling.core.absence.primary.edge.PrimaryStatus;
 import dev.starling.core.connections.ring.ConnectionStatus.Coverage;
 import dev.starling.core.step.problems.Problem;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.AssignmentStatus;
-import dev.starling.status.node.Division;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * speakers read those that {@link #forClients} leaves out of {@code /api/cluster}.
  *
  * @param refused by IP: why the node does not answer for an IP that it has won
- * @param balance how the node divides the balanced IPs that it owns or routes, as far as they fit
  * @param apiServer what is wrong with the connection to the API server; empty if nothing is
  * @param primaries its part in the first services that have a primary; release 0.4 reports none
  * @param pools empty unless the node's allocator leads
@@ -35,7 +34,6 @@ public record NodeReport(
     @Json.OmitNull @Nullable Tenures tenures,
     @Json.OmitNull @Nullable Draining connections,
     @Json.OmitNull @Nullable Coverage drainCoverage,
-    @Json.OmitNull @Nullable List<Divided> balance,
     @Json.OmitNull @Nullable Map<String, String> refused,
     String apiServer,
     List<NotAnnounced> notAnnounced,
@@ -50,7 +48,8 @@ public record NodeReport(
     List<Problem> problems,
     List<Problem> warnings,
     @Json.OmitEmpty List<Problem> notes,
-    @Json.OmitNull @Nullable Omitted omitted) {
+    @Json.OmitNull @Nullable Omitted omitted,
+    FeatureFields features) {
 
   /** Stands in for the report of a node that has sent none. */
   public static final NodeReport NONE = Json.empty(NodeReport.class);
@@ -83,9 +82,6 @@ public record NodeReport(
    * @param others the latest claim among the remaining IPs
    */
   public record Tenures(@Json.OmitEmpty Map<String, Long> newest, long others) {}
-
-  /** The IPs that have one division. */
-  public record Divided(List<String> ips, @Json.Inline Division division) {}
 
   /** The Kubernetes objects that are left out for one reason. */
   public record NotAnnounced(String reason, long count, String first) {
@@ -172,17 +168,16 @@ public record NodeReport(
   NodeReport forClients() {
     return new NodeReport(
         version,
-        null,
+        /* startedMillis= */ null,
         state,
         why,
         strained,
         scheduling,
         owned,
-        null,
-        null,
-        null,
-        null,
-        null,
+        /* tenures= */ null,
+        /* connections= */ null,
+        /* drainCoverage= */ null,
+        /* refused= */ null,
         apiServer,
         notAnnounced,
         settings,
@@ -191,11 +186,12 @@ public record NodeReport(
         checks,
         primaries,
         bgp,
-        null,
-        null,
+        /* routes= */ null,
+        /* pools= */ null,
         problems,
         warnings,
         notes,
-        omitted);
+        omitted,
+        FeatureFields.NONE);
   }
 }

@@ -7,6 +7,7 @@ import dev.starling.core.ownership.OwnerTable;
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.AssignmentStatus;
 import dev.starling.status.node.ConnectionsStatus.Progress;
@@ -60,7 +61,8 @@ public final class NodeReporter {
       Instant started,
       Map<String, String> settings,
       Map<String, String> failbacks,
-      NodeReport.Routes delivered) {
+      NodeReport.Routes delivered,
+      List<? extends ClusterFeature> features) {
     AssignmentStatus assignment = status.assignment();
     List<AssignmentStatus.Pool> pools =
         assignment == null || !assignment.leads() ? List.of() : assignment.pools();
@@ -79,7 +81,6 @@ public final class NodeReporter {
         tenures(status, election),
         draining(status.connections().own()),
         status.connections().coverage(),
-        DivisionReport.of(status, election),
         refused(election),
         kubernetes == null ? "" : cut(kubernetes.trouble()),
         kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),
@@ -97,7 +98,8 @@ public final class NodeReporter {
         problems(status.problems()),
         problems(warnings),
         problems(status.notes()),
-        omitted(status.problems().size(), warnings.size(), pools.size()));
+        omitted(status.problems().size(), warnings.size(), pools.size()),
+        FeatureFields.of(features, it -> it.reportFields(status, election)));
   }
 
   private static NodeReport.@Nullable Omitted omitted(int problems, int warnings, int pools) {

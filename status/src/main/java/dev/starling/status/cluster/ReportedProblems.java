@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 final class ReportedProblems {
 
   private final String self;
+  private final List<FeatureOverview> features;
   private final Set<String> absent = new HashSet<>();
   private final Set<String> keptOut = new HashSet<>();
   private final List<Complaint> own = new ArrayList<>();
@@ -27,6 +28,7 @@ final class ReportedProblems {
 
   ReportedProblems(ClusterState state) {
     self = state.status().node();
+    features = state.features();
     Set<String> names = new HashSet<>();
     for (ClusterState.Node node : state.nodes()) {
       names.add(node.name());
@@ -47,8 +49,10 @@ final class ReportedProblems {
     Problem problem = complaint.problem();
     String peer = problem.peer();
     boolean bySelf = complaint.reporter().equals(self);
-    // Every member reports a missing share in the same words, also the node that lacks it.
-    boolean aboutItself = peer.equals(complaint.reporter()) && !problem.concernsBalance();
+
+    boolean aboutItself =
+        peer.equals(complaint.reporter())
+            && features.stream().noneMatch(it -> it.isReportedByAll(problem));
     // A blocked promotion may name the absent primary, and must not vanish behind that absence.
     if (!names.contains(peer) || aboutItself || problem.isCritical()) {
       own.add(complaint);

@@ -7,6 +7,7 @@ import dev.starling.core.ownership.IpRanking;
 import dev.starling.core.ownership.placement.Standings;
 import dev.starling.core.pipeline.explain.WhatIf;
 import dev.starling.core.step.bgpplan.RoutedService;
+import dev.starling.status.json.FeatureFields;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class Simulation {
   private final boolean drain;
   private final int limit;
   private final WhatIf whatIf;
-  private final ShareForecast shares;
+  private final List<FeatureForecast> features;
   private final List<Forecast.Change> moves = new ArrayList<>();
   private final List<Forecast.Change> lost = new ArrayList<>();
   private final Map<String, Integer> after = new HashMap<>();
@@ -45,7 +46,8 @@ public final class Simulation {
     this.drain = drain;
     this.limit = limit;
     whatIf = new WhatIf(state.election(), down, drain);
-    shares = new ShareForecast(down, limit);
+    var scenario = new FeatureForecast.Scenario(down, drain, limit);
+    features = state.features().stream().map(it -> it.forecast(scenario)).toList();
   }
 
   /** Lists at most {@code limit} lost IPs, and as many moves. */
@@ -69,9 +71,8 @@ public final class Simulation {
     if (owner != null) {
       after.merge(owner, 1, Integer::sum);
     }
-    ShareTable.Entry balanced = reason.isEmpty() ? state.shares().of(row) : null;
-    if (balanced != null) {
-      shares.follow(balanced.shares(), owner, !Objects.equals(owner, row.owner()));
+    if (reason.isEmpty()) {
+      features.forEach(it -> it.follow(row, owner));
     }
     if (!reason.isEmpty()) {
       if (lostCount++ < limit) {
@@ -131,23 +132,24 @@ public final class Simulation {
         ips.problems(),
         lost,
         moves,
-        shares.count(),
-        shares.changes(),
         state.nodes().stream()
             .map(
                 node ->
                     new Forecast.Owner(
                         node.name(), ips.ownedBy(node.name()), after.getOrDefault(node.name(), 0)))
             .toList(),
-        notes());
+        notes(),
+        FeatureFields.of(features, FeatureForecast::fields));
   }
 
   private List<String> notes() {
-    List<String> notes = new ArrayList<>(shares.notes(drain));
+
     if (state.isStarting()) {
       return List.of(
           state.status().node() + " is starting and knows no owners yet, so ask another node.");
     }
+    List<String> notes = new ArrayList<>();
+    features.forEach(it -> notes.addAll(it.consequences()));
     for (String node : down) {
       if (state.nodes().stream()
           .anyMatch(it -> it.name().equals(node) && it.state().equals("DOWN"))) {
@@ -161,12 +163,8 @@ public final class Simulation {
                 + " keeps its IPs while its speaker restarts, and does not count for the quorum.");
       }
     }
-    if (moveCount > 0 && state.election().spreadsEvenly()) {
-      notes.add(
-          "With spread: even, each IP goes to the standby that was chosen for it."
-              + (down.size() > 1
-                  ? " That choice covers one node at a time, so a rebalancing may follow."
-                  : ""));
+    if (moveCount > 0) {
+      features.forEach(it -> notes.addAll(it.choiceOfOwners()));
     }
     if (state.isOfVoter()) {
       notes.add(state.status().node() + " only votes and knows no IP, so ask another node.");

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Collects the findings of a verdict. It merges equal ones, and leaves out mere consequences. */
-final class VerdictFindings {
+public final class VerdictFindings {
   static final String CRITICAL = "critical";
   static final String WARNING = "warning";
 
@@ -33,6 +33,8 @@ final class VerdictFindings {
 
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, Set<String>> nodesByCause = new HashMap<>();
+
+  VerdictFindings() {}
 
   /** Adds a finding that each of the {@code nodes} has; none if no node is at fault. */
   void add(String cause, List<String> nodes, String message, String remedy) {
@@ -93,7 +95,7 @@ final class VerdictFindings {
   }
 
   /** Names the first of {@code count} items, and counts the rest. */
-  static String listed(List<String> items, int count) {
+  public static String listed(List<String> items, int count) {
     List<String> named = items.subList(0, Math.min(items.size(), NAMED_MAX));
     if (count > named.size()) {
       return String.join(", ", named) + " and " + (count - named.size()) + " more";

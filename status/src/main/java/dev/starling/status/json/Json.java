@@ -14,6 +14,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -30,7 +31,8 @@ import tools.jackson.core.util.DefaultPrettyPrinter;
  * Maps records to JSON objects and back. A component is a field of the same name, in the same
  * order. Its type is a string, boolean, int, long, double, record, list, sorted set of strings, map
  * with string keys, or {@code Object} for a value that passes through as {@link #parse} returns it.
- * A {@link PrivateText} is written as its summary.
+ * A {@link PrivateText} is written as its summary. A component of the type {@link FeatureFields}
+ * stands for the fields of the optional features.
  *
  * <p>An older or newer speaker may have written the input. Reading therefore ignores unknown
  * fields. A field that is absent or has another type becomes null if its component is {@code
@@ -91,6 +93,17 @@ public final class Json {
     String value();
   }
 
+  /**
+   * Places a component of a feature's record after this field of the shared record, or where that
+   * field would be if it is omitted. Without it, the component comes last. See {@link
+   * FeatureFields}.
+   */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.RECORD_COMPONENT)
+  public @interface After {
+    String value();
+  }
+
   private static final class Indenting extends ObjectWriteContext.Base {
     @Override
     public PrettyPrinter getPrettyPrinter() {
@@ -120,15 +133,31 @@ public final class Json {
   /** Returns the fields that {@code record} is written with, in a new map. */
   public static Map<String, @Nullable Object> fields(Record record) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    for (RecordType.Field field : RecordType.of(record.getClass()).fields()) {
+    putFields(record, List.of(), fields);
+    return fields;
+  }
+
+  /** {@code outer} are the features' fields of the record into which this one is inlined. */
+  private static void putFields(
+      Record record, List<FeatureFields.Entry> outer, Map<String, @Nullable Object> fields) {
+    RecordType type = RecordType.of(record.getClass());
+    List<FeatureFields.Entry> own = type.featuresIn(record).entries();
+    List<FeatureFields.Entry> added = own.isEmpty() ? outer : own;
+    for (RecordType.Field field : type.fields()) {
       Object value = field.valueIn(record);
       if (field.inline() && value instanceof Record part) {
-        fields.putAll(fields(part));
+        putFields(part, added, fields);
       } else if (!field.omits(value)) {
         fields.put(field.name(), value);
       }
+      for (FeatureFields.Entry each : added) {
+        if (each.after().equals(field.name())) {
+          fields.put(each.name(), each.value());
+        }
+      }
     }
-    return fields;
+    // A field that has its place already keeps it.
+    own.forEach(each -> fields.put(each.name(), each.value()));
   }
 
   /** Returns what {@link #write} writes. */

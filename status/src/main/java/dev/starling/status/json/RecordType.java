@@ -11,16 +11,22 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON fields of one record class. It builds the record from parsed JSON. */
-record RecordType(Constructor<?> constructor, List<Field> fields) {
+/**
+ * The JSON fields of one record class. It builds the record from parsed JSON.
+ *
+ * @param names the names of its fields, with those of its inlined records
+ */
+record RecordType(Constructor<?> constructor, List<Field> fields, Set<String> names) {
 
   /** These components count as {@link Json.OmitEmpty}: their module cannot see the annotation. */
   private static final Map<Class<?>, String> OMIT_EMPTY =
@@ -38,6 +44,7 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
   record Field(
       String name,
       Method accessor,
+      String after,
       int limit,
       boolean nullable,
       boolean inline,
@@ -48,10 +55,12 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
     static Field of(RecordComponent component) {
       Json.Name name = component.getAnnotation(Json.Name.class);
       Json.Limit limit = component.getAnnotation(Json.Limit.class);
+      Json.After after = component.getAnnotation(Json.After.class);
       component.getAccessor().setAccessible(true);
       return new Field(
           name == null ? component.getName() : name.value(),
           component.getAccessor(),
+          after == null ? "" : after.value(),
           limit == null ? 0 : limit.value(),
           component.getAnnotatedType().isAnnotationPresent(Nullable.class),
           component.isAnnotationPresent(Json.Inline.class),
@@ -72,11 +81,18 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
       }
     }
 
+    private boolean holdsFeatures() {
+      return accessor.getReturnType() == FeatureFields.class;
+    }
+
+    /** Whether the component has no field of its own name with this value. */
     boolean omits(@Nullable Object value) {
       if (value == null) {
         return ignored || inline || omitNull || omitEmpty;
       }
-      return ignored || (omitEmpty && empty(accessor.getReturnType()).equals(value));
+      return ignored
+          || holdsFeatures()
+          || (omitEmpty && empty(accessor.getReturnType()).equals(value));
     }
 
     private boolean isIn(Map<?, ?> object) {
@@ -85,11 +101,18 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
           : !ignored && object.get(name) != null;
     }
 
-    private @Nullable Object read(Map<?, ?> object) {
-      Object value =
-          isIn(object)
-              ? convert(inline ? object : object.get(name), accessor.getGenericReturnType())
-              : null;
+    private @Nullable Object read(Map<?, ?> object, Set<String> known) {
+      if (holdsFeatures()) {
+        return FeatureFields.read(object, known);
+      }
+      Object value = null;
+      // An inlined record may have no fields but those of the features.
+      if (isIn(object) || (inline && !nullable)) {
+        value =
+            inline
+                ? RecordType.of(accessor.getReturnType()).read(object, known)
+                : convert(object.get(name), accessor.getGenericReturnType());
+      }
       return value != null || nullable ? value : empty(accessor.getReturnType());
     }
   }
@@ -108,16 +131,43 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
     try {
       Constructor<?> constructor = type.getDeclaredConstructor(types.toArray(new Class<?>[0]));
       constructor.setAccessible(true);
-      return new RecordType(constructor, List.copyOf(fields));
+      return new RecordType(constructor, List.copyOf(fields), namesOf(fields));
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException(e);
     }
   }
 
+  private static Set<String> namesOf(List<Field> fields) {
+    Set<String> names = new HashSet<>();
+    for (Field field : fields) {
+      if (field.inline()) {
+        names.addAll(of(field.accessor().getReturnType()).names);
+      } else if (!field.holdsFeatures()) {
+        names.add(field.name());
+      }
+    }
+    return Set.copyOf(names);
+  }
+
+  /** Returns what the features have added to a record of this type. */
+  FeatureFields featuresIn(Record record) {
+    for (Field field : fields) {
+      if (field.holdsFeatures() && field.valueIn(record) instanceof FeatureFields added) {
+        return added;
+      }
+    }
+    return FeatureFields.NONE;
+  }
+
   Object read(Map<?, ?> object) {
+    return read(object, names);
+  }
+
+  /** {@code known} are the names of the outermost record, if this one is inlined. */
+  private Object read(Map<?, ?> object, Set<String> known) {
     @Nullable Object[] values = new Object[fields.size()];
     for (int i = 0; i < values.length; i++) {
-      values[i] = fields.get(i).read(object);
+      values[i] = fields.get(i).read(object, known);
     }
     try {
       return constructor.newInstance(values);

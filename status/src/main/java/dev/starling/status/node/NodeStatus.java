@@ -8,6 +8,8 @@ import dev.starling.core.absence.primary.edge.PrimaryStatus;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.health.PrivateText;
 import dev.starling.core.step.problems.Problem;
+import dev.starling.election.ServiceIp;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import java.util.Collection;
 import java.util.HashSet;
@@ -24,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param notes what a feature that nobody has asked for cannot do here; never a finding
  * @param ips in order; in a speaker the list ranks an IP each time that it is read
  * @param primaries this host's part in each service that has a primary
- * @param balance the balanced IPs in order, also those that are only routed
  * @param bgp null without BGP and static BFD
  * @param assignment null without {@code kubernetes.assign}
  * @param failovers newest last
@@ -50,9 +51,7 @@ public record NodeStatus(
     List<Link> links,
     List<Ip> ips,
     @Json.OmitEmpty List<PrimaryStatus> primaries,
-    @Json.OmitEmpty List<ServiceRoute> serviceRoutes,
     @Json.OmitEmpty ConnectionsStatus connections,
-    @Json.OmitEmpty List<BalancedIp> balance,
     @Json.OmitNull @Nullable Probes serviceProbes,
     @Json.OmitNull @Nullable RoutingStatus bgp,
     @Json.OmitNull @Nullable AssignmentStatus assignment,
@@ -61,7 +60,8 @@ public record NodeStatus(
     GroupStatus membership,
     @Json.OmitNull @Nullable KubernetesStatus kubernetes,
     Config config,
-    String scheduling) {
+    String scheduling,
+    FeatureFields features) {
 
   /** Returns the members of the view, oldest first; none before the first view. */
   public List<MemberStatus> members() {
@@ -76,6 +76,11 @@ public record NodeStatus(
   /** Whether this speaker only counts for the quorum, and so knows no IP. */
   public boolean votesOnly() {
     return members().stream().anyMatch(member -> member.self() && member.voteOnly());
+  }
+
+  /** Returns an IP that has an election, or null. */
+  public @Nullable Ip ip(ServiceIp ip) {
+    return SortedIps.find(ips, Ip::ip, ip);
   }
 
   /** Returns the routed IPs; none without BGP. */
@@ -172,14 +177,6 @@ public record NodeStatus(
       return owner == null || (owned && !answering);
     }
   }
-
-  /**
-   * A kernel route that a service's settings ask for.
-   *
-   * @param state installed, standby or failed
-   */
-  public record ServiceRoute(
-      String service, String route, String state, @Json.OmitEmpty String error) {}
 
   public record Failover(
       String cause,

@@ -1,5 +1,7 @@
 package dev.starling.status.why;
 
+import java.util.List;
+
 /** The reasons why an IP has no owner, and why a node is no candidate. */
 public final class ElectionReasons {
   private static final Reason OWNER_UNKNOWN =
@@ -36,7 +38,13 @@ public final class ElectionReasons {
   private ElectionReasons() {}
 
   /** Explains why an IP has no owner, or why its owner does not answer. */
-  public static Reason silence(String code) {
+  public static Reason silence(String code, List<? extends WhyFeature> features) {
+    Reason ofFeature = WhyFeature.first(features, it -> it.delay(code));
+    return ofFeature != null ? ofFeature : silence(code);
+  }
+
+  /** Explains a code that belongs to no optional feature. */
+  static Reason silence(String code) {
     return switch (code) {
       case "NO_CANDIDATE" ->
           new Reason("no node may own it", "Make one of the excluded nodes eligible.");
@@ -149,10 +157,7 @@ public final class ElectionReasons {
           new Reason(
               "it is new, and the service proxy has no rule for it yet",
               "Ask again; the node waits for at most 2 s.");
-      case "SPREADING" ->
-          new Reason(
-              "it is new, and the even spread is choosing its owner",
-              "Ask again in a few seconds.");
+
       default -> Reason.unknown(code);
     };
   }

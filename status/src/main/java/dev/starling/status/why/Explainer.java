@@ -21,6 +21,7 @@ public final class Explainer {
 
   private final Subject subject;
   private final Viewpoint viewpoint;
+  private final List<? extends WhyFeature> features;
   private final String self;
   private final SortedMap<String, NodeAnswer> answers;
   private final SortedMap<String, NodeAnswer.Match> matches = new TreeMap<>();
@@ -38,8 +39,13 @@ public final class Explainer {
   /** Whether the Service has no IP for a reason that the allocator reports. */
   private boolean refused;
 
-  private Explainer(Subject subject, Viewpoint viewpoint, SortedMap<String, NodeAnswer> answers) {
+  private Explainer(
+      Subject subject,
+      Viewpoint viewpoint,
+      SortedMap<String, NodeAnswer> answers,
+      List<? extends WhyFeature> features) {
     this.subject = subject;
+    this.features = features;
     this.viewpoint = viewpoint;
     self = viewpoint.self();
     this.answers = answers;
@@ -50,14 +56,20 @@ public final class Explainer {
 
   /** {@code answers} has each {@link NodeAnswer} by node, the asked speaker's included. */
   public static Explanation of(
-      Subject subject, Viewpoint viewpoint, SortedMap<String, NodeAnswer> answers) {
-    return new Explainer(subject, viewpoint, answers).result();
+      Subject subject,
+      Viewpoint viewpoint,
+      SortedMap<String, NodeAnswer> answers,
+      List<? extends WhyFeature> features) {
+    return new Explainer(subject, viewpoint, answers, features).result();
   }
 
   /** Returns the causes and remedies as one text; empty unless the Service needs a Warning. */
   public static String warning(
-      Subject service, Viewpoint viewpoint, SortedMap<String, NodeAnswer> answers) {
-    return new Explainer(service, viewpoint, answers).warning();
+      Subject service,
+      Viewpoint viewpoint,
+      SortedMap<String, NodeAnswer> answers,
+      List<? extends WhyFeature> features) {
+    return new Explainer(service, viewpoint, answers, features).warning();
   }
 
   private String warning() {
@@ -106,10 +118,15 @@ public final class Explainer {
         ips.clear();
         sentences.clear();
         remedies.clear();
-        summary = stillStarting();
+        explainStart();
       }
       qualify();
-    } else if (!names.isEmpty() || !explainMistake()) {
+    } else if (names.isEmpty() && subject.isMalformedIp()) {
+      summary = subject.text() + " is not an IP address.";
+      remedies.add("Give an IP, such as 192.0.2.10 or 2001:db8::10, or the name of a service.");
+    } else if (names.isEmpty() && isNode()) {
+      summary = "%s is a node; see starling status --node %1$s.".formatted(subject.text());
+    } else {
       unknown(names);
       qualify();
     }
@@ -159,30 +176,19 @@ public final class Explainer {
     remedies.addFirst("Ask on another node too, and read the problems in starling status.");
   }
 
-  /** Returns whether the subject is a malformed IP or a node, and then says so. */
-  private boolean explainMistake() {
-    String text = subject.text();
-    if (subject.isMalformedIp()) {
-      summary = text + " is not an IP address.";
-      remedies.add("Give an IP, such as 192.0.2.10 or 2001:db8::10, or the name of a service.");
-      return true;
-    }
-    if (subject.ip() == null && viewpoint.nodes().contains(text)) {
-      summary = text + " is a node; see starling status --node " + text + ".";
-      return true;
-    }
-    return false;
+  private boolean isNode() {
+    return subject.ip() == null && viewpoint.nodes().contains(subject.text());
   }
 
-  private String stillStarting() {
+  private void explainStart() {
     tooEarly = true;
     remedies.add("Ask again in a few seconds. If this lasts, read starling status.");
-    return "The speaker of " + self + " is still starting and cannot tell yet.";
+    summary = "The speaker of " + self + " is still starting and cannot tell yet.";
   }
 
   private void unknown(SortedSet<String> names) {
     if (names.isEmpty() && viewpoint.starting()) {
-      summary = stillStarting();
+      explainStart();
       return;
     }
     near.addAll(names);
@@ -211,9 +217,13 @@ public final class Explainer {
             byIp.computeIfAbsent(facts.ip(), _ -> new TreeMap<>()).put(node, facts);
           }
         });
-    byIp.forEach((ip, facts) -> ips.add(new IpExplainer(ip, self, facts, mute)));
+    byIp.forEach((ip, facts) -> ips.add(new IpExplainer(ip, self, facts, mute, features)));
     names.forEach(this::service);
-    summary = summarize(names);
+    if (lacksPlan() && sentences.isEmpty() && viewpoint.starting()) {
+      explainStart();
+    } else {
+      summary = summaryOf(names);
+    }
     sentences.remove(summary);
     List<String> unaware =
         answers.keySet().stream().filter(node -> !matches.containsKey(node)).toList();
@@ -235,11 +245,12 @@ public final class Explainer {
         .allMatch(service -> service.plan() == null && service.finding() != null);
   }
 
-  private String summarize(SortedSet<String> names) {
-    if (unserved || ips.stream().noneMatch(IpExplainer::isPlanned)) {
-      if (sentences.isEmpty() && viewpoint.starting()) {
-        return stillStarting();
-      }
+  private boolean lacksPlan() {
+    return unserved || ips.stream().noneMatch(IpExplainer::isPlanned);
+  }
+
+  private String summaryOf(SortedSet<String> names) {
+    if (lacksPlan()) {
       return sentences.stream().findFirst().orElse("No node announces " + subject.text() + " yet.");
     }
     if (ips.size() == 1) {

@@ -32,7 +32,8 @@ final class IpExplainer {
   private final List<String> routing = new ArrayList<>();
   private final boolean unconfirmed;
   private final @Nullable Reason sharedFailure;
-  private final @Nullable ShareExplainer shares;
+  private final List<? extends WhyFeature> features;
+  private final WhyFeature.@Nullable Servers servers;
   private boolean announced;
   private boolean answeredElsewhere;
 
@@ -42,7 +43,13 @@ final class IpExplainer {
    * @param facts by node, of the members that know the IP; not empty
    * @param mute the members that have not answered
    */
-  IpExplainer(String ip, String self, SortedMap<String, IpFacts> facts, List<String> mute) {
+  IpExplainer(
+      String ip,
+      String self,
+      SortedMap<String, IpFacts> facts,
+      List<String> mute,
+      List<? extends WhyFeature> features) {
+    this.features = features;
     this.ip = ip;
     this.facts = facts;
     // A speaker that has started during another node's grace does not know of it.
@@ -58,17 +65,18 @@ final class IpExplainer {
     answering.forEach(this::answers);
     weakEvidence();
     conflict();
-    gateway();
+    warnings();
     routes();
-    shares = ShareExplainer.of(ip, self, owner.isEmpty() ? routing : List.of(owner), facts);
+    List<String> receivers = owner.isEmpty() ? routing : List.of(owner);
+    servers = WhyFeature.first(features, it -> it.servers(ip, self, receivers, facts));
     if (view.elected()) {
       owner(mute);
       reservations();
       candidates();
       disagreement();
     }
-    if (shares != null && announced) {
-      shares(shares);
+    if (servers != null && announced) {
+      servers(servers);
     }
     sharedCheck();
     drains();
@@ -128,15 +136,16 @@ final class IpExplainer {
         });
   }
 
-  private void gateway() {
-    facts.forEach(
-        (node, each) -> {
-          if (each.gatewayFault() != null) {
-            details.add(
-                "Routed clients may get no reply from " + node + ". " + each.gatewayFault());
-            remedies.add(node + ": Correct the gateway; starling status there has the remedy.");
-          }
-        });
+  private void warnings() {
+    for (Map.Entry<String, IpFacts> each : facts.entrySet()) {
+      for (WhyFeature feature : features) {
+        WhyFeature.Warning warning = feature.warning(each.getKey(), each.getValue());
+        if (warning != null) {
+          details.add(warning.sentence());
+          remedies.add(each.getKey() + ": " + warning.remedy());
+        }
+      }
+    }
   }
 
   /** Explains an owner that is among the {@code cordoned} Nodes, and does not rank last for it. */
@@ -165,7 +174,12 @@ final class IpExplainer {
 
   private void owner(List<String> mute) {
     Election own = of(owner);
-    boolean explained = provider();
+    IpFacts ofOwner = facts.get(owner);
+    WhyFeature.Delivery delivery =
+        ofOwner == null ? null : WhyFeature.first(features, it -> it.delivery(owner, ofOwner));
+    if (delivery != null) {
+      delivery(delivery);
+    }
     if (answering.isEmpty() && view.grace() != null) {
       restarting(view.grace());
     } else if (mute.contains(owner)) {
@@ -177,7 +191,7 @@ final class IpExplainer {
       remedy(owner, reason);
     } else if (own.answering()) {
       details.add(owner + " won the election because " + victory(own) + ".");
-    } else if (answering.isEmpty() && !explained) {
+    } else if (answering.isEmpty() && delivery == null) {
       String code = Objects.requireNonNullElse((own.elected() ? own : view).silence(), "");
       if (code.isEmpty()) {
         code = own.elected() && !own.permit() ? "LOCAL_STALL" : "";
@@ -187,7 +201,7 @@ final class IpExplainer {
               ? new Reason(
                   "its claim is not complete, or the IP's own card is down",
                   "Ask again; a move takes up to 1.25 s. Then see the links in starling status.")
-              : ElectionReasons.silence(code);
+              : ElectionReasons.silence(code, features);
       String who =
           owner.isEmpty() ? "No node owns " + ip : owner + " won " + ip + ", but is silent";
       who = code.equals("STALE_PLAN") ? "The owner of " + ip + " is unknown" : who;
@@ -201,22 +215,14 @@ final class IpExplainer {
     }
   }
 
-  /** Adds the state of a provider's route, and returns whether the owner has reported one. */
-  private boolean provider() {
-    IpFacts own = facts.get(owner);
-    IpFacts.Provider route = own == null ? null : own.provider();
-    if (route == null || (!route.served() && route.problem().isEmpty())) {
-      return false;
-    }
-    announced |= route.served();
-    if (route.problem().isEmpty()) {
+  private void delivery(WhyFeature.Delivery delivery) {
+    announced |= delivery.arrives();
+    headlines.add(delivery.headline());
+    if (delivery.remedy() == null) {
       routing.add(owner);
-      headlines.add(owner + " owns " + ip + ", and its routeCommand has succeeded.");
     } else {
-      headlines.add(route.problem());
-      remedies.add(route.remedy());
+      remedies.add(delivery.remedy());
     }
-    return true;
   }
 
   private void restarting(IpFacts.Grace grace) {
@@ -224,10 +230,15 @@ final class IpExplainer {
         "The IP moves if the host falls silent, or when the restart grace ends in "
             + Prose.age(grace.graceMillis())
             + ".");
-    if (facts.values().stream().anyMatch(it -> it.provider() != null)) {
+    String kept =
+        facts.values().stream()
+            .map(each -> WhyFeature.first(features, it -> it.keptInRestart(each)))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    if (kept != null) {
       announced = true;
-      headlines.add(
-          owner + " keeps " + ip + " and the provider's route while its speaker restarts.");
+      headlines.add(owner + " keeps " + ip + " and " + kept + " while its speaker restarts.");
       return;
     }
     List<String> holders = where(Election::isProxying);
@@ -247,23 +258,14 @@ final class IpExplainer {
   }
 
   private String victory(Election own) {
-    long count = own.candidateCount();
+    int count = own.candidateCount();
     if (count <= 1) {
       return "no other node is a full candidate";
     }
-    IpFacts.Spread spread = own.spread();
-    if (spread != null) {
-      return "spread: even gives it %s of the IPs; the %s candidates have %s each%s"
-          .formatted(
-              spread.owned(),
-              count,
-              spread.least() == spread.most()
-                  ? spread.most()
-                  : spread.least() + " to " + spread.most(),
-              spread.most() > spread.least() + 1
-                  ? ". Health, prefer and failback come before the spread, and IPs that stay"
-                      + " together count as one"
-                  : "");
+    IpFacts ofOwner = Objects.requireNonNull(facts.get(owner));
+    String ofFeature = WhyFeature.first(features, it -> it.victory(ofOwner, count));
+    if (ofFeature != null) {
+      return ofFeature;
     }
     return own.byHash()
         ? "it is the first of " + count + " candidates by the hash of node name and IP"
@@ -295,8 +297,8 @@ final class IpExplainer {
           node(node, null, code, reason.clause());
           groups.computeIfAbsent(reason, _ -> new ArrayList<>()).add(node);
         });
-    // A node that is passed over may still have a share.
-    String passed = shares == null ? " passed over" : " passed over as the owner";
+    // A node that is passed over may still serve a part of the traffic.
+    String passed = servers == null ? " passed over" : " passed over as the owner";
     groups.forEach((reason, names) -> group(names, "is" + passed, "are" + passed, reason));
     delays.remove(owner);
     delays.forEach(
@@ -322,12 +324,9 @@ final class IpExplainer {
         : ElectionReasons.exclusion(code);
   }
 
-  private void shares(ShareExplainer known) {
+  private void servers(WhyFeature.Servers known) {
     known.explain(details, this::remedy);
-    known
-        .division()
-        .nodes()
-        .forEach(it -> nodes.putIfAbsent(it, new Explanation.Node(it, null, "", "")));
+    known.nodes().forEach(it -> nodes.putIfAbsent(it, new Explanation.Node(it, null, "", "")));
     for (Explanation.Node each : List.copyOf(nodes.values())) {
       String part = known.partOf(each.node());
       if (!part.isEmpty()) {

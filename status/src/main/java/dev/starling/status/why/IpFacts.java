@@ -1,8 +1,8 @@
 package dev.starling.status.why;
 
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.ConnectionsStatus;
-import dev.starling.status.node.Division;
 import dev.starling.status.node.NodeStatus;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param drains the answer to a peer has only the node's own
  * @param damping the failback delays that apply to the IP; likewise
  * @param conflict the MAC address of another machine that uses the IP; only the owner knows it
- * @param balance null unless the IP is balanced; a peer sends it only if it is in force there
- * @param provider null unless a provider routes the IP
- * @param gatewayFault why the replies of the announcing node cannot take their gateway
  * @param weakEvidence null unless only a neighbour answers the node
  */
 public record IpFacts(
@@ -30,15 +27,10 @@ public record IpFacts(
     @Json.OmitEmpty List<ConnectionsStatus.Drain> drains,
     @Json.OmitEmpty List<NodeStatus.Damping> damping,
     @Json.OmitNull @Nullable String conflict,
-    @Json.OmitNull @Nullable Division balance,
-    @Json.OmitNull @Nullable Provider provider,
-    @Json.OmitNull @Nullable String gatewayFault,
-    @Json.OmitNull @Nullable WeakEvidence weakEvidence) {
+    @Json.OmitNull @Nullable WeakEvidence weakEvidence,
+    FeatureFields features) {
   /** The texts of the problem {@code witness_replaced}. */
   public record WeakEvidence(String message, String remedy) {}
-
-  /** What the owner knows of the provider's route. The texts are empty if it has no problem. */
-  public record Provider(boolean served, String problem, String remedy) {}
 
   /**
    * The election as the node sees it. {@code candidates} and {@code excluded} are null in the
@@ -47,7 +39,6 @@ public record IpFacts(
    * @param rank the node's place among the candidates, from 1; 0 if it is excluded for a {@code
    *     reason}
    * @param byHash whether the hash alone ranks the node first
-   * @param spread null unless {@code spread: even} has chosen the node among equals
    * @param demotion why this Kubernetes node ranks last, or null
    */
   public record Election(
@@ -63,7 +54,6 @@ public record IpFacts(
       @Nullable String reason,
       int candidateCount,
       boolean byHash,
-      @Json.OmitNull @Nullable Spread spread,
       @Nullable List<String> candidates,
       @Nullable Map<String, String> excluded,
       @Json.OmitNull @Nullable String demotion,
@@ -79,9 +69,6 @@ public record IpFacts(
 
   /** Why the node leaves an IP free that it has won, and for which node. */
   public record Reserved(String node, String reason) {}
-
-  /** The IPs of the node, and the fewest and the most of any candidate. */
-  public record Spread(int owned, int least, int most) {}
 
   /** The rest of the owner's restart grace, and whether this node answers in its name. */
   public record Grace(long graceMillis, boolean proxying) {}

@@ -5,13 +5,13 @@ import java.util.Collection;
 import java.util.List;
 
 /** Formats parts of sentences. */
-final class Prose {
+public final class Prose {
   private static final int NAMES_MAX = 8;
 
   private Prose() {}
 
   /** Returns "a, b and c", with a count in place of the end of a long list. */
-  static String list(Collection<String> names) {
+  public static String list(Collection<String> names) {
     List<String> all = List.copyOf(names);
     if (all.size() < 2) {
       return String.join("", all);
@@ -22,11 +22,11 @@ final class Prose {
   }
 
   /** Returns the names with the fitting form of a verb. */
-  static String subject(Collection<String> names, String singular, String plural) {
+  public static String subject(Collection<String> names, String singular, String plural) {
     return list(names) + " " + (names.size() == 1 ? singular : plural);
   }
 
-  static String aside(String text) {
+  public static String aside(String text) {
     return text.isEmpty() ? "" : " (" + text + ")";
   }
 

@@ -19,7 +19,7 @@ public record Reason(Kind kind, String clause, String remedy) {
     UNKNOWN
   }
 
-  Reason(String clause, String remedy) {
+  public Reason(String clause, String remedy) {
     this(Kind.FAULT, clause, remedy);
   }
 
@@ -27,11 +27,11 @@ public record Reason(Kind kind, String clause, String remedy) {
     return new Reason(Kind.LAYOUT, clause, remedy);
   }
 
-  static Reason harmless(String clause) {
+  public static Reason harmless(String clause) {
     return new Reason(Kind.HARMLESS, clause, "");
   }
 
-  static Reason unknown(String code) {
+  public static Reason unknown(String code) {
     return new Reason(
         Kind.UNKNOWN,
         "the reason is " + code,

@@ -1,6 +1,7 @@
 package dev.starling.status.why;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A sign that no node announces a Service.
@@ -10,10 +11,13 @@ import java.time.Duration;
  */
 public record Suspect(String code, boolean routed) {
   /** No router has a route to an IP of the Service. */
-  public static final Suspect NO_ROUTE = new Suspect("noRoute", true);
+  public static final Suspect NO_ROUTE = new Suspect("noRoute", /* routed= */ true);
 
   /** The code of a Service without an IP while this speaker assigns none. */
   public static final String NO_ALLOCATOR = "noAllocator";
+
+  /** The patience with a state that ends by itself. */
+  private static final Duration TRANSIENT = Duration.ofSeconds(30);
 
   /** Whether every new Service passes through this state. */
   boolean isWaiting() {
@@ -32,7 +36,10 @@ public record Suspect(String code, boolean routed) {
   }
 
   /** Returns for how long a healthy cluster may show this sign. */
-  Duration patience() {
+  Duration patience(List<? extends WhyFeature> features) {
+    if (features.stream().anyMatch(it -> it.delay(code) != null)) {
+      return TRANSIENT;
+    }
     return switch (code) {
       case "noRoute",
           "NO_MAJORITY",
@@ -45,12 +52,11 @@ public record Suspect(String code, boolean routed) {
           "AWAITING_TERM",
           "AWAITING_PEERS",
           "AWAITING_HEALTHY_NODE",
-          "SPREADING",
           "AWAITING_PROXY",
           "YIELDING",
           "LOCAL_STALL",
           "SETTLING" ->
-          Duration.ofSeconds(30);
+          TRANSIENT;
       // Another allocator has assigned by then, if there is one.
       case NO_ALLOCATOR -> Duration.ofSeconds(5);
       default -> isWaiting() ? Duration.ofMinutes(2) : Duration.ZERO;

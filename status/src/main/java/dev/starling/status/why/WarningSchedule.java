@@ -30,6 +30,11 @@ public final class WarningSchedule {
 
   private final Map<String, Case> cases = new TreeMap<>();
   private final Map<String, String> texts = new HashMap<>();
+  private final List<? extends WhyFeature> features;
+
+  public WarningSchedule(List<? extends WhyFeature> features) {
+    this.features = features;
+  }
 
   /**
    * Returns the text of each Warning, by Service.
@@ -50,7 +55,8 @@ public final class WarningSchedule {
     texts.keySet().retainAll(cases.keySet());
     admitted.forEach(
         (name, it) ->
-            cases.putIfAbsent(name, new Case(it, nowNanos, nowNanos + it.patience().toNanos())));
+            cases.putIfAbsent(
+                name, new Case(it, nowNanos, nowNanos + it.patience(features).toNanos())));
     for (Map.Entry<String, Case> each : due(nowNanos)) {
       Suspect suspect = each.getValue().suspect;
       // The examination comes first, so that the case stays due if it fails.

@@ -17,8 +17,9 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
+import dev.starling.status.StatusFeatures;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
-import dev.starling.status.node.BalancedIp;
 import dev.starling.status.node.ConnectionsStatus;
 import dev.starling.status.node.GroupStatus;
 import java.io.IOException;
@@ -39,11 +40,14 @@ import java.util.stream.IntStream;
 public final class LargeCluster {
   final List<String> nodes;
   final Map<String, PeerReport> reports = new HashMap<>();
-  final ClusterAssembler assembler = new ClusterAssembler();
+  final ClusterAssembler assembler = new ClusterAssembler(StatusFeatures.ALL);
   public RoutedIps routes = new RoutedIps(List.of());
   List<Grace> graces = List.of();
   List<ConnectionsStatus.Drain> drains = List.of();
-  public List<BalancedIp> balance = List.of();
+
+  /** The features' fields of n1's own status. */
+  public FeatureFields own = FeatureFields.NONE;
+
   private final Speaker core;
   private long now = 1;
 
@@ -149,7 +153,7 @@ public final class LargeCluster {
             FeatureValues.NONE),
         membership,
         drains,
-        balance,
+        own,
         reports,
         routes,
         List.of(),
@@ -173,7 +177,7 @@ public final class LargeCluster {
     return simulate(false, down);
   }
 
-  Forecast simulate(boolean drain, String... down) {
+  public Forecast simulate(boolean drain, String... down) {
     return Simulation.of(state(), new TreeSet<>(List.of(down)), drain, Simulation.LIMIT_DEFAULT);
   }
 }

@@ -24,6 +24,17 @@ class JsonTest {
       @Json.Inline @Nullable Part inlined,
       @Json.Ignore long hidden) {}
 
+  private record Shared(
+      String name, @Json.OmitEmpty String note, @Json.Inline Part part, FeatureFields features) {}
+
+  private record Outer(@Json.Inline Shared shared, long sequence) {}
+
+  private record Added(
+      int last,
+      @Json.After("note") List<Part> parts,
+      @Json.After("count") String inner,
+      @Json.OmitEmpty String unused) {}
+
   private static final Whole EMPTY = new Whole("", false, null, null, List.of(), Map.of(), null, 0);
 
   @Test
@@ -69,6 +80,29 @@ class JsonTest {
     for (String text : List.of("", "{", "{'parts':[", "<html>")) {
       assertThatIOException().as(text).isThrownBy(() -> read(text));
     }
+  }
+
+  @Test
+  void aFeaturesFieldsAreWrittenInTheirPlacesAndReadBack() throws IOException {
+    var added = new Added(7, List.of(new Part(2, 1)), "x", "");
+    var outer = new Outer(new Shared("a", "", new Part(1, 0.5), FeatureFields.NONE.with(added)), 9);
+
+    assertThat(Json.text(outer).replace('"', '\''))
+        .isEqualTo(
+            "{'name':'a','parts':[{'count':2,'share':1.0}],'count':1,'inner':'x','share':0.5,"
+                + "'last':7,'sequence':9}");
+    Outer read = Json.read(Json.bytes(outer), Outer.class);
+    assertThat(read.shared().features().get(Added.class)).isEqualTo(added);
+    assertThat(Json.text(read)).isEqualTo(Json.text(outer));
+  }
+
+  @Test
+  void aFeatureThatHasAddedNothingGetsAnEmptyRecord() throws IOException {
+    Outer read = Json.read("{\"name\":\"a\",\"sequence\":9}".getBytes(UTF_8), Outer.class);
+
+    assertThat(read.shared().features()).isEqualTo(FeatureFields.NONE);
+    assertThat(read.shared().features().get(Added.class))
+        .isEqualTo(new Added(0, List.of(), "", ""));
   }
 
   private static Whole read(String json) throws IOException {

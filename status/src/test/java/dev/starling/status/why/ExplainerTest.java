@@ -3,6 +3,7 @@ package dev.starling.status.why;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
 import java.io.IOException;
@@ -20,7 +21,7 @@ class ExplainerTest {
         "{'elected':true,'silence':'AWAITING_OWNER',"
             + "'reserved':{'node':'n1','reason':'RESTARTING'}}";
     var facts = new TreeMap<>(Map.of("n2", read(json, IpFacts.class)));
-    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of()).sentences())
+    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of(), StatusFeatures.ALL).sentences())
         .contains("n2 leaves 10.0.0.9 free because the speaker of n1 is restarting.");
   }
 
@@ -30,7 +31,7 @@ class ExplainerTest {
     facts.put("n1", read("{'drains':[{'node':'n2'},{'node':'n3','absent':true}]}", IpFacts.class));
     facts.put(
         "n2", read("{'drains':[{'node':'n2','open':7,'remainingMillis':9000}]}", IpFacts.class));
-    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).sentences())
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL).sentences())
         .containsExactly(
             "n2 still serves 7 open connections to 10.0.0.9; the drain ends in 9 s.",
             "n3 is absent; only if its host is up does it still serve open connections to 10.0.0.9.");
@@ -40,7 +41,7 @@ class ExplainerTest {
   void aConflictIsNoReasonToTakeTheIpFromKeepalived() throws IOException {
     var facts =
         new TreeMap<>(Map.of("n2", read("{'conflict':'02:00:00:00:00:99'}", IpFacts.class)));
-    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of()).remedies())
+    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of(), StatusFeatures.ALL).remedies())
         .singleElement()
         .asString()
         .contains("keepalived", "leave the address")
@@ -52,7 +53,7 @@ class ExplainerTest {
     SortedMap<String, IpFacts> facts = new TreeMap<>();
     facts.put(
         "n2", read("{'drains':[{'node':'n2','open':0,'remainingMillis':9000}]}", IpFacts.class));
-    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of()).sentences())
+    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of(), StatusFeatures.ALL).sentences())
         .containsExactly("n2 has no open connection to 10.0.0.9; the drain ends in 9 s.");
   }
 
@@ -70,7 +71,7 @@ class ExplainerTest {
             + "}";
     SortedMap<String, IpFacts> facts = new TreeMap<>();
     facts.put("n1", read(json, IpFacts.class));
-    var explainer = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    var explainer = new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL);
     assertThat(explainer.sentences())
         .filteredOn(sentence -> sentence.contains("failback"))
         .containsExactly(
@@ -85,8 +86,13 @@ class ExplainerTest {
   void aWithheldRouteIsUnconfirmedWhileAMemberIsMute() throws IOException {
     SortedMap<String, IpFacts> facts = new TreeMap<>();
     facts.put("n1", read("{\"route\":{\"withheld\":\"unhealthy\"}}", IpFacts.class));
-    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of("n2")).isUnconfirmed()).isTrue();
-    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).isUnconfirmed()).isFalse();
+    assertThat(
+            new IpExplainer("10.0.0.9", "n1", facts, List.of("n2"), StatusFeatures.ALL)
+                .isUnconfirmed())
+        .isTrue();
+    assertThat(
+            new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL).isUnconfirmed())
+        .isFalse();
   }
 
   @Test
@@ -95,12 +101,15 @@ class ExplainerTest {
         "{'elected':true,'owner':'n2','graceMillis':20000,'excluded':{'n2':'NOT_A_MEMBER'}";
     SortedMap<String, IpFacts> facts = new TreeMap<>();
     facts.put("n1", read(held + "}", IpFacts.class));
-    var unanswered = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    var unanswered = new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL);
     assertThat(unanswered.isAnnounced() || unanswered.isUnconfirmed()).isFalse();
-    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of("n3")).isUnconfirmed()).isTrue();
+    assertThat(
+            new IpExplainer("10.0.0.9", "n1", facts, List.of("n3"), StatusFeatures.ALL)
+                .isUnconfirmed())
+        .isTrue();
 
     facts.put("n3", read(held + ",'proxying':true}", IpFacts.class));
-    var answered = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    var answered = new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL);
     assertThat(answered.isAnnounced()).isTrue();
     assertThat(answered.sentences().getFirst())
         .isEqualTo(
@@ -109,7 +118,7 @@ class ExplainerTest {
     assertThat(answered.remedies()).isEmpty();
 
     facts.put("n1", read("{\"elected\":true,\"owner\":\"n3\"}", IpFacts.class));
-    var justStarted = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    var justStarted = new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL);
     assertThat(justStarted.sentences()).isEqualTo(answered.sentences());
   }
 
@@ -122,7 +131,8 @@ class ExplainerTest {
           "{" + (i == 100 ? "" : "'check':'check http: 503',") + "'route':{" + route + "}}";
       facts.put("n" + i, read(json, IpFacts.class));
     }
-    assertThat(new IpExplainer("10.0.0.9", "n100", facts, List.of()).sentences())
+    assertThat(
+            new IpExplainer("10.0.0.9", "n100", facts, List.of(), StatusFeatures.ALL).sentences())
         .containsExactly(
             "n100 announces 10.0.0.9 by BGP to 10.0.0.1.",
             "n101, n102, n103, n104, n105, n106, n107 and 92 more send no route because a health"
@@ -136,17 +146,18 @@ class ExplainerTest {
     facts.put("n1", read("{" + view + ",'answering':true,'check':'check db: a'}", IpFacts.class));
     facts.put("n2", read("{" + view + ",'check':'check db: b'}", IpFacts.class));
     facts.put("n3", read("{" + view + ",'reason':'NODE_NOT_LISTED'}", IpFacts.class));
-    var shared = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    var shared = new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL);
     assertThat(shared.sentences())
         .contains("n1 owns it although a health check fails everywhere (check db: a).");
     assertThat(shared.remedies())
         .anyMatch(remedy -> remedy.startsWith("Look for a cause"))
         .noneMatch(remedy -> remedy.startsWith("n1"));
-    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of("n4")).sentences())
+    assertThat(
+            new IpExplainer("10.0.0.9", "n1", facts, List.of("n4"), StatusFeatures.ALL).sentences())
         .noneMatch(sentence -> sentence.contains("everywhere"));
 
     facts.put("n2", read("{" + view + ",'check':'check disk: full'}", IpFacts.class));
-    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).sentences())
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL).sentences())
         .contains("n1 owns it as a last resort (check db: a).");
   }
 
@@ -154,7 +165,7 @@ class ExplainerTest {
   void aCheckThatFailsEverywhereIsNamedAlthoughAllRoutesStay() throws IOException {
     IpFacts sick = read("{'check':'check db: a','route':{'delivered':true}}", IpFacts.class);
     var facts = new TreeMap<>(Map.of("n1", sick, "n2", sick));
-    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).sentences())
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of(), StatusFeatures.ALL).sentences())
         .contains("No node is preferred, because a health check fails everywhere (check db: a).");
   }
 
@@ -202,7 +213,7 @@ class ExplainerTest {
       throws IOException {
     SortedMap<String, NodeAnswer> answers = new TreeMap<>();
     answers.put("n1", read(own, NodeAnswer.class));
-    return Explainer.of(Subject.of(typed), viewpoint, answers);
+    return Explainer.of(Subject.of(typed), viewpoint, answers, StatusFeatures.ALL);
   }
 
   private static <T extends Record> T read(String json, Class<T> type) throws IOException {

@@ -6,6 +6,7 @@ import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.settings.host.HostFaults;
+import dev.starling.status.balance.BalanceFields;
 import dev.starling.status.cluster.DrainCheck;
 import dev.starling.status.cluster.Verdict;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ public final class ConnectionCheck {
       return news.stream().map(it -> Topic.CONNECTIONS.warning(it.message(), it.remedy())).toList();
     }
     Finding paths = applies(view) ? ofPaths(check) : Topic.CONNECTIONS.pass(NO_OBSTACLE);
-    Integer shares = view.self().balancedIps();
+    Integer shares = BalanceFields.in(view.self());
     return shares == null ? List.of(paths) : List.of(paths, ofShares(view.node(), shares));
   }
 

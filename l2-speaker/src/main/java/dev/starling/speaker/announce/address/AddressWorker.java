@@ -18,7 +18,7 @@ import dev.starling.settings.host.AddressAudit;
 import dev.starling.settings.host.ClientPathAudit;
 import dev.starling.settings.host.Gateways;
 import dev.starling.settings.host.Sysctls;
-import dev.starling.status.node.NodeStatus;
+import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -313,7 +313,7 @@ public final class AddressWorker {
   }
 
   /** Returns the routes of the services. */
-  public List<NodeStatus.ServiceRoute> routes() {
+  public List<ServiceRouteFields.Route> routes() {
     return routes.status();
   }
 

@@ -8,7 +8,7 @@ import dev.starling.core.announce.serviceroute.ServiceRoute;
 import dev.starling.core.step.problems.Problem;
 import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
-import dev.starling.status.node.NodeStatus;
+import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -141,7 +141,7 @@ final class HostRoutes {
     }
   }
 
-  List<NodeStatus.ServiceRoute> status() {
+  List<ServiceRouteFields.Route> status() {
     return keeper.status();
   }
 

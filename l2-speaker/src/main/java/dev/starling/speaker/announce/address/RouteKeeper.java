@@ -10,7 +10,7 @@ import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.settings.host.HostSnapshot;
-import dev.starling.status.node.NodeStatus;
+import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -305,15 +305,15 @@ final class RouteKeeper {
         .toList();
   }
 
-  List<NodeStatus.ServiceRoute> status() {
+  List<ServiceRouteFields.Route> status() {
     Set<ServiceRoute.Key> keys = present;
     Map<ServiceRoute.Key, String> failed = failures;
-    List<NodeStatus.ServiceRoute> all = new ArrayList<>();
+    List<ServiceRouteFields.Route> all = new ArrayList<>();
     for (ServiceRoute route : planned) {
       String state = keys.contains(route.key()) ? "installed" : "standby";
       String error = failed.getOrDefault(route.key(), "");
       all.add(
-          new NodeStatus.ServiceRoute(
+          new ServiceRouteFields.Route(
               route.service(), route.text(), error.isEmpty() ? state : "failed", error));
     }
     return all;

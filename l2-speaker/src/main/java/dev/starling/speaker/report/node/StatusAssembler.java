@@ -13,6 +13,8 @@ import dev.starling.core.step.problems.Problem;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.announce.address.AddressReport;
 import dev.starling.speaker.serve.log.FlightStory;
+import dev.starling.status.StatusFeatures;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.AssignmentStatus;
@@ -35,11 +37,12 @@ public final class StatusAssembler {
 
   private final SpeakerStatus core;
   private final List<Problem> warnings = new ArrayList<>();
+  private final List<Record> edgeFields = new ArrayList<>();
   private Run process = new Run("", 0, Instant.EPOCH, "");
   private List<Problem> problems = List.of();
   private List<Problem> notes = List.of();
   private Diagnosis diagnosis = Diagnosis.NONE;
-  private List<NodeStatus.ServiceRoute> serviceRoutes = List.of();
+
   private AddressReport addresses = AddressReport.NONE;
   private ApplicationStatus applications = ApplicationStatus.NONE;
   private NodeStatus.Config config = new NodeStatus.Config("", "", List.of());
@@ -73,8 +76,9 @@ public final class StatusAssembler {
     return warnings(addresses.warnings());
   }
 
-  public StatusAssembler serviceRoutes(List<NodeStatus.ServiceRoute> routes) {
-    serviceRoutes = routes;
+  /** Adds the fields that the edge of an optional feature has filled. */
+  public StatusAssembler fields(Record ofFeature) {
+    edgeFields.add(ofFeature);
     return this;
   }
 
@@ -157,10 +161,8 @@ public final class StatusAssembler {
         core.links().stream().map(this::link).toList(),
         new MappedList<>(core.ips(), this::ip),
         diagnosis.primaries(),
-        serviceRoutes,
         new ConnectionsStatus(
             drains(), reset, diagnosis.connections().coverage(), diagnosis.paths().paths()),
-        BalanceReport.of(core.node(), diagnosis.balance()),
         probes.ports() == 0 && probes.notes().isEmpty()
             ? null
             : new NodeStatus.Probes(
@@ -172,7 +174,17 @@ public final class StatusAssembler {
         membership == null ? Json.empty(GroupStatus.class) : membership,
         kubernetes,
         config,
-        process.scheduling);
+        process.scheduling,
+        featureFields());
+  }
+
+  private FeatureFields featureFields() {
+    FeatureFields all =
+        FeatureFields.of(StatusFeatures.ALL, it -> it.nodeFields(core.node(), diagnosis));
+    for (Record each : edgeFields) {
+      all = all.with(each);
+    }
+    return all;
   }
 
   private List<Drain> drains() {
@@ -182,16 +194,20 @@ public final class StatusAssembler {
       var own = each.getValue();
       long leftMillis = Math.max(0, own.untilNanos() - core.atNanos()) / 1_000_000;
       var progress = new ConnectionsStatus.Progress(own.service(), own.connections(), leftMillis);
-      drains.add(new Drain(each.getKey().text(), core.node(), false, progress));
+      drains.add(new Drain(each.getKey().text(), core.node(), /* absent= */ false, progress));
     }
     SortedSet<ServiceIp> ips = new TreeSet<>(known.peers().keySet());
     ips.addAll(known.absent().keySet());
     for (ServiceIp ip : ips) {
       List<String> live = known.peers().getOrDefault(ip, List.of());
-      live.forEach(node -> drains.add(new Drain(ip.text(), node, false, null)));
+      live.forEach(
+          node ->
+              drains.add(new Drain(ip.text(), node, /* absent= */ false, /* progress= */ null)));
       known.absent().getOrDefault(ip, List.of()).stream()
           .filter(node -> !live.contains(node) && !keepsInGrace(node, ip))
-          .forEach(node -> drains.add(new Drain(ip.text(), node, true, null)));
+          .forEach(
+              node ->
+                  drains.add(new Drain(ip.text(), node, /* absent= */ true, /* progress= */ null)));
     }
     return drains;
   }

@@ -9,6 +9,7 @@ import dev.starling.speaker.serve.http.BadRequest;
 import dev.starling.speaker.serve.http.HttpReply;
 import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.Query;
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.cluster.ClusterAssembler;
 import dev.starling.status.cluster.ClusterState;
 import dev.starling.status.cluster.ClusterStatus;
@@ -181,13 +182,14 @@ public final class Overview {
         .forEach(each -> reports.compute(each.node(), (_, _) -> received.get(each.member())));
     var own = new NodeReport.Stamped(report.of(local, snapshot), 0, time.toEpochMilli());
     reports.put(snapshot.status().node(), new PeerReport(own, began, 0L));
-    ClusterAssembler assembler = last == null ? new ClusterAssembler() : last.assembler();
+    ClusterAssembler assembler =
+        last == null ? new ClusterAssembler(StatusFeatures.ALL) : last.assembler();
     ClusterState state =
         assembler.assemble(
             snapshot,
             local.membership(),
             local.connections().drains(),
-            local.balance(),
+            local.features(),
             reports,
             report.routes(),
             peers.failovers(began),

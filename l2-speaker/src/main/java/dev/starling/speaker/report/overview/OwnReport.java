@@ -8,6 +8,7 @@ import dev.starling.settings.config.ServiceSettings;
 import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.cluster.NodeReporter;
 import dev.starling.status.cluster.RoutedIps;
@@ -39,7 +40,13 @@ public final class OwnReport {
   NodeReport of(NodeStatus status, ElectionSnapshot election) {
     SpeakerSettings config = settings.get();
     return NodeReporter.report(
-        status, election, started, values(config), failbacks(config), delivered(bgp.get()));
+        status,
+        election,
+        started,
+        values(config),
+        failbacks(config),
+        delivered(bgp.get()),
+        StatusFeatures.ALL);
   }
 
   RoutedIps routes() {

@@ -1,5 +1,7 @@
 package dev.starling.speaker.report.why;
 
+import static dev.starling.status.why.IpQuestion.cut;
+
 import dev.starling.core.ServicePlan;
 import dev.starling.core.absence.restart.Grace;
 import dev.starling.core.announce.bgp.BgpStatus;
@@ -8,6 +10,7 @@ import dev.starling.core.ownership.ledger.Reservation;
 import dev.starling.core.ownership.placement.Unfitness;
 import dev.starling.core.pipeline.explain.RankingReasons;
 import dev.starling.core.pipeline.explain.RankingReasons.Decider;
+import dev.starling.core.step.problems.Problem;
 import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.Eligibility;
 import dev.starling.election.Rendezvous;
@@ -16,26 +19,25 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.settings.config.Nearest;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.cluster.Drain;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.AssignmentStatus;
 import dev.starling.status.node.AssignmentStatus.Finding;
-import dev.starling.status.node.BalancedIp;
-import dev.starling.status.node.Division;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.why.IpFacts;
+import dev.starling.status.why.IpQuestion;
 import dev.starling.status.why.KubernetesReasons;
 import dev.starling.status.why.NodeAnswer;
 import dev.starling.status.why.Reason;
 import dev.starling.status.why.Subject;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +51,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
   /** With these limits an answer fits into one message to a peer. */
   static final int IPS_MAX = 16;
 
-  private static final int DIVISIONS_BYTES = 16_000;
   private static final int LIST_MAX = 4;
-  private static final int TEXT_MAX = 300;
 
   Answerer about(String service) {
     return new Answerer(node, outcome, catalog.about(service));
@@ -121,7 +121,9 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     }
     AssignmentStatus assignment = node.assignment();
     var allocator =
-        assignment == null ? null : new NodeAnswer.Allocator(true, cut(assignment.waitingFor()));
+        assignment == null
+            ? null
+            : new NodeAnswer.Allocator(/* assigns= */ true, cut(assignment.waitingFor()));
     return new NodeAnswer.Service(name, plan, finding, allocator);
   }
 
@@ -133,7 +135,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
   }
 
   private IpFacts ip(ServiceIp ip, String service, boolean whole, int ipCount) {
-    NodeStatus.Ip status = find(node.ips(), ip);
+    NodeStatus.Ip status = node.ip(ip);
     // Of Services that share an IP, one is enough for its route.
     List<BgpStatus.Route> routes =
         catalog.bgp().status().routes().stream().filter(it -> it.ip().equals(ip)).toList();
@@ -144,8 +146,8 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
             .orElse(null);
     String text = ip.text();
     boolean receives = (status != null && status.owned()) || (route != null && route.delivered());
-    Division division = whole || receives ? division(ip) : null;
-    int room = whole ? Integer.MAX_VALUE : DIVISIONS_BYTES / Math.min(ipCount, IPS_MAX);
+    var question =
+        new IpQuestion(ip, node, status, outcome, receives, whole, Math.min(ipCount, IPS_MAX));
     return new IpFacts(
         text,
         service,
@@ -156,11 +158,12 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
             .filter(it -> (whole || it.progress() != null) && it.ip().equals(text))
             .toList(),
         status == null ? List.of() : damping(status.service(), whole),
-        conflict(text),
-        division != null && division.bytes() <= room ? division : null,
-        status != null && status.links().contains(ServicePlan.PROVIDED) ? provider(status) : null,
-        receives ? gatewayFault(text) : null,
-        whole && status != null ? weakEvidence() : null);
+        question
+            .problem(it -> it.code() == ProblemCode.ADDRESS_CONFLICT)
+            .map(Problem::peer)
+            .orElse(null),
+        whole && status != null ? weakEvidence() : null,
+        FeatureFields.of(StatusFeatures.ALL, it -> it.facts(question)));
   }
 
   private IpFacts.@Nullable WeakEvidence weakEvidence() {
@@ -171,64 +174,11 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         .orElse(null);
   }
 
-  private @Nullable String gatewayFault(String ip) {
-    return node.problems().stream()
-        .filter(it -> it.code() == ProblemCode.GATEWAY_UNREACHABLE && it.ips().contains(ip))
-        .map(it -> cut(it.message()))
-        .findFirst()
-        .orElse(null);
-  }
-
-  private IpFacts.Provider provider(NodeStatus.Ip ip) {
-    return node.problems().stream()
-        .filter(it -> it.concernsProvider() && it.ips().contains(ip.ip()))
-        .findFirst()
-        .map(
-            it ->
-                new IpFacts.Provider(
-                    it.code() == ProblemCode.PROVIDER_PENDING, cut(it.message()), it.remedy()))
-        .orElse(new IpFacts.Provider(ip.answering(), "", ""));
-  }
-
-  private @Nullable Division division(ServiceIp ip) {
-    BalancedIp balanced = find(node.balance(), BalancedIp::ip, ip);
-    return balanced == null ? null : Division.of(balanced);
-  }
-
-  private @Nullable String conflict(String ip) {
-    return node.problems().stream()
-        .filter(it -> it.code() == ProblemCode.ADDRESS_CONFLICT && it.ips().contains(ip))
-        .map(it -> it.peer())
-        .findFirst()
-        .orElse(null);
-  }
-
   private List<NodeStatus.Damping> damping(String service, boolean whole) {
     return node.damping().stream()
         .filter(it -> whole || it.node().equals(node.node()))
         .filter(it -> it.service().isEmpty() || it.service().equals(service))
         .toList();
-  }
-
-  static NodeStatus.@Nullable Ip find(List<NodeStatus.Ip> sorted, ServiceIp ip) {
-    return find(sorted, NodeStatus.Ip::ip, ip);
-  }
-
-  /** A binary search ranks 15 of 20,000 IPs. */
-  private static <T> @Nullable T find(List<T> sorted, Function<T, String> ipOf, ServiceIp ip) {
-    int low = 0;
-    int high = sorted.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      T status = sorted.get(middle);
-      int order = ServiceIp.of(ipOf.apply(status)).compareTo(ip);
-      if (order == 0) {
-        return status;
-      }
-      low = order < 0 ? middle + 1 : low;
-      high = order < 0 ? high : middle;
-    }
-    return null;
   }
 
   private IpFacts.Election election(ServiceIp ip, NodeStatus.Ip status, boolean whole) {
@@ -247,23 +197,27 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     RankingReasons reasons = outcome == null ? null : RankingReasons.of(outcome, ip);
     Decider decider = reasons == null ? Decider.HASH : reasons.decider(status.candidates());
     Unfitness unfit = outcome == null ? null : outcome.standings().unfitness(self, ip);
+    boolean layer2 = plan.filter(ServicePlan::isRouted).isEmpty();
+    int rank = status.candidates().indexOf(self) + 1;
+    boolean byHash =
+        decider == Decider.HASH && Rendezvous.order(key, status.candidates()).indexOf(self) == 0;
+    String demotion = unfit == null || unfit == Unfitness.UNHEALTHY ? null : unfit.code;
     return new IpFacts.Election(
-        true,
-        plan.filter(ServicePlan::isRouted).isEmpty(),
+        /* elected= */ true,
+        layer2,
         status.owner(),
         status.answering(),
         node.permit().held(),
         status.silence(),
         status.sinceMillis(),
         status.answering() ? links(status) : null,
-        status.candidates().indexOf(self) + 1,
+        rank,
         excluded.get(self),
         status.candidates().size(),
-        decider == Decider.HASH && Rendezvous.order(key, status.candidates()).indexOf(self) == 0,
-        decider == Decider.SPREAD ? spread(status.candidates()) : null,
+        byHash,
         whole ? status.candidates() : null,
         whole ? excluded : null,
-        unfit == null || unfit == Unfitness.UNHEALTHY ? null : unfit.code,
+        demotion,
         reserved(ip),
         grace(ip));
   }
@@ -271,16 +225,6 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
   private IpFacts.@Nullable Reserved reserved(ServiceIp ip) {
     Reservation found = outcome == null ? null : outcome.reserved().get(ip);
     return found == null ? null : new IpFacts.Reserved(found.node(), found.reason().name());
-  }
-
-  private IpFacts.@Nullable Spread spread(List<String> candidates) {
-    if (outcome == null || candidates.indexOf(node.node()) != 0) {
-      return null;
-    }
-    Map<String, Integer> owned = new HashMap<>();
-    outcome.owners().values().forEach(owner -> owned.merge(owner, 1, Integer::sum));
-    var all = candidates.stream().mapToInt(name -> owned.getOrDefault(name, 0)).summaryStatistics();
-    return new IpFacts.Spread(owned.getOrDefault(node.node(), 0), all.getMin(), all.getMax());
   }
 
   private IpFacts.@Nullable Grace grace(ServiceIp ip) {
@@ -355,9 +299,5 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
                         + it.name()
                         + ": "
                         + (it.isFailing() ? it.lastError() : "it finds a replica")));
-  }
-
-  private static String cut(String text) {
-    return text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "...";
   }
 }

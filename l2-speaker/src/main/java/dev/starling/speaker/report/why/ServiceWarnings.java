@@ -2,6 +2,7 @@ package dev.starling.speaker.report.why;
 
 import dev.starling.core.Owners;
 import dev.starling.membership.threads.GuardedExecutor;
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.why.WarningSchedule;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -15,7 +16,7 @@ public final class ServiceWarnings implements AutoCloseable {
   private static final long POLL_MILLIS = 2_000;
 
   private final GuardedExecutor thread = new GuardedExecutor("kube-warnings", this::failed);
-  private final WarningSchedule schedule = new WarningSchedule();
+  private final WarningSchedule schedule = new WarningSchedule(StatusFeatures.ALL);
   private volatile @Nullable Owners owners;
   private Map<String, String> published = Map.of();
   private boolean failureLogged;

@@ -53,13 +53,16 @@ public final class Suspects {
   Map<String, Suspect> find(Owners owners, long nowNanos) {
     Map<String, Suspect> found = unowned(owners);
     if (owners.leader()) {
-      withheld.get().forEach((name, code) -> found.put(name, new Suspect(code, false)));
+      withheld
+          .get()
+          .forEach((name, code) -> found.put(name, new Suspect(code, /* routed= */ false)));
     }
     if (owners.leader() || !found.isEmpty()) {
       BgpReport report = bgp.get();
       Set<ServiceIp> ips = owners.leader() ? unrouted(report, nowNanos) : Set.of();
       for (BgpStatus.Route route : report.status().routes()) {
-        found.computeIfPresent(route.service().name(), (_, it) -> new Suspect(it.code(), true));
+        found.computeIfPresent(
+            route.service().name(), (_, it) -> new Suspect(it.code(), /* routed= */ true));
         if (ips.contains(route.ip())) {
           found.putIfAbsent(route.service().name(), Suspect.NO_ROUTE);
         }
@@ -88,7 +91,7 @@ public final class Suspects {
               if (silence != null && (refused || owners.leader())) {
                 // The name lists all Services that share the IP.
                 for (String name : ip.service().split(" ", -1)) {
-                  found.put(name, new Suspect(silence.name(), false));
+                  found.put(name, new Suspect(silence.name(), /* routed= */ false));
                 }
               }
             });

@@ -5,6 +5,7 @@ import dev.starling.speaker.serve.http.BadRequest;
 import dev.starling.speaker.serve.http.HttpReply;
 import dev.starling.speaker.serve.http.HttpRoute;
 import dev.starling.speaker.serve.http.Query;
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.json.Json;
 import dev.starling.status.why.Explainer;
 import dev.starling.status.why.Explanation;
@@ -82,7 +83,8 @@ public final class WhyRoute implements HttpRoute {
     boolean waited = others.size() + 1 < first.node().members().size();
     Answerer own =
         waited ? Objects.requireNonNullElse(local.apply(Overview.SHORT_WAIT), first) : first;
-    return Explainer.of(subject, Viewpoint.of(own.node()), answers(subject, own, others));
+    return Explainer.of(
+        subject, Viewpoint.of(own.node()), answers(subject, own, others), StatusFeatures.ALL);
   }
 
   /**
@@ -101,7 +103,10 @@ public final class WhyRoute implements HttpRoute {
         Subject subject = new Subject(service, null);
         Map<String, String> others = suspect.needsPeers() ? peers.apply(service) : Map.of();
         return Explainer.warning(
-            subject, Viewpoint.of(own.node()), answers(subject, own.about(service), others));
+            subject,
+            Viewpoint.of(own.node()),
+            answers(subject, own.about(service), others),
+            StatusFeatures.ALL);
       }
     };
   }

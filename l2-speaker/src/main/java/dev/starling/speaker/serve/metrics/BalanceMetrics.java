@@ -1,7 +1,8 @@
 package dev.starling.speaker.serve.metrics;
 
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
-import dev.starling.status.node.BalancedIp;
+import dev.starling.status.balance.BalanceFields;
+import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.node.RoutingStatus;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ final class BalanceMetrics {
 
   /** {@code owned} are the IPs that this node owns. */
   static void sample(NodeStatus status, Set<String> owned, Sample sample) {
-    if (status.balance().isEmpty()) {
+    if (BalanceFields.in(status).isEmpty()) {
       return;
     }
     Set<String> received = new HashSet<>(owned);
@@ -44,7 +45,7 @@ final class BalanceMetrics {
         .filter(RoutingStatus.Route::delivered)
         .forEach(route -> received.add(route.ip()));
     Map<String, Integer> alone = new HashMap<>();
-    for (BalancedIp ip : status.balance()) {
+    for (BalancedIp ip : BalanceFields.in(status)) {
       boolean divides = received.contains(ip.ip());
       for (BalancedIp.Group group : ip.groups()) {
         sample.set(SHARE, group.shareOf(status.node()), group.service(), ip.ip());

@@ -11,11 +11,13 @@ import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.serve.http.NodePages;
+import dev.starling.status.balance.BalanceFields;
+import dev.starling.status.balance.BalancedIp;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.AssignmentStatus;
-import dev.starling.status.node.BalancedIp;
 import dev.starling.status.node.NodeGolden;
 import dev.starling.status.node.NodeStatus;
+import dev.starling.status.serviceroute.ServiceRouteFields;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,8 +55,8 @@ class StatusAssemblerTest {
 
   @Test
   void aNodeThatCannotForwardDoesNotSayThatAnotherOwnerServesAlone() {
-    BalancedIp own = alone("n1", Alone.CANNOT_FORWARD).balance().getFirst();
-    BalancedIp other = alone("n2", Alone.CANNOT_FORWARD).balance().getFirst();
+    BalancedIp own = BalanceFields.in(alone("n1", Alone.CANNOT_FORWARD)).getFirst();
+    BalancedIp other = BalanceFields.in(alone("n2", Alone.CANNOT_FORWARD)).getFirst();
 
     assertThat(own.alone())
         .extracting(BalancedIp.Alone::message)
@@ -82,6 +84,9 @@ class StatusAssemblerTest {
     for (NodeStatus status :
         List.of(NodeSamples.host(), NodeSamples.pod(), BalanceSamples.node())) {
       assertThat(json(Json.read(Json.bytes(status), NodeStatus.class))).isEqualTo(json(status));
+      NodeStatus read = Json.read(Json.bytes(status), NodeStatus.class);
+      assertThat(BalanceFields.in(read)).isEqualTo(BalanceFields.in(status));
+      assertThat(ServiceRouteFields.in(read)).isEqualTo(ServiceRouteFields.in(status));
     }
   }
 

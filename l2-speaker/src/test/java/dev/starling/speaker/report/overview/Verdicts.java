@@ -6,12 +6,14 @@ import dev.starling.settings.config.SpeakerSettings;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.cluster.ClusterAssembler;
 import dev.starling.status.cluster.ClusterStatus;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.cluster.PeerReport;
 import dev.starling.status.cluster.RoutedIps;
 import dev.starling.status.cluster.Verdict;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.ApplicationStatus;
 import dev.starling.status.node.GroupStatus;
@@ -57,12 +59,12 @@ public final class Verdicts {
     reports.keySet().retainAll(asked.election.facts().keySet());
     RoutedIps routes = asked.report().routes();
     return ClusterStatus.of(
-            new ClusterAssembler()
+            new ClusterAssembler(StatusFeatures.ALL)
                 .assemble(
                     asked.election,
                     MEMBERSHIP,
                     List.of(),
-                    List.of(),
+                    FeatureFields.NONE,
                     reports,
                     routes,
                     List.of(),

@@ -8,6 +8,7 @@ import dev.starling.core.step.problems.ProblemCode;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.cluster.LargeCluster;
 import dev.starling.status.cluster.NodeReport;
 import dev.starling.status.cluster.NodeReporter;
@@ -34,7 +35,8 @@ class CutListsTest {
             Instant.EPOCH,
             Map.of(),
             Map.of(),
-            cluster.routes.encode(_ -> false));
+            cluster.routes.encode(_ -> false),
+            StatusFeatures.ALL);
 
     assertThat(report.problems()).hasSize(8);
     assertThat(report.omitted()).isEqualTo(new NodeReport.Omitted(3, 0));

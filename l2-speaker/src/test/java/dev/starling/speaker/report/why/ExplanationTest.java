@@ -19,6 +19,7 @@ import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.serve.http.Query;
 import dev.starling.status.json.Json;
 import dev.starling.status.node.NodeStatus;
+import dev.starling.status.node.SortedIps;
 import dev.starling.status.why.Explanation;
 import dev.starling.status.why.Subject;
 import java.util.AbstractList;
@@ -285,7 +286,7 @@ class ExplanationTest {
             return 20_000;
           }
         };
-    assertThat(Answerer.find(ips, ServiceIp.of("10.1.77.3"))).isNotNull();
+    assertThat(SortedIps.find(ips, NodeStatus.Ip::ip, ServiceIp.of("10.1.77.3"))).isNotNull();
     assertThat(read).hasSizeLessThan(17);
   }
 

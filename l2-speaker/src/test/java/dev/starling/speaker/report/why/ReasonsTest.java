@@ -10,7 +10,8 @@ import dev.starling.ipam.model.AssignmentFinding;
 import dev.starling.kube.model.NodeExclusion;
 import dev.starling.kube.model.WithheldReason;
 import dev.starling.kube.plan.Absence;
-import dev.starling.status.why.BalanceReasons;
+import dev.starling.status.StatusFeatures;
+import dev.starling.status.balance.BalanceReasons;
 import dev.starling.status.why.ElectionReasons;
 import dev.starling.status.why.KubernetesReasons;
 import dev.starling.status.why.Reason;
@@ -34,7 +35,9 @@ class ReasonsTest {
 
   @Test
   void everySilenceIsExplained() {
-    assertExplained(Stream.of(Silence.values()).map(Silence::name), ElectionReasons::silence);
+    assertExplained(
+        Stream.of(Silence.values()).map(Silence::name),
+        code -> ElectionReasons.silence(code, StatusFeatures.ALL));
   }
 
   @Test

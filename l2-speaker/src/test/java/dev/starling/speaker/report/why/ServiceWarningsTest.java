@@ -16,6 +16,7 @@ import dev.starling.kube.pipeline.ClusterService;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.status.StatusFeatures;
 import dev.starling.status.why.ElectionReasons;
 import dev.starling.status.why.KubernetesReasons;
 import dev.starling.status.why.Reason;
@@ -38,7 +39,7 @@ class ServiceWarningsTest {
   private static final String WEB = "shop/web";
   private static final ServiceIp IP = ServiceIp.of("10.0.0.9");
 
-  private final WarningSchedule schedule = new WarningSchedule();
+  private final WarningSchedule schedule = new WarningSchedule(StatusFeatures.ALL);
   private String withheld = "";
   private List<SpeakerStatus.IpStatus> elected = List.of();
   private BgpReport bgp = BgpReport.NONE;
@@ -78,7 +79,7 @@ class ServiceWarningsTest {
   void eachSilenceHasTheCauseAndRemedyOfWhy(Silence silence) {
     elect(silence);
     leader = silence != Silence.IP_OF_GATEWAY && silence != Silence.IP_OF_LINK;
-    assertWarned(ElectionReasons.silence(silence.name()));
+    assertWarned(ElectionReasons.silence(silence.name(), StatusFeatures.ALL));
   }
 
   @Test

@@ -1,17 +1,17 @@
-package dev.starling.status.cluster;
+package dev.starling.status.balance;
 
+import dev.starling.core.step.problems.Problem;
+import dev.starling.status.cluster.FeatureForecast;
+import dev.starling.status.cluster.FeatureOverview;
+import dev.starling.status.cluster.IpTable;
 import dev.starling.status.json.Json;
-import dev.starling.status.node.BalancedIp;
-import dev.starling.status.node.Division;
-import dev.starling.status.why.BalanceReasons;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The shares that are in force for each balanced IP that a node announces. Immutable. */
-public final class ShareTable {
+public final class ShareTable implements FeatureOverview {
   /**
    * The shares of one IP.
    *
@@ -27,17 +27,19 @@ public final class ShareTable {
   private final Map<String, Source> sources = new HashMap<>();
   private final Map<String, Integer> served = new HashMap<>();
 
-  /** {@code local} is the view of {@code self}, and {@code reports} are by node. */
-  ShareTable(String self, List<BalancedIp> local, Map<String, PeerReport> reports, IpTable ips) {
-    local.forEach(it -> own.put(it.ip(), it));
+  ShareTable(Sources known) {
+    String self = known.election().status().node();
+    IpTable ips = known.ips();
+    known.own().get(BalanceFields.OfNode.class).balance().forEach(it -> own.put(it.ip(), it));
     Map<Key, Division> reported = new HashMap<>();
-    reports.forEach(
-        (node, peer) -> {
-          List<NodeReport.Divided> all = peer.sent().report().balance();
-          for (var each : Objects.requireNonNullElse(all, List.<NodeReport.Divided>of())) {
-            each.ips().forEach(ip -> reported.put(new Key(node, ip), each.division()));
-          }
-        });
+    known
+        .reports()
+        .forEach(
+            (node, report) -> {
+              for (var each : report.features().get(BalanceFields.OfReport.class).balance()) {
+                each.ips().forEach(ip -> reported.put(new Key(node, ip), each.division()));
+              }
+            });
     if (own.isEmpty() && reported.isEmpty()) {
       return;
     }
@@ -97,8 +99,25 @@ public final class ShareTable {
     return new BalancedIp.Group(service.isEmpty() ? row.service() : service, List.of(), "", shares);
   }
 
-  /** Returns of how many IPs the node has a share; null if no IP is balanced. */
-  @Nullable Integer servedBy(String node) {
-    return sources.isEmpty() ? null : served.getOrDefault(node, 0);
+  @Override
+  public @Nullable Record memberFields(String node) {
+    return sources.isEmpty() ? null : new BalanceFields.OfMember(served.getOrDefault(node, 0));
+  }
+
+  @Override
+  public @Nullable Record ipFields(IpTable.Row row) {
+    Entry entry = of(row);
+    return entry == null ? null : new BalanceFields.OfIp(entry);
+  }
+
+  /* Every member reports a missing share in the same words, also the node that lacks it. */
+  @Override
+  public boolean isReportedByAll(Problem problem) {
+    return problem.concernsBalance();
+  }
+
+  @Override
+  public FeatureForecast forecast(FeatureForecast.Scenario scenario) {
+    return new ShareForecast(this, scenario);
   }
 }

@@ -1,4 +1,4 @@
-package dev.starling.status.node;
+package dev.starling.status.balance;
 
 import dev.starling.status.json.Json;
 import java.util.List;

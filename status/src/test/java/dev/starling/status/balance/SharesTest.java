@@ -1,12 +1,12 @@
-package dev.starling.status.cluster;
+package dev.starling.status.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.status.cluster.Forecast;
+import dev.starling.status.cluster.LargeCluster;
+import dev.starling.status.json.FeatureFields;
 import dev.starling.status.json.Json;
-import dev.starling.status.node.BalancedIp;
-import dev.starling.status.node.Division;
 import dev.starling.status.node.NodeStatus;
-import dev.starling.status.why.BalanceReasons;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ class SharesTest {
 
   @Test
   void theOwnersViewReplacesThisNodesOwn() {
-    cluster.balance = List.of(balanced(ip, EVEN, Map.of()));
+    sees(balanced(ip, EVEN, Map.of()));
     assertThat(entry(ip).seenBy()).isEqualTo("n1");
 
     reports("n3", balanced(ip, Map.of("n3", 1), Map.of()));
@@ -35,7 +35,7 @@ class SharesTest {
     assertThat(entry(ip).shares())
         .isEqualTo(balanced(ip, Map.of("n2", 1, "n3", 3), Map.of("n1", "PATH_FAILED")));
     assertThat(cluster.cluster().nodes())
-        .extracting(ClusterStatus.Node::balancedIps)
+        .extracting(node -> BalanceFields.in(node))
         .containsExactly(0, 1, 1);
   }
 
@@ -43,7 +43,7 @@ class SharesTest {
   void anIpWithoutAnOwnerHasTheViewOfANodeWithARoute() {
     String far = LargeCluster.ip(20).text();
     cluster.routes = LargeCluster.routes(20, 1);
-    cluster.balance = List.of(balanced(far, EVEN, Map.of()));
+    sees(balanced(far, EVEN, Map.of()));
     var divided = divided(balanced(far, Map.of("n1", 1, "n3", 1), Map.of()));
     cluster.report("n3", Map.of("routes", cluster.routes.encode(_ -> true), "balance", divided));
 
@@ -56,7 +56,7 @@ class SharesTest {
     reports("n2", balanced(ip, Map.of("n1", 1, "n2", 3, "n3", 4), Map.of()));
 
     Forecast failure = cluster.simulate("n3");
-    assertThat(failure.shareCount()).isEqualTo(1);
+    assertThat(BalanceFields.in(failure).shareCount()).isEqualTo(1);
     assertThat(after(failure)).isEqualTo("n1 25%, n2 75%");
     assertThat(failure.notes())
         .contains(
@@ -75,7 +75,7 @@ class SharesTest {
         forecast.moves().stream().filter(it -> it.ip().equals(ip)).findAny().orElseThrow().to();
     assertThat(after(forecast)).isEqualTo(next + " 100%");
     assertThat(forecast.notes()).anyMatch(it -> it.contains("may give more nodes a share"));
-    assertThat(cluster.simulate("n3").shareCount()).isNull();
+    assertThat(BalanceFields.in(cluster.simulate("n3")).shareCount()).isNull();
   }
 
   @Test
@@ -106,7 +106,7 @@ class SharesTest {
       all.add(balanced(each, weights, last ? Map.of("n3", "PATH_FAILED") : Map.of()));
     }
 
-    List<NodeReport.Divided> report = report(large, all);
+    List<BalanceFields.Divided> report = report(large, all);
     assertThat(Json.bytes(report).length).isBetween(11_000, 12_000);
     assertThat(report.getFirst().ips()).containsExactly(owned.getLast());
   }
@@ -117,35 +117,39 @@ class SharesTest {
     var huge = balanced(owned.getFirst(), Map.of("n".repeat(12_000), 1), Map.of());
 
     assertThat(report(cluster, List.of(huge, balanced(owned.getLast(), EVEN, Map.of()))))
-        .flatExtracting(NodeReport.Divided::ips)
+        .flatExtracting(BalanceFields.Divided::ips)
         .containsExactly(owned.getLast());
   }
 
-  private static List<NodeReport.Divided> report(LargeCluster of, List<BalancedIp> all)
+  private static List<BalanceFields.Divided> report(LargeCluster of, List<BalancedIp> all)
       throws IOException {
     var status = Json.read(Json.bytes(Map.of("node", "n2", "balance", all)), NodeStatus.class);
-    return Objects.requireNonNull(DivisionReport.of(status, of.election()));
+    return DivisionReport.of(status, of.election());
   }
 
   private static String after(Forecast forecast) {
-    return forecast.shares().getFirst().after().getFirst().text();
+    return BalanceFields.in(forecast).shares().getFirst().after().getFirst().text();
   }
 
   private ShareTable.Entry entry(String text) {
     return Objects.requireNonNull(
-        cluster.ips().ips().stream()
-            .filter(it -> it.ip().equals(text))
-            .findAny()
-            .orElseThrow()
-            .balance());
+        BalanceFields.in(
+            cluster.ips().ips().stream()
+                .filter(it -> it.ip().equals(text))
+                .findAny()
+                .orElseThrow()));
+  }
+
+  private void sees(BalancedIp shares) {
+    cluster.own = FeatureFields.NONE.with(new BalanceFields.OfNode(List.of(shares)));
   }
 
   private void reports(String node, BalancedIp shares) {
     cluster.report(node, Map.of("balance", divided(shares)));
   }
 
-  private static List<NodeReport.Divided> divided(BalancedIp shares) {
-    return List.of(new NodeReport.Divided(List.of(shares.ip()), Division.of(shares)));
+  private static List<BalanceFields.Divided> divided(BalancedIp shares) {
+    return List.of(new BalanceFields.Divided(List.of(shares.ip()), Division.of(shares)));
   }
 
   private static List<String> ipsOf(LargeCluster of, String node) {

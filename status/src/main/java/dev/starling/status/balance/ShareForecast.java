@@ -1,18 +1,21 @@
-package dev.starling.status.cluster;
+package dev.starling.status.balance;
 
 import dev.starling.core.connections.balance.buckets.Balance;
-import dev.starling.status.node.BalancedIp;
+import dev.starling.status.cluster.FeatureForecast;
+import dev.starling.status.cluster.IpTable;
+import dev.starling.status.cluster.VerdictFindings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Predicts the shares of the balanced IPs without some nodes. */
-final class ShareForecast {
+final class ShareForecast implements FeatureForecast {
   /** One change has up to 32 shares for each service. */
   private static final int LISTED_MAX = 1_000;
 
@@ -27,26 +30,32 @@ final class ShareForecast {
           "PATH_UNTESTED",
           "PATH_FAILED");
 
+  private final ShareTable table;
   private final Set<String> down;
+  private final boolean drain;
   private final int limit;
-  private final List<Forecast.ShareChange> changes = new ArrayList<>();
+  private final List<BalanceFields.ShareChange> changes = new ArrayList<>();
   private final SortedSet<String> losers = new TreeSet<>();
   private int count;
   private boolean dependsOnOwner;
   private boolean full;
 
-  ShareForecast(Set<String> down, int limit) {
-    this.down = down;
-    this.limit = Math.min(limit, LISTED_MAX);
+  ShareForecast(ShareTable table, Scenario scenario) {
+    this.table = table;
+    down = scenario.down();
+    drain = scenario.drain();
+    limit = Math.min(scenario.limit(), LISTED_MAX);
   }
 
-  /**
-   * Follows an IP that stays announced.
-   *
-   * @param owner its next owner; null if it is only routed
-   */
-  void follow(BalancedIp ip, @Nullable String owner, boolean moves) {
-    List<BalancedIp.Group> after = ip.groups().stream().map(it -> without(it, owner)).toList();
+  @Override
+  public void follow(IpTable.Row row, @Nullable String nextOwner) {
+    ShareTable.Entry entry = table.of(row);
+    if (entry == null) {
+      return;
+    }
+    BalancedIp ip = entry.shares();
+    boolean moves = !Objects.equals(nextOwner, row.owner());
+    List<BalancedIp.Group> after = ip.groups().stream().map(it -> without(it, nextOwner)).toList();
     dependsOnOwner |= moves && hasReasonOfOwner(ip);
     if (after.equals(ip.groups())) {
       return;
@@ -54,7 +63,7 @@ final class ShareForecast {
     ip.nodes().stream().filter(down::contains).forEach(it -> losers.add(it));
     full |= ip.nodes().size() >= Balance.NODES_MAX;
     if (count++ < limit) {
-      changes.add(new Forecast.ShareChange(ip.ip(), ip.groups(), after));
+      changes.add(new BalanceFields.ShareChange(ip.ip(), ip.groups(), after));
     }
   }
 
@@ -74,16 +83,13 @@ final class ShareForecast {
         group.service(), group.ports(), group.hash(), BalancedIp.Share.of(weights));
   }
 
-  /** Returns how many IPs would have other shares; null if none would. */
-  @Nullable Integer count() {
-    return count == 0 ? null : count;
+  @Override
+  public Record fields() {
+    return new BalanceFields.OfForecast(count == 0 ? null : count, changes);
   }
 
-  List<Forecast.ShareChange> changes() {
-    return changes;
-  }
-
-  List<String> notes(boolean drain) {
+  @Override
+  public List<String> consequences() {
     List<String> notes = new ArrayList<>();
     if (!losers.isEmpty()) {
       String nodes = VerdictFindings.listed(List.copyOf(losers), losers.size());

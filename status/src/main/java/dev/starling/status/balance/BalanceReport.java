@@ -1,11 +1,9 @@
-package dev.starling.speaker.report.node;
+package dev.starling.status.balance;
 
 import dev.starling.core.connections.balance.buckets.Balance;
 import dev.starling.core.connections.balance.buckets.BalanceStatus;
 import dev.starling.core.pipeline.explain.MappedList;
 import dev.starling.election.ServiceIp;
-import dev.starling.status.node.BalancedIp;
-import dev.starling.status.why.BalanceReasons;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

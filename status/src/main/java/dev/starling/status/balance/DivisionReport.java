@@ -1,9 +1,7 @@
-package dev.starling.status.cluster;
+package dev.starling.status.balance;
 
 import dev.starling.core.pipeline.explain.ElectionSnapshot;
 import dev.starling.election.ServiceIp;
-import dev.starling.status.node.BalancedIp;
-import dev.starling.status.node.Division;
 import dev.starling.status.node.NodeStatus;
 import dev.starling.status.node.RoutingStatus;
 import java.util.ArrayList;
@@ -13,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Lists the divisions that are in force on this node, for its report. */
 final class DivisionReport {
@@ -29,16 +26,16 @@ final class DivisionReport {
   private DivisionReport() {}
 
   /**
-   * Returns as many as fit; null if there is none. A peer's own view stands in for a missing one,
-   * so those that lack a node come first: only this node may know of that fault.
+   * Returns as many as fit. A peer's own view stands in for a missing one, so those that lack a
+   * node come first: only this node may know of that fault.
    */
-  static @Nullable List<NodeReport.Divided> of(NodeStatus status, ElectionSnapshot election) {
-    if (status.balance().isEmpty()) {
-      return null;
+  static List<BalanceFields.Divided> of(NodeStatus status, ElectionSnapshot election) {
+    if (BalanceFields.in(status).isEmpty()) {
+      return List.of();
     }
     int room =
         Math.clamp(CLUSTER_BYTES / Math.max(1, election.facts().size()), BYTES_MIN, BYTES_MAX);
-    List<NodeReport.Divided> report = new ArrayList<>();
+    List<BalanceFields.Divided> report = new ArrayList<>();
     var all = new ArrayList<>(inForce(status, election).entrySet());
     all.sort(Comparator.comparingInt(it -> -urgency(it.getKey())));
     for (Map.Entry<Division, List<String>> each : all) {
@@ -52,11 +49,11 @@ final class DivisionReport {
         }
       }
       if (!ips.isEmpty()) {
-        report.add(new NodeReport.Divided(ips, each.getKey()));
+        report.add(new BalanceFields.Divided(ips, each.getKey()));
         room = left;
       }
     }
-    return report.isEmpty() ? null : report;
+    return report;
   }
 
   private static int urgency(Division division) {
@@ -71,7 +68,7 @@ final class DivisionReport {
             .map(RoutingStatus.Route::ip)
             .collect(Collectors.toSet());
     Map<Division, List<String>> ips = new LinkedHashMap<>();
-    for (BalancedIp ip : status.balance()) {
+    for (BalancedIp ip : BalanceFields.in(status)) {
       String owner = election.outcome().owners().get(ServiceIp.of(ip.ip()));
       if (owner == null ? routed.contains(ip.ip()) : owner.equals(status.node())) {
         ips.computeIfAbsent(Division.of(ip), _ -> new ArrayList<>()).add(ip.ip());

@@ -1,4 +1,4 @@
-package dev.starling.status.node;
+package dev.starling.status.balance;
 
 import java.util.List;
 import java.util.Map;

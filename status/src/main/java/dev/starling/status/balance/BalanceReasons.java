@@ -1,6 +1,8 @@
-package dev.starling.status.why;
+package dev.starling.status.balance;
 
-import dev.starling.status.node.BalancedIp;
+import dev.starling.status.why.ElectionReasons;
+import dev.starling.status.why.Prose;
+import dev.starling.status.why.Reason;
 import java.util.Collection;
 
 /** Explains why a node gets no flows of a balanced IP, or why the owner serves alone. */

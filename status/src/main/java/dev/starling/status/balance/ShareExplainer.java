@@ -1,11 +1,14 @@
-package dev.starling.status.why;
+package dev.starling.status.balance;
 
-import dev.starling.status.node.BalancedIp;
-import dev.starling.status.node.Division;
+import dev.starling.status.why.IpFacts;
+import dev.starling.status.why.Prose;
+import dev.starling.status.why.Reason;
+import dev.starling.status.why.WhyFeature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param viewer the node whose view the division is
  * @param inForce whether the viewer receives the IP's packets
  */
-record ShareExplainer(String ip, String viewer, boolean inForce, Division division) {
+record ShareExplainer(String ip, String viewer, boolean inForce, Division division)
+    implements WhyFeature.Servers {
   private static final int GROUPS_MAX = 8;
 
   /**
@@ -28,15 +32,22 @@ record ShareExplainer(String ip, String viewer, boolean inForce, Division divisi
     viewers.add(self);
     for (String node : viewers) {
       IpFacts known = facts.get(node);
-      if (known != null && known.balance() != null) {
-        return new ShareExplainer(ip, node, receivers.contains(node), known.balance());
+      Division division =
+          known == null ? null : known.features().get(BalanceFields.OfAnswer.class).balance();
+      if (division != null) {
+        return new ShareExplainer(ip, node, receivers.contains(node), division);
       }
     }
     return null;
   }
 
-  /** Adds the sentences, and offers each reason with the nodes that it concerns. */
-  void explain(List<String> sentences, BiConsumer<String, Reason> remedy) {
+  @Override
+  public SortedSet<String> nodes() {
+    return division.nodes();
+  }
+
+  @Override
+  public void explain(List<String> sentences, BiConsumer<String, Reason> remedy) {
     if (!inForce) {
       sentences.add(
           "The shares in force are not known, so the next ones are as " + viewer + " sees them.");
@@ -80,8 +91,8 @@ record ShareExplainer(String ip, String viewer, boolean inForce, Division divisi
             BalancedIp.Share.text(BalancedIp.Share.of(group.weights())));
   }
 
-  /** Returns a clause on the node's part of the flows; empty if there is nothing to say. */
-  String partOf(String node) {
+  @Override
+  public String partOf(String node) {
     List<String> parts = new ArrayList<>();
     for (Division.Group group : division.groups()) {
       BalancedIp.Share.of(group.weights()).stream()

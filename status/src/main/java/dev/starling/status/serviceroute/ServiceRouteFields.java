@@ -1,0 +1,24 @@
+package dev.starling.status.serviceroute;
+
+import dev.starling.status.json.Json;
+import dev.starling.status.node.NodeStatus;
+import java.util.List;
+
+/**
+ * What the setting {@code routes} adds to {@code /status}. The daemon's edge that installs the
+ * routes fills it, and {@code starling status} prints it.
+ */
+public record ServiceRouteFields(
+    @Json.After("primaries") @Json.OmitEmpty List<Route> serviceRoutes) {
+  /**
+   * A kernel route that a service's settings ask for.
+   *
+   * @param state installed, standby or failed
+   */
+  public record Route(String service, String route, String state, @Json.OmitEmpty String error) {}
+
+  /** Returns the routes in a speaker's status. */
+  public static List<Route> in(NodeStatus status) {
+    return status.features().get(ServiceRouteFields.class).serviceRoutes();
+  }
+}
