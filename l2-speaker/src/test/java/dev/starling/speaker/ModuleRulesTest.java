@@ -85,18 +85,7 @@ final class ModuleRulesTest {
     "dev.starling.cli.doctor.rules",
     MIGRATE,
     "dev.starling.settings.plan",
-    "dev.starling.status",
-    "dev.starling.status.answer",
-    "dev.starling.status.balance",
-    "dev.starling.status.cluster",
-    "dev.starling.status.feature",
-    "dev.starling.status.gateway",
-    "dev.starling.status.json",
-    "dev.starling.status.node",
-    "dev.starling.status.provider",
-    "dev.starling.status.serviceroute",
-    "dev.starling.status.spread",
-    "dev.starling.status.why",
+    "dev.starling.status..",
     "dev.starling.kube.accept.rules",
     "dev.starling.kube.assign.json",
     "dev.starling.kube.deadnode.json",
@@ -351,6 +340,8 @@ final class ModuleRulesTest {
       noClasses()
           .that()
           .resideInAnyPackage(PURE)
+          .and()
+          .resideOutsideOfPackage("dev.starling.status.control")
           .should()
           .callMethodWhere(
               target(owner(Predicates.type(System.class)))
